@@ -137,10 +137,6 @@ bool is_excluded(const capture_config& settings, const table_id& table) {
     return (settings.repair && is_work_table) || settings.excludes(table.schema, table.name);
 }
 
-bool has_sqlstate(const std::exception& error, std::string_view code) {
-    return std::string_view(error.what()).find(sdk::join("SQLSTATE ", code)) != std::string_view::npos;
-}
-
 // A `cause` is the catalog row that publishes a table. An ALTER TABLE gives some, but not all, of a table's catalog rows a new xmin.
 // Within the creating transaction, a new name or schema shows in the command id of the row type.
 std::vector<published_table> published_tables(connection& database, const std::string& publication) {

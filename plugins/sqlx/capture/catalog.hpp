@@ -13,7 +13,6 @@ inline std::string qualified_name(const relation& table) { return table_id{table
 // Such as 15.
 int major_version(connection& database);
 lsn flushed_position(connection& database);
-bool has_sqlstate(const std::exception& error, std::string_view code);
 
 struct published_table {
     table_id id;

@@ -150,10 +150,10 @@ void change_encoder::fetch_unchanged(const events::table_definition& table) {
                 engine_.set_aside({table.schema, table.name}, sdk::join("cannot fetch unchanged values: ", text));
             return;
         }
-        if (text.find("SQLSTATE 42501") != std::string_view::npos)
+        if (has_sqlstate(error, "42501"))
             throw sdk::bad_config("cannot fetch unchanged values: ", text,
                                   "; grant SELECT, set REPLICA IDENTITY FULL, or set unchanged_values: omit");
-        if (text.find("SQLSTATE 42P01") == std::string_view::npos && text.find("SQLSTATE 42703") == std::string_view::npos) throw;
+        if (!has_sqlstate(error, "42P01") && !has_sqlstate(error, "42703")) throw;
     }
 }
 

@@ -263,7 +263,7 @@ bool change_source::read_stream(const sdk::receive_call& call) {
         return has_more;
     } catch (const sdk::failure& error) {
         report_warnings();
-        if (std::string_view(error.what()).find("SQLSTATE 42704") == std::string_view::npos) throw;
+        if (!has_sqlstate(error, "42704")) throw;
         throw sdk::bad_config(error.what(),
                               "; the slot cannot pass changes that were made while its publication was missing. Drop the slot, and accept "
                               "the loss of all changes since its position with on_slot_lost: recreate");

@@ -65,7 +65,7 @@ public:
         try {
             query_politely(database(), database().sql(sdk::join("SELECT 1 FROM ", name, " LIMIT 0")));
         } catch (const sql_error& error) {
-            const bool is_missing = std::string_view(error.what()).find("SQLSTATE 42P01") != std::string_view::npos;
+            const bool is_missing = has_sqlstate(error, "42P01");
             if (!is_missing && error.answer != sdk::status::retry) throw;
             return false;
         }

@@ -196,7 +196,7 @@ void replication_slot::finish_snapshot(postgres& database, postgres& replication
         database.query(database.sql("SELECT pg_copy_logical_replication_slot(")
                        << value{type::text, pending} << "," << value{type::text, config_.slot_name} << ")");
     } catch (const sql_error& error) {
-        if (std::string_view(error.what()).find("SQLSTATE 53400") == std::string_view::npos) throw;
+        if (!has_sqlstate(error, "53400")) throw;
         throw sdk::bad_config("finishing the snapshot needs a second replication slot for a moment; raise max_replication_slots");
     }
     retire_pending(replication);

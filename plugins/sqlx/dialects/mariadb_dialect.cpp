@@ -8,6 +8,8 @@
 #include "sql/literals.hpp"
 #include "sql/scanner.hpp"
 
+#include <mysqld_error.h>
+
 #include <charconv>
 
 namespace mqb::sqlx {
@@ -374,14 +376,15 @@ public:
         run_and_restore(database, work, "SET foreign_key_checks = @mqb_checks");
     }
 
-    ddl_error_cause cause_of_ddl_error(std::string_view message) const override {
-        if (has_any_part(message, {"command denied", "Access denied", "Unknown database"})) return ddl_error_cause::configuration;
-        return has_any_part(message, {"(error 1118)", "(error 1071)"}) ? ddl_error_cause::size : ddl_error_cause::definition;
+    ddl_error_cause cause_of_ddl_error(const sql_error& error) const override {
+        if (has_any_part(error.what(), {"command denied", "Access denied", "Unknown database"})) return ddl_error_cause::configuration;
+        const bool is_too_large = error.number == ER_TOO_BIG_ROWSIZE || error.number == ER_TOO_LONG_KEY;
+        return is_too_large ? ddl_error_cause::size : ddl_error_cause::definition;
     }
 
     // The catalog hides a table from a user without privileges on it.
-    std::string_view creation_advice(std::string_view message) const override {
-        return message.ends_with("(error 1142)") ? "; if it exists, grant SELECT, INSERT, UPDATE and DELETE on it" : "";
+    std::string_view creation_advice(const sql_error& error) const override {
+        return error.number == ER_TABLEACCESS_DENIED_ERROR ? "; if it exists, grant SELECT, INSERT, UPDATE and DELETE on it" : "";
     }
 
     // The bridge's own tables

@@ -93,10 +93,11 @@ sql_error mariadb_error(unsigned code, std::string_view state, std::string_view 
         return {sdk::status::rejected, "a row with another key has the same value in a unique index", true};
     if (code == ER_XAER_RMFAIL && has_message_values && message.find("ACTIVE") != std::string_view::npos)
         return transaction_control_error();
-    if (code == mysql_insecure_transport)
-        return {sdk::status::bad_config, sdk::join(message, " (error ", code, "); set ssl-mode=required in the URL")};
-    sql_error error(class_of_error(code, state, message, has_message_values), sdk::join(message, " (error ", code, ')'),
-                    code == ER_DUP_ENTRY);
+    const bool needs_tls = code == mysql_insecure_transport;
+    const sdk::status answer = needs_tls ? sdk::status::bad_config : class_of_error(code, state, message, has_message_values);
+    const std::string_view advice = needs_tls ? "; set ssl-mode=required in the URL" : "";
+    sql_error error(answer, sdk::join(message, " (error ", code, ')', advice), code == ER_DUP_ENTRY);
+    error.number = code;
     error.is_excessive = is_excessive_work(code);
     error.violates_foreign_key =
         is_one_of(code, {ER_NO_REFERENCED_ROW, ER_NO_REFERENCED_ROW_2, ER_ROW_IS_REFERENCED, ER_ROW_IS_REFERENCED_2});

@@ -290,8 +290,8 @@ public:
         return sdk::join("ALTER TABLE ", table.sql_name, " ADD UNIQUE ", name_list(names));
     }
 
-    ddl_error_cause cause_of_ddl_error(std::string_view message) const override {
-        return has_any_part(message, {"SQLSTATE 42501", "SQLSTATE 3F000"}) ? ddl_error_cause::configuration : ddl_error_cause::definition;
+    ddl_error_cause cause_of_ddl_error(const sql_error& error) const override {
+        return has_sqlstate(error, "42501") || has_sqlstate(error, "3F000") ? ddl_error_cause::configuration : ddl_error_cause::definition;
     }
 
     // The bridge's own tables

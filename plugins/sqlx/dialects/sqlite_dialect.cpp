@@ -134,8 +134,8 @@ public:
     // The statement can be part of an open transaction.
     void run_ddl(connection& database, const std::string& ddl) const override { database.query(database.sql(ddl)); }
 
-    ddl_error_cause cause_of_ddl_error(std::string_view message) const override {
-        return has_any_part(message, {"readonly database"}) ? ddl_error_cause::configuration : ddl_error_cause::definition;
+    ddl_error_cause cause_of_ddl_error(const sql_error& error) const override {
+        return has_any_part(error.what(), {"readonly database"}) ? ddl_error_cause::configuration : ddl_error_cause::definition;
     }
 
     // The bridge's own tables

@@ -43,13 +43,23 @@ std::string_view error_field(const PGresult* error, int field) {
     return text != nullptr ? text : "";
 }
 
-// Adds what the server's context says about a value that it could not read.
-void locate_bad_value(std::string_view context, std::string& text, std::size_t& parameter) {
+// What the server's context says about a value that it could not read.
+struct bad_value_place {
+    std::size_t parameter = 0;
+    std::string_view copy_column;
+};
+
+bad_value_place locate_bad_value(std::string_view context) {
     constexpr std::string_view parameter_prefix = "portal parameter $";
+    constexpr std::string_view column_prefix = ", column ";
+    bad_value_place place;
     if (const std::size_t start = context.rfind(parameter_prefix); start != std::string_view::npos)
-        std::from_chars(context.data() + start + parameter_prefix.size(), context.data() + context.size(), parameter);
-    if (const std::size_t start = context.find(", column ", context.find("COPY ")); start != std::string_view::npos)
-        text += context.substr(start, context.find(':', start) - start);
+        std::from_chars(context.data() + start + parameter_prefix.size(), context.data() + context.size(), place.parameter);
+    if (const std::size_t start = context.find(column_prefix, context.find("COPY ")); start != std::string_view::npos) {
+        const std::string_view rest = context.substr(start + column_prefix.size());
+        place.copy_column = rest.substr(0, rest.find(':'));
+    }
+    return place;
 }
 
 // Passes results to a visitor. It keeps the visitor's exception, so that the connection can first read the remaining results.
@@ -232,10 +242,12 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
     std::string text = sdk::join(message, " (SQLSTATE ", code, ')');
     if (code == "42P05" || code == "26000") text += "; if a pooler shares the session, switch it to session mode";
     if (code == "2D000") text += "; the query runs within a transaction, so remove COMMIT and ROLLBACK from its procedures";
-    std::size_t parameter = 0;
-    locate_bad_value(field(PG_DIAG_CONTEXT), text, parameter);
+    const bad_value_place place = locate_bad_value(field(PG_DIAG_CONTEXT));
+    if (!place.copy_column.empty()) text += sdk::join(", column ", place.copy_column);
     sql_error error(answer, sdk::join(text, detail.empty() ? "" : ": ", detail), code == "23505");
-    error.parameter = parameter;
+    error.sqlstate = code;
+    error.parameter = place.parameter;
+    if (detail.empty()) error.copy_column = place.copy_column;
     error.violates_foreign_key = code == "23503" || code == "23001";
     error.is_excessive = code == "57014" || code == "25P04";  // statement_timeout and transaction_timeout
     return error;

@@ -15,8 +15,8 @@ std::string origin_of(const server& present, const position& saved) {
     return first.ends_with('/' + present.default_database()) ? first : origin_of(present);
 }
 
-bool is_access_denied(const sdk::failure& error) {
-    return has_code(error, ER_TABLEACCESS_DENIED_ERROR) || has_code(error, ER_COLUMNACCESS_DENIED_ERROR);
+bool is_access_denied(const sql_error& error) {
+    return error.number == ER_TABLEACCESS_DENIED_ERROR || error.number == ER_COLUMNACCESS_DENIED_ERROR;
 }
 
 // The catalog omits what the user may not read. The server checks privileges before it looks for a table, so the name * tests those on
@@ -26,7 +26,7 @@ std::string read_obstacle(connection& database, const table_name& table) {
         database.rows(database.sql(sdk::join("SELECT * FROM ", sql_name(table), " LIMIT 0")));
     } catch (const sql_error& error) {
         if (is_access_denied(error)) return "the source's user may not read it; grant SELECT ON " + table.text();
-        if (!has_code(error, ER_NO_SUCH_TABLE) && !has_code(error, ER_BAD_DB_ERROR)) throw;
+        if (error.number != ER_NO_SUCH_TABLE && error.number != ER_BAD_DB_ERROR) throw;
     }
     return {};
 }

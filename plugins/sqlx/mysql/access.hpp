@@ -13,6 +13,6 @@ std::string origin_of(const server& present, const position& saved);
 
 // Why the user cannot read all columns, and the fix; empty if it can, or if there is no such table.
 std::string read_obstacle(connection& database, const table_name& table);
-bool is_access_denied(const sdk::failure& error);
+bool is_access_denied(const sql_error& error);
 
 }  // namespace mqb::sqlx::mysql

@@ -133,7 +133,7 @@ std::optional<catalog_table> read_catalog(connection& database, bool is_mariadb,
     try {
         read_constraints(database, name, table.definition);
     } catch (const sql_error& error) {
-        if (!has_code(error, ER_NO_SUCH_TABLE)) throw;
+        if (error.number != ER_NO_SUCH_TABLE) throw;
         return {};
     }
     return table;

@@ -4,6 +4,8 @@
 #include "dialects/mariadb_errors.hpp"
 #include "drivers/mariadb_rows.hpp"
 
+#include <mysqld_error.h>
+
 namespace mqb::sqlx::snapshots {
 
 namespace {
@@ -62,8 +64,7 @@ public:
         try {
             rows(sdk::join("SELECT 1 FROM ", database().language.quote_table(table.text()), " LIMIT 1"));
         } catch (const sql_error& error) {
-            const std::string_view text = error.what();
-            const bool is_replaced = text.find("error 1146") != std::string_view::npos || text.find("error 1412") != std::string_view::npos;
+            const bool is_replaced = error.number == ER_NO_SUCH_TABLE || error.number == ER_TABLE_DEF_CHANGED;
             if (!is_replaced && error.answer != sdk::status::retry) throw;
             return false;
         }

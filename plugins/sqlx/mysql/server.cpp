@@ -12,10 +12,6 @@ log_coordinates coordinates_in(const std::vector<std::string>& row) {
 
 }  // namespace
 
-bool has_code(const sdk::failure& error, unsigned code) {
-    return std::string_view(error.what()).find(sdk::join("(error ", code, ')')) != std::string_view::npos;
-}
-
 server::server(connection& database)
     : database_(database), default_database_(database.rows(database.sql("SELECT DATABASE()")).at(0).at(0)) {
     const statement query = database.sql(

@@ -48,7 +48,4 @@ private:
     std::string default_database_;
 };
 
-// Whether the server reported this error number.
-bool has_code(const sdk::failure& error, unsigned code);
-
 }  // namespace mqb::sqlx::mysql

@@ -23,23 +23,22 @@ std::set<const table_description*> tables_written_by(std::span<const bulk::row> 
     return tables;
 }
 
-// The first statement of a message binds all its values, so it is the one that fails on a value that PostgreSQL cannot read.
-// MySQL names the column of a bad value only in its text, as PostgreSQL does during COPY.
-std::string with_column_note(const row_shape& shape, const std::string& error) {
-    if (!shape.table) return error;
-    for (const column& target : shape.table->columns) {
-        const bool is_named = error.find(sdk::join('`', target.name, "` at row")) != std::string::npos ||
-                              error.find(sdk::join('\'', target.name, "' at row")) != std::string::npos ||
-                              error.ends_with(sdk::join(", column ", target.name));
-        if (is_named) return error + schema::column_note(target);
-    }
-    return error;
+// MySQL names the column of a bad value only in its text.
+bool names_column(const sql_error& error, const column& target) {
+    if (target.name == error.copy_column) return true;
+    return has_any_part(error.what(), {sdk::join('`', target.name, "` at row"), sdk::join('\'', target.name, "' at row")});
 }
 
-std::string refusal_reason(const row_shape& shape, const sql_error& error) {
-    if (error.parameter == 0 || error.parameter > shape.parameters.size()) return with_column_note(shape, error.what());
-    const column& target = shape.table->columns[shape.parameters[error.parameter - 1].column];
-    return sdk::join("column ", broker::quoted(target.name), ": ", error.what(), schema::column_note(target));
+// The first statement of a message binds all its values, so it is the one that fails on a value that PostgreSQL cannot read.
+batch_writer::refusal refusal_of(const row_shape& shape, const sql_error& error) {
+    if (error.parameter != 0 && error.parameter <= shape.parameters.size()) {
+        const column& target = shape.table->columns[shape.parameters[error.parameter - 1].column];
+        return {sdk::join("column ", broker::quoted(target.name), ": ", error.what(), schema::column_note(target)), target.name};
+    }
+    if (!shape.table) return {error.what()};
+    for (const column& target : shape.table->columns)
+        if (names_column(error, target)) return {error.what() + schema::column_note(target), target.name};
+    return {error.what()};
 }
 
 }  // namespace
@@ -208,7 +207,7 @@ void batch_writer::search(const bulk& batch) {
     row_probe::actions actions;
     actions.write = [&](row_span rows) { write(batch, rows, 1); };
     actions.blame = [this](std::uint64_t ticket, const sql_error& error) {
-        if (error.answer == sdk::status::bad_config) return report_.refused(ticket, error.what());
+        if (error.answer == sdk::status::bad_config) return report_.refused(ticket, {error.what()});
         report_.failed(ticket, sdk::join(error.what(), " (other messages succeed)"));
     };
     probe_->search(batch, actions);
@@ -223,7 +222,7 @@ void batch_writer::isolate(const bulk& batch, row_span rows, const sql_error& er
     if (!blames_rows) throw sql_error(error);
     const std::uint64_t first = rows.front().ticket, last = rows.back().ticket;
     if (first == last && config_.mirror && error.violates_foreign_key) return write_despite_foreign_key(batch, rows, error);
-    if (first == last) return report_.refused(first, refusal_reason(*rows.front().shape, error));
+    if (first == last) return report_.refused(first, refusal_of(*rows.front().shape, error));
     if (has_kept_writes_) return repeat_singly(batch, rows);
     const auto middle = std::ranges::upper_bound(rows, first + (last - first) / 2, {}, &bulk::row::ticket);
     write(batch, {rows.begin(), middle}, 1);
@@ -265,11 +264,11 @@ void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, c
         commit(true);
     } catch (const sql_error& error) {
         abandon(error);
-        if (error.answer == sdk::status::rejected) return report_.refused(rows.front().ticket, error.what());
+        if (error.answer == sdk::status::rejected) return report_.refused(rows.front().ticket, {error.what()});
         const std::string_view grant = database_.language.text.foreign_key_bypass_grant;
         if (error.answer != sdk::status::bad_config || grant.empty()) throw;
         constexpr std::string_view advice = " To apply a change ahead of the rows that it depends on, drop the foreign key or ";
-        return report_.refused(rows.front().ticket, sdk::join(violation.what(), advice, grant, " to the user"));
+        return report_.refused(rows.front().ticket, {sdk::join(violation.what(), advice, grant, " to the user")});
     }
     host_.count("foreign_key_checks_skipped", 1);
     if (!std::exchange(has_warned_of_foreign_key_, true))

@@ -14,9 +14,14 @@ class stamped_transaction;
 // only while none is running. After an exception, the writer must be destroyed. Threads: one.
 class batch_writer {
 public:
+    struct refusal {
+        std::string reason;
+        std::string column = {};  // of the refused value, if the server has named it
+    };
+
     struct outcomes {
         std::function<void(const bulk::row&)> written;
-        std::function<void(std::uint64_t ticket, const std::string& reason)> refused;
+        std::function<void(std::uint64_t ticket, const refusal&)> refused;
         std::function<void(std::uint64_t ticket)> duplicate;
         // Optional. It may use the connection, and add to the transaction that ends with this message.
         std::function<void(std::uint64_t ticket, std::vector<statement>&)> submitting;

@@ -25,12 +25,13 @@ void run_init_statement(connection& database, const std::string& text) {
     try {
         run_discarding_results(database, text);
     } catch (const sql_error& error) {
-        const bool exists = error.is_duplicate || has_any_part(error.what(), {"42P06", "42P07", "42710"});
+        const bool exists =
+            error.is_duplicate || has_sqlstate(error, "42P06") || has_sqlstate(error, "42P07") || has_sqlstate(error, "42710");
         if (!exists || !has_any_part(lower_case(text), {"if not exists", "or replace"})) throw;
         try {
             run_discarding_results(database, text);
         } catch (const sql_error& repeated) {
-            const bool is_in_failed_transaction = has_any_part(repeated.what(), {"25P02"});
+            const bool is_in_failed_transaction = has_sqlstate(repeated, "25P02");
             if (!is_in_failed_transaction) throw;
             throw sql_error(error);
         }

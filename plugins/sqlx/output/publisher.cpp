@@ -120,12 +120,13 @@ void publisher::open() {
         if (tables_) tables_->stage(statements);
         if (mirror_logs_) mirror_logs_->stage(last, statements);
     };
-    report.refused = [this](broker::ticket number, const std::string& reason) {
+    report.refused = [this](broker::ticket number, const batch_writer::refusal& refusal) {
         const std::optional<sdk::message_view> message = message_of(number);
-        if (tables_ && message && tables_->absorb_refusal(message.value(), reason))
+        if (tables_ && message && tables_->absorb_refusal(message.value(), refusal.reason))
             throw sdk::disconnected("a table has refused a change, so the changes of the others are sent again");
         const std::optional<sdk::message_view> refused_message = message_of(number);
-        refuse(number, refused_message ? types_.with_field_type(reason, refused_message->metadata()) : reason);
+        const std::string note = refused_message ? types_.field_note(refusal.column, refused_message->metadata()) : "";
+        refuse(number, refusal.reason + note);
     };
     report.duplicate = [this](broker::ticket number) { skip_duplicate(number); };
     report.failed = [this](broker::ticket number, const std::string& reason) {

@@ -124,12 +124,11 @@ void table_editor::report(const std::string& ddl, const std::function<void()>& e
         execution();
     } catch (const sql_error& failed) {
         if (failed.answer == sdk::status::disconnected || failed.answer == sdk::status::retry) throw;
-        const std::string_view reason = failed.what();
-        const ddl_error_cause cause = language_.cause_of_ddl_error(reason);
+        const ddl_error_cause cause = language_.cause_of_ddl_error(failed);
         const std::string_view advice =
             cause == ddl_error_cause::size ? "; define the table yourself, with shorter key columns and TEXT for other strings" : "";
         throw sdk::failure(cause == ddl_error_cause::configuration ? failed.answer : sdk::status::rejected,
-                           sdk::join("auto_create_table: ", reason, advice, ", in: ", ddl));
+                           sdk::join("auto_create_table: ", failed.what(), advice, ", in: ", ddl));
     }
     host_.info("auto_create_table: ", ddl);
 }

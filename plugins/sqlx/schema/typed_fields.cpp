@@ -42,8 +42,8 @@ void require_interval_unit(const json_field& field, const types::value_type& dec
     throw sdk::rejected("the field '", field.name, "' of type int64 is a number without a unit; make it a string such as '5 microseconds'");
 }
 
-std::string type_note_start(std::string_view role, std::string_view name) {
-    return sdk::join(" (the ", role, ' ', sdk::broker::quoted(name), " has the type ");
+std::string type_note(std::string_view role, std::string_view name, std::string_view type_name) {
+    return sdk::join(" (the ", role, ' ', sdk::broker::quoted(name), " has the type ", type_name, ')');
 }
 
 void keep_json_null(json_field& field, const table_description* table) {
@@ -53,18 +53,16 @@ void keep_json_null(json_field& field, const table_description* table) {
 
 }  // namespace
 
-std::string column_note(const column& target) { return sdk::join(type_note_start("column", target.name), target.declared_type, ')'); }
+std::string column_note(const column& target) { return type_note("column", target.name, target.declared_type); }
 
-std::string message_types::with_field_type(const std::string& refusal, sdk::metadata_view metadata) try {
+std::string message_types::field_note(std::string_view column_name, sdk::metadata_view metadata) try {
     const std::shared_ptr<const types::field> root = read(metadata);
-    if (!root) return refusal;
-    const std::string folded = lower_case(refusal);
-    for (const types::field& member : root->children) {
-        const bool is_named = folded.find(type_note_start("column", lower_case(member.name))) != std::string::npos;
-        if (is_named) return sdk::join(refusal, type_note_start("field", member.name), member.type.name(), ')');
-    }
-    return refusal;
-} catch (const sdk::failure&) { return refusal; }
+    if (!root || column_name.empty()) return {};
+    const std::string folded = lower_case(column_name);
+    for (const types::field& member : root->children)
+        if (lower_case(member.name) == folded) return type_note("field", member.name, member.type.name());
+    return {};
+} catch (const sdk::failure&) { return {}; }
 
 std::shared_ptr<const types::field> message_types::read(sdk::metadata_view metadata) try {
     const std::string_view notation = types::notation_in(metadata);

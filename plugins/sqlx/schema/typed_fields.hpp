@@ -17,8 +17,8 @@ class message_types {
 public:
     // Null if the message has none. The same pointer means the same types.
     std::shared_ptr<const types::field> read(sdk::metadata_view metadata);
-    // Adds the type of the field if the server's refusal ends with the column_note() of its column.
-    std::string with_field_type(const std::string& refusal, sdk::metadata_view metadata);
+    // Follows the column_note() of this column. Empty without a column, or if the message states no type for its field.
+    std::string field_note(std::string_view column_name, sdk::metadata_view metadata);
 
 private:
     types::schema_cache<types::field> roots_;

@@ -86,7 +86,7 @@ table_description connection::create_table(std::string_view name, std::string_vi
         created_tables.push_back(folded);
     } catch (const sql_error& failed) {
         if (failed.answer == sdk::status::disconnected || failed.answer == sdk::status::retry) throw;
-        const std::string_view advice = language.creation_advice(failed.what());
+        const std::string_view advice = language.creation_advice(failed);
         if (!describe(name)) throw sdk::bad_config("cannot create the table ", broker::quoted(name), ": ", failed.what(), advice);
     }
     return require_table(name);

@@ -222,9 +222,9 @@ public:
                                  const std::string& ddl) const;
     // The statements of `work` do not check the existing rows against foreign keys, if a setting of the session can prevent that.
     virtual void without_foreign_key_checks(connection& /*database*/, const std::function<void()>& work) const { work(); }
-    virtual ddl_error_cause cause_of_ddl_error(std::string_view message) const = 0;
+    virtual ddl_error_cause cause_of_ddl_error(const sql_error& error) const = 0;
     // To append to the error of a CREATE TABLE IF NOT EXISTS.
-    virtual std::string_view creation_advice(std::string_view /*message*/) const { return {}; }
+    virtual std::string_view creation_advice(const sql_error& /*error*/) const { return {}; }
 
     // The bridge's own tables
 

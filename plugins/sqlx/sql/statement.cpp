@@ -23,6 +23,11 @@ std::string one_line(std::string_view text) {
 sql_error::sql_error(sdk::status with, std::string_view text, bool violates_unique_key)
     : failure(with, one_line(text)), is_duplicate(violates_unique_key) {}
 
+bool has_sqlstate(const sdk::failure& failed, std::string_view code) noexcept {
+    const auto* const error = dynamic_cast<const sql_error*>(&failed);
+    return error != nullptr && error->sqlstate == code;
+}
+
 statement& statement::operator<<(value bound) {
     parameters.push_back(bound);
     if (language->traits.placeholders != placeholder_style::numbered) return *this << "?";

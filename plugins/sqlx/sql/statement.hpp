@@ -27,7 +27,13 @@ struct sql_error : sdk::failure {
     bool violates_foreign_key = false;
     bool is_outdated = false;   // a connection::version_check failed
     std::size_t parameter = 0;  // the one that PostgreSQL could not read, counted from 1 in its statement; 0 if unknown
+    std::string copy_column;    // the one that PostgreSQL could not read during COPY, if the text ends with its name
+    std::string sqlstate;       // PostgreSQL's code, or empty
+    unsigned number = 0;        // MySQL's or MariaDB's code, or 0
 };
+
+// Whether this is an sql_error that PostgreSQL has reported with this code.
+bool has_sqlstate(const sdk::failure& failed, std::string_view code) noexcept;
 
 // SQL text with its bound values, which are borrowed.
 struct statement {

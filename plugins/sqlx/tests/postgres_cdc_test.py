@@ -130,6 +130,33 @@ class Capture(Case):
         self.assertEqual((omitted["payload"], omitted["metadata"]["postgres.unchanged"]), ({"id": 1, "n": 1}, '["v"]'))
         self.assertEqual(len(self.changes(slot_name=self.name + "_fetch")[2][1]["v"]), 12800)
 
+    def test_an_unchanged_value_needs_its_privilege_and_stays_omitted_once_its_column_or_table_is_gone(self):
+        self.sql("ALTER TABLE {t} ADD n INT", f"INSERT INTO {{t}} VALUES (1, {LARGE}, 0)")
+        self.sql("CREATE USER bob PASSWORD 'not-secret' REPLICATION")
+        self.addCleanup(self.sql, "DROP USER bob")
+        slots = [self.name + suffix for suffix in ("_denied", "_column", "_table")]
+        for slot in slots:
+            self.changes(slot_name=slot)
+        self.sql("UPDATE {t} SET n = 1")
+        denied = self.source(slot_name=slots[0], url=self.server.url(user="bob:not-secret"))
+        self.assert_fails(denied, None, "cannot fetch unchanged values: .*; grant SELECT")
+        for slot, removal in zip(slots[1:], ("ALTER TABLE {t} DROP v", "ALTER TABLE {t} RENAME TO {t}_old"), strict=True):
+            self.sql(removal)
+            self.assertEqual(self.changes(slot_name=slot), [("update", {"id": 1, "n": 1})])
+
+    def test_too_few_free_slots_name_the_setting(self):
+        take_free_slots = (
+            "SELECT pg_create_physical_replication_slot('taken_' || n, false, true) FROM generate_series(1, "
+            "current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots)) n"
+        )
+        with contextlib.closing(self.server.session()) as holder:
+            holder.cursor().execute(take_free_slots)
+            running = self.host(r=route(self.source(), None))
+            self.assertTrue(running.wait_for("drop an unused slot, or raise max_replication_slots"))
+            self.stop(running)
+            holder.cursor().execute("SELECT pg_drop_replication_slot('taken_1')")
+            self.assert_fails(self.source(consume="capture_all"), None, "needs a second replication slot")
+
     def test_a_full_replica_identity_keeps_the_primary_key_and_a_key_change_can_be_split(self):
         self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL", "INSERT INTO {t} VALUES (1, 'a')")
         self.changes()

@@ -340,6 +340,13 @@ class MariaDb(Servers, Case):
         types = {f"c{number}": "varchar(255)" for number in range(70)}
         self.assert_rejected(self.apply([change(dict.fromkeys(types, "a"), types)]), "define the table yourself")
 
+    def test_a_refused_table_of_the_bridge_names_the_privileges(self):
+        self.create("id INT PRIMARY KEY")
+        self.server.sql("CREATE USER writer", f"GRANT SELECT, INSERT ON {self.name} TO writer")
+        target = self.server.table(self.name, columns="auto", url=self.server.url(user="writer"))
+        running = self.drain(self.append([json.dumps({"id": 1})]), target, code=1, require=["exactly_once"])
+        self.assertIn("(error 1142); if it exists, grant SELECT, INSERT, UPDATE and DELETE on it", running.text)
+
     def test_migration_to_utf8mb4(self):
         old, new = ({"type": "text", "collation": name} for name in ("latin1_swedish_ci", "utf8mb4_general_ci"))
         self.migrate((old, "ü"), (new, "😀"), dialect="mysql")
