@@ -28,14 +28,16 @@ bool may_pass(int error) noexcept {
     return std::find(std::begin(all), std::end(all), error) != std::end(all);
 }
 
-sdk::failure unwritten(const std::string& path, int error) {
+write_error::write_error(sdk::status with, std::string_view path, int error)
+    : failure(with, sdk::join("cannot write '", path, "': ", std::generic_category().message(error))) {}
+
+write_error unwritten(const std::string& path, int error) {
     const bool is_forbidden = error == EACCES || error == EPERM || error == EROFS || error == ENAMETOOLONG;
-    return {is_forbidden ? sdk::status::bad_config : sdk::status::retry,
-            sdk::join("cannot write '", path, "': ", std::generic_category().message(error))};
+    return {is_forbidden ? sdk::status::bad_config : sdk::status::retry, path, error};
 }
 
 bool is_forbidden_write(const sdk::failure& failed) noexcept {
-    return failed.answer == sdk::status::bad_config && std::string_view(failed.what()).starts_with("cannot write '");
+    return failed.answer == sdk::status::bad_config && dynamic_cast<const write_error*>(&failed) != nullptr;
 }
 
 std::optional<std::string> read_small_file(const std::string& path) {

@@ -16,9 +16,14 @@ namespace mqb::file {
 // Whether what failed with this errno may work later, without somebody who changes the configuration.
 bool may_pass(int error) noexcept;
 
+// A file cannot be written because of this errno.
+struct write_error : sdk::failure {
+    write_error(sdk::status with, std::string_view path, int error);
+};
+
 // What to throw for a file that cannot be written: bad configuration where it is forbidden, else to be tried again.
-sdk::failure unwritten(const std::string& path, int error);
-// Whether unwritten() made this failure for a file that may not be written.
+write_error unwritten(const std::string& path, int error);
+// Whether this is a write_error for a file that may not be written.
 bool is_forbidden_write(const sdk::failure& failed) noexcept;
 
 // None: not there. Throws sdk::failure where it cannot be read.

@@ -148,9 +148,7 @@ void publisher::report_mixed_records(const sdk::send_call& call) {
 void publisher::check_packed(const output_file::opened& is) {
     const int error = is.uncut != 0 ? is.uncut : is.unclaimed;
     if (error == 0) return;
-    if (error == EWOULDBLOCK && is.uncut == 0)
-        throw sdk::retry_later("file target '", config_.path, "' ", has_other_publisher,
-                               "; a compressed or encrypted file allows one at a time");
+    if (error == EWOULDBLOCK && is.uncut == 0) throw locked_target(config_.path, "a compressed or encrypted file");
     const std::string why = std::generic_category().message(error);
     throw sdk::failure(may_pass(error) ? sdk::status::retry : sdk::status::bad_config,
                        is.uncut != 0
@@ -181,8 +179,7 @@ void publisher::check_text() {
 
 // Elements are appended to an array whose brackets have their own lines. After a crash the closing bracket is missing.
 void publisher::reopen_array(const output_file::opened& is) {
-    if (is.unclaimed == EWOULDBLOCK)
-        throw sdk::retry_later("file target '", config_.path, "' ", has_other_publisher, "; a JSON array allows one at a time");
+    if (is.unclaimed == EWOULDBLOCK) throw locked_target(config_.path, "a JSON array");
     starts_ = config_.path == standard_output;
     if (!starts_ && !output_.is_empty()) {
         const bool is_array = output_.start(1) == "[";
@@ -295,7 +292,10 @@ bool publisher::take_back() {
 void publisher::open_again() {
     try {
         open();
-    } catch (const sdk::failure& failed) { throw sdk::retry_later(std::string_view(failed.what())); }
+    } catch (const sdk::failure& failed) {
+        if (failed.answer == sdk::status::retry) throw;  // keeps the type of a locked_target
+        throw sdk::retry_later(std::string_view(failed.what()));
+    }
 }
 
 bool publisher::begin() {

@@ -13,8 +13,6 @@ constexpr std::size_t longest_name = 255, longest_path = 4095;
 constexpr std::string_view neighbour = ".writing";
 constexpr std::size_t max_locked_paths = 1024;
 
-bool is_lock_error(std::string_view reason) noexcept { return reason.find(has_other_publisher) != reason.npos; }
-
 }  // namespace
 
 std::string_view why_no_path(std::string_view path, std::size_t suffix_bytes) {
@@ -87,13 +85,13 @@ sdk::status target::send_to_files(sdk::send_call& call) {
     for (std::uint32_t first = 0; first < call.size();) {
         const std::uint32_t end = gather(call, first);
         for (std::size_t i = 0; i < count_; ++i) {
-            const auto [answer, why] = write(groups_[i]);
+            const auto [answer, why, is_locked] = write(groups_[i]);
             if (answer == sdk::status::done) continue;
             for (std::size_t k = 0; k < i; ++k) take_back(groups_[k], why);
             for (std::size_t k = 0; k <= i; ++k) tell(call, groups_[k]);
             if (answer != sdk::status::retry) files_.drop(groups_[i].path);
             if (locked_paths_.size() >= max_locked_paths) locked_paths_.clear();
-            if (is_lock_error(why)) locked_paths_.insert(groups_[i].path);
+            if (is_locked) locked_paths_.insert(groups_[i].path);
             return call.fail(answer, why);
         }
         for (std::size_t i = 0; i < count_; ++i) tell(call, groups_[i]);
@@ -132,8 +130,8 @@ bool target::is_still_locked(const std::string& path) {
     if (!locked_paths_.contains(path)) return false;
     try {
         files_.open(path);
-    } catch (const std::exception& failed) {
-        if (is_lock_error(failed.what())) lock_error_ = failed.what();  // write() reports any other error
+    } catch (const locked_target& failed) { lock_error_ = failed.what(); } catch (const std::exception&) {
+        // write() reports any other error.
     }
     if (lock_error_.empty()) locked_paths_.erase(path);
     return !lock_error_.empty();
@@ -158,7 +156,7 @@ std::string_view target::fault_of(const mqb_message& message) {
     return path_;
 }
 
-std::pair<sdk::status, std::string> target::write(group& g) {
+target::write_result target::write(group& g) {
     g.outcomes.assign(g.messages.size(), mqb_outcome{});
     part_call part(g.messages, g.outcomes, g.texts);
     try {
@@ -166,6 +164,8 @@ std::pair<sdk::status, std::string> target::write(group& g) {
         sdk::send_call call(part, file);
         const sdk::status answer = file.send(call);
         return {answer, std::move(part.why)};
+    } catch (const locked_target& failed) {
+        return {.answer = failed.answer, .why = failed.what(), .is_locked = true};
     } catch (const sdk::failure& failed) {
         if (failed.answer != sdk::status::bad_config || files_.find(g.path)) return {failed.answer, failed.what()};
         // This file alone: it is a folder, say, or begins with what nothing can be put behind.

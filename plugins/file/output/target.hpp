@@ -42,6 +42,13 @@ private:
         std::string refused_why;                                   // not empty: there can be no such file
     };
 
+    // done, or what keeps a file from being written.
+    struct write_result {
+        sdk::status answer;
+        std::string why;
+        bool is_locked = false;  // by another publisher
+    };
+
     sdk::status send_to_files(sdk::send_call& call);
     // Sorts messages from `first` on by their files. The answer is behind the last of them.
     std::uint32_t gather(const sdk::send_call& call, std::uint32_t first);
@@ -49,8 +56,7 @@ private:
     group& group_of(const std::string& path);
     // Empty, or why the path of this message, in path_, is none.
     std::string_view fault_of(const mqb_message& message);
-    // done, or what keeps the file from being written, with its text.
-    std::pair<sdk::status, std::string> write(group& g);
+    write_result write(group& g);
     void take_back(group& g, const std::string& why);
     static void tell(const sdk::send_call& call, const group& g);
 

@@ -52,6 +52,21 @@ TEST_CASE("each message goes to the file that it names, and the order of each fi
     CHECK(files_of(dir) == std::vector<std::string>{"de", "fr", "us"});
 }
 
+TEST_CASE("a file that another publisher has open does not hold back the messages before its own") {
+    scratch dir;
+    const std::string packed = R"("compression":"gzip")";
+    std::optional<files_under_test> holder(std::in_place, dir, packed);
+    CHECK(holder->send({"de:1"}) == MQB_OK);
+    files_under_test p(dir, packed);
+    CHECK(p.send({"fr:1", "de:2"}) == MQB_RETRY);
+    CHECK(p.send({"fr:1", "de:2"}) == MQB_OK);
+    CHECK(p.outcomes == results{MQB_DONE, MQB_AGAIN});
+    CHECK(p.texts[1].starts_with("file target '" + (dir / "de") + "' is open in another publisher"));
+    holder.reset();
+    CHECK(p.send({"de:2"}) == MQB_OK);
+    CHECK(p.outcomes == results{MQB_DONE});
+}
+
 TEST_CASE("a message whose path is none is refused, and the others are written") {
     scratch dir;
     files_under_test p(dir);

@@ -1,4 +1,4 @@
-// The outcome of the first message that a failed write has left out.
+// How an output reports a write that has failed.
 #pragma once
 
 #include <cerrno>
@@ -7,8 +7,15 @@
 
 namespace mqb::file {
 
-// The host stops a replay whose error contains this text, because the paused route would hold the lock forever.
+// A released phrase, because only an error's text crosses the C ABI. The host stops a replay whose error contains it, because the
+// paused route would hold the lock forever.
 inline constexpr std::string_view has_other_publisher = "is open in another publisher";
+
+// Another publisher has the file open. `kind` names the files that allow only one, such as "a JSON array".
+struct locked_target : sdk::failure {
+    locked_target(std::string_view path, std::string_view kind)
+        : failure(sdk::retry_later("file target '", path, "' ", has_other_publisher, "; ", kind, " allows one at a time")) {}
+};
 
 // A full disk is not the fault of the message, so it does not count as a delivery attempt.
 inline void mark_unwritten(const sdk::send_call& call, std::uint32_t index, int error, std::string_view reason) noexcept {

@@ -15,7 +15,7 @@ namespace mqb::file::whole {
 void check_write(int error, std::string_view path) {
     if (error == 0) return;
     const sdk::status status = may_pass(error) ? sdk::status::retry : sdk::status::bad_config;
-    throw sdk::failure(status, sdk::join("cannot write '", path, "': ", std::generic_category().message(error)));
+    throw write_error(status, path, error);
 }
 
 std::string hidden_beside(const std::string& path, std::string_view suffix) {

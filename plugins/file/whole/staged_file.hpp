@@ -7,12 +7,12 @@
 
 #include "file_bytes.hpp"
 #include "held_file.hpp"
+#include "output/write_failure.hpp"
 
 namespace mqb::file::whole {
 
-// The host stops a replay whose error contains these words, because the paused route would hold the lock forever.
 inline void check_lock(int error, std::string_view path) {
-    if (error == EWOULDBLOCK) throw sdk::retry_later("file target '", path, "' is open in another publisher");
+    if (error == EWOULDBLOCK) throw sdk::retry_later("file target '", path, "' ", has_other_publisher);
     check_write(error, path);
 }
 
