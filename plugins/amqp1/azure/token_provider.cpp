@@ -46,9 +46,7 @@ std::string token_provider::token_for(const std::string& audience) const {
 std::string token_provider::fetch() {
     if (!http_) {
         oauth2_.emplace(*config_.azure->oauth2, std::chrono::milliseconds(config_.connect_timeout_ms),
-                        [this](const std::string& authorization, const std::string& error) {
-                            std::exchange(response_, {}).set_value({authorization, error});
-                        });
+                        [this](const http_client::token_result& result) { std::exchange(response_, {}).set_value(result); });
         http_.emplace(http_client::client_options{});
     }
     http_->open();
@@ -56,11 +54,11 @@ std::string token_provider::fetch() {
     http_->post([this] {
         try {
             oauth2_->get(*http_);
-        } catch (const std::exception& error) { std::exchange(response_, {}).set_value({"", error.what()}); }
+        } catch (const std::exception& error) { std::exchange(response_, {}).set_value({.error = error.what()}); }
     });
-    const auto [authorization, error] = response.get();
-    if (authorization.empty()) throw sdk::retry_later("azure.oauth2: ", error);
-    return authorization.substr(authorization.find(' ') + 1);
+    const http_client::token_result result = response.get();
+    if (result.authorization.empty()) throw sdk::retry_later("azure.oauth2: ", result.error);
+    return result.authorization.substr(result.authorization.find(' ') + 1);
 }
 
 }  // namespace mqb::amqp1

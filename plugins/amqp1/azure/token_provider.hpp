@@ -24,7 +24,7 @@ private:
     config& config_;
     std::chrono::sys_seconds signature_expiry_;
     std::string fetched_token_;
-    std::promise<std::pair<std::string, std::string>> response_;  // the authorization and the error
+    std::promise<http_client::token_result> response_;
     std::optional<http_client::token_source> oauth2_;
     std::optional<http_client::client> http_;  // last, because its thread uses the other members
 };

@@ -326,7 +326,7 @@ private:
         // Another request would meet the same item again.
         if (response.is_success() && response.failure == http_client::fault::too_large)
             throw sdk::bad_config(describe_failure(*this), "; raise max_response_bytes");
-        if (response.is_success() && !splitter_ && response.error.starts_with("no complete response"))
+        if (response.is_success() && !splitter_ && response.is_overdue)
             throw sdk::retry_later(describe_failure(*this), "; for an endless body, set receive_streamable: true and stream_format: lines");
         if (!response.is_success() || response.failure != http_client::fault::none) throw sdk::retry_later(describe_failure(*this));
         if (is_sse_) return;  // an event without its terminator is incomplete

@@ -32,9 +32,11 @@ private:
 // The HTTP client's thread uses the members only while current() waits for it.
 class oauth2_provider final : public token_provider {
 public:
+    using outcome = http_client::token_result;
+
     explicit oauth2_provider(const config& settings)
         : config_(settings), source_(config_.oauth2.value(), std::chrono::milliseconds(config_.connect_timeout_ms),
-                                     [this](const std::string& authorization, const std::string& error) { finish(authorization, error); }),
+                                     [this](const outcome& result) { finish(result); }),
           http_(http_options(config_)) {
         http_.open();
     }
@@ -46,22 +48,16 @@ public:
         http_.post([this] {
             try {
                 source_.get(http_);
-            } catch (const std::exception& failed) { finish({}, failed.what()); }
+            } catch (const std::exception& failed) { finish({.error = failed.what()}); }
         });
         const outcome result = future.get();
         has_failed_ = result.authorization.empty();
         if (!has_failed_) return result.authorization.substr(std::string_view("Bearer ").size());
-        // RFC 6749, section 5.2: the statuses for a wrong client, secret or scope.
-        for (const char* const refusal : {"status 400", "status 401"})
-            if (result.error.find(refusal) != std::string::npos) throw sdk::bad_config("oauth2: ", result.error);
-        throw sdk::retry_later("oauth2: ", result.error, broker::is_certificate_error(result.error) ? "; check oauth2.ca_file" : "");
+        if (result.is_refused) throw sdk::bad_config("oauth2: ", result.error);
+        throw sdk::retry_later("oauth2: ", result.error, result.has_certificate_error ? "; check oauth2.ca_file" : "");
     }
 
 private:
-    struct outcome {
-        std::string authorization, error;
-    };
-
     static http_client::client_options http_options(const config& settings) {
         http_client::client_options options;
         options.ca_file = settings.oauth2.value().ca_file;
@@ -69,9 +65,9 @@ private:
         return options;
     }
 
-    void finish(const std::string& authorization, const std::string& error) {
+    void finish(const outcome& result) {
         std::promise<outcome> promise = std::move(pending_);  // the waiter may replace the member at once
-        promise.set_value({authorization, error});
+        promise.set_value(result);
     }
 
     config config_;

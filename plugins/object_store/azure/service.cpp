@@ -132,8 +132,7 @@ aws::service_error service::error_of(const call& failed) const {
     const http_client::response& response = failed.exchange->response;
     std::string text = sdk::join(failed.subject, ": ", aws::authority_of(account_.endpoint));
     if (response.failure != http_client::fault::none) {
-        const bool is_untrusted = sdk::broker::is_certificate_error(response.error);
-        return {is_untrusted ? refused_login() : sdk::status::disconnected, sdk::join(text, ": ", response.error)};
+        return {response.has_certificate_error ? refused_login() : sdk::status::disconnected, sdk::join(text, ": ", response.error)};
     }
     pugi::xml_document document;
     document.load_buffer(response.body.data(), response.body.size());

@@ -2,17 +2,13 @@
 
 #include "aws/profile.hpp"
 
-#include <mqb/sdk/broker/settings.hpp>
-
 namespace mqb::object_store::azure {
 
 token_client::token_client(const application& client, const http_client::client_options& options)
     : assertion_file_(client.assertion_file),
       settings_{client.token_url, client.client_id, client.client_secret, "body", "https://storage.azure.com/.default", {}},
       source_(settings_, options.connect_timeout,
-              [this](const std::string& header, const std::string& error) {
-                  std::exchange(outcome_, {}).set_value({header, error});
-              }),
+              [this](const http_client::token_result& result) { std::exchange(outcome_, {}).set_value(result); }),
       http_(options) {
     http_.open();
 }
@@ -28,17 +24,16 @@ void token_client::read_assertion() {
 // The timeout of the token request bounds the wait.
 std::string token_client::authorization() {
     if (!assertion_file_.empty()) read_assertion();
-    std::future<outcome> pending = outcome_.get_future();
+    std::future<http_client::token_result> pending = outcome_.get_future();
     http_.post([this] {
         try {
             source_.get(http_);
-        } catch (const std::exception& error) { std::exchange(outcome_, {}).set_value({"", error.what()}); }
+        } catch (const std::exception& error) { std::exchange(outcome_, {}).set_value({.error = error.what()}); }
     });
-    const outcome result = pending.get();
+    const http_client::token_result result = pending.get();
     if (!result.authorization.empty()) return result.authorization;
-    const bool is_refused = result.error.find("status 400") != std::string::npos || result.error.find("status 401") != std::string::npos;
-    if (is_refused) throw sdk::bad_config("azure: ", result.error, "; check tenant_id, client_id and the client's credential");
-    if (sdk::broker::is_certificate_error(result.error)) throw sdk::bad_config("azure: ", result.error);
+    if (result.is_refused) throw sdk::bad_config("azure: ", result.error, "; check tenant_id, client_id and the client's credential");
+    if (result.has_certificate_error) throw sdk::bad_config("azure: ", result.error);
     throw sdk::disconnected("azure: ", result.error);
 }
 

@@ -17,15 +17,11 @@ public:
     std::string authorization();
 
 private:
-    struct outcome {
-        std::string authorization, error;
-    };
-
     void read_assertion();
 
     const std::string assertion_file_;
     http_client::oauth2_settings settings_;
-    std::promise<outcome> outcome_;
+    std::promise<http_client::token_result> outcome_;
     http_client::token_source source_;
     http_client::client http_;  // last, because its thread uses the other members
 };

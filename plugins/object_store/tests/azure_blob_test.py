@@ -213,7 +213,7 @@ class OAuth(Case):
     def test_a_client_secret_is_exchanged_for_a_token(self):
         self.send(["x"], self.endpoint(client_secret="right", **self.client))
         self.assertEqual(list(self.server.objects(self.name).values()), [b"x\n"])
-        self.assert_fails(self.endpoint(client_secret="wrong", **self.client), None, "invalid_client")
+        self.assert_fails(self.endpoint(client_secret="wrong", **self.client), None, "invalid_client; check tenant_id")
 
     def test_a_workload_identity_renews_its_token_with_the_current_file(self):
         self.write("identity", "first\n")

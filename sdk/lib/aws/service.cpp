@@ -138,7 +138,7 @@ http_client::response& service::finish(call& one) {
     transport_.wait(*one.exchange);
     http_client::response& response = one.exchange->response;
     if (response.failure != http_client::fault::none) {
-        const bool is_permanent = sdk::broker::is_certificate_error(response.error) && !state_.waits_for_login();
+        const bool is_permanent = response.has_certificate_error && !state_.waits_for_login();
         throw service_error(is_permanent ? sdk::status::bad_config : sdk::status::disconnected,
                             sdk::join(authority_of(origin_), ": ", response.error));
     }

@@ -1,6 +1,7 @@
 #include "http_client/oauth2.hpp"
 
 #include <mqb/sdk/base64.hpp>
+#include <mqb/sdk/broker/settings.hpp>
 
 #include <algorithm>
 
@@ -28,7 +29,7 @@ token_source::token_source(const oauth2_settings& settings, std::chrono::millise
 }
 
 void token_source::get(client& through) {
-    if (!authorization_.empty() && clock::now() < renew_at_) return on_token_(authorization_, {});
+    if (!authorization_.empty() && clock::now() < renew_at_) return on_token_({.authorization = authorization_});
     if (is_running()) return;
     const std::string id = form_encoded(settings_.client_id), secret = form_encoded(settings_.client_secret);
     request.url = settings_.token_url;
@@ -55,29 +56,36 @@ void token_source::invalidate(const std::string& authorization) {
 
 void token_source::on_done() {
     authorization_.clear();
-    const std::string problem = read_response();
-    on_token_(authorization_, problem.empty() ? problem : "cannot get an OAuth2 token: " + problem);
+    token_result result = read_response();
+    if (!result.error.empty()) result.error.insert(0, "cannot get an OAuth2 token: ");
+    on_token_(result);
 }
 
-// Returns what is wrong. Of the body, only the error code is repeated, because the rest may contain credentials.
-std::string token_source::read_response() {
-    if (response.failure != fault::none) return response.error;
+// Of the body, only the error code is repeated, because the rest may contain credentials.
+token_result token_source::read_response() {
+    if (response.failure != fault::none) return {.error = response.error, .has_certificate_error = response.has_certificate_error};
+    const bool is_refused = response.status == 400 || response.status == 401;  // RFC 6749, section 5.2
     sdk::json_value body;
     try {
         body = sdk::parse_json(response.body);
-    } catch (const sdk::json_error&) { return sdk::join("status ", response.status, " with a body that is not JSON"); }
+    } catch (const sdk::json_error&) {
+        return {.error = sdk::join("status ", response.status, " with a body that is not JSON"), .is_refused = is_refused};
+    }
     if (!response.is_success()) {
         const sdk::json_value* const code = body.find("error");
-        return sdk::join("status ", response.status, code != nullptr && is_printable(code->text) ? ": " + code->text.substr(0, 80) : "");
+        const std::string detail = code != nullptr && is_printable(code->text) ? ": " + code->text.substr(0, 80) : "";
+        return {.error = sdk::join("status ", response.status, detail),
+                .is_refused = is_refused,
+                .has_certificate_error = sdk::broker::is_certificate_error(detail)};
     }
     const sdk::json_value* const token = body.find("access_token");
-    if (token == nullptr || !is_printable(token->text)) return "the response has no valid access_token";
+    if (token == nullptr || !is_printable(token->text)) return {.error = "the response has no valid access_token"};
     const sdk::json_value* const expires_in = body.find("expires_in");
     const long seconds = expires_in != nullptr ? std::strtol(expires_in->text.c_str(), nullptr, 10) : 0;  // some servers send a string
     const std::chrono::milliseconds lifetime = std::chrono::seconds(seconds > 0 ? std::min(seconds, 86400L) : 3600);
     renew_at_ = clock::now() + lifetime - std::min<std::chrono::milliseconds>(lifetime / 2, std::chrono::minutes(1));
     authorization_ = "Bearer " + token->text;
-    return {};
+    return {.authorization = authorization_};
 }
 
 }  // namespace mqb::http_client

@@ -28,11 +28,18 @@ struct oauth2_settings {
     }
 };
 
+// A token, or why there is none.
+struct token_result {
+    std::string authorization = {};  // the value for the Authorization header; empty after a failure
+    std::string error = {};
+    bool is_refused = false;  // the client, its secret or the scope is wrong
+    bool has_certificate_error = false;
+};
+
 // Fetches a token when one is needed and caches it until shortly before it expires. Threads: that of the client.
 class token_source final : private transfer {
 public:
-    // Gets the value for the Authorization header, or an empty one and the reason.
-    using callback = std::function<void(const std::string& authorization, const std::string& error)>;
+    using callback = std::function<void(const token_result&)>;
 
     // The settings are read for each token request, so they must outlive this object.
     token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, callback on_token);
@@ -46,7 +53,7 @@ public:
 
 private:
     void on_done() override;
-    std::string read_response();
+    token_result read_response();
 
     const oauth2_settings& settings_;
     std::string form_, authorization_;

@@ -3,6 +3,7 @@
 #include "http_client/plain_connection.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/sdk/broker/settings.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -102,6 +103,7 @@ void transfer::end(CURLcode result) {
         if (result != CURLE_OPERATION_TIMEDOUT) return;
         response.failure = fault::interrupted;
         response.error = sdk::join("no complete response within ", request.timeout.count(), " ms");
+        response.is_overdue = true;
         return;
     }
     curl_off_t retry_after = 0;
@@ -112,6 +114,9 @@ void transfer::end(CURLcode result) {
     if (result == CURLE_OK || response.failure != fault::none) return;
     const bool was_sent = may_have_been_sent();
     response.failure = was_sent ? fault::interrupted : fault::not_connected;
+    response.is_overdue = was_sent && result == CURLE_OPERATION_TIMEDOUT;
+    response.has_certificate_error =
+        result == CURLE_PEER_FAILED_VERIFICATION || sdk::broker::is_certificate_error(curl_easy_strerror(result));
     const auto system_error = static_cast<int>(number_info(handle_, CURLINFO_OS_ERRNO));
     if (result == CURLE_OPERATION_TIMEDOUT)
         response.error = was_sent ? sdk::join("no complete response within ", request.timeout.count(), " ms") : "the connection timed out";

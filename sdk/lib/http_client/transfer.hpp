@@ -49,7 +49,9 @@ struct response {
     std::string body;
     std::chrono::seconds retry_after{0};
     fault failure = fault::none;
-    std::string error;  // describes the failure, without the path or query of the URL
+    std::string error;                   // describes the failure, without the path or query of the URL
+    bool is_overdue = false;             // the request may have been sent, and its timeout ended before the response did
+    bool has_certificate_error = false;  // which needs an operator, unlike other TLS errors
 
     bool is_success() const noexcept { return status >= 200 && status < 300; }
 };

@@ -22,10 +22,10 @@ public:
     }
 
 private:
-    void on_token(const std::string& authorization, const std::string& error) {
+    void on_token(const http_client::token_result& result) {
         headers_.clear();
-        headers_.text("authorization", authorization);
-        owner_.on_ready(error);
+        headers_.text("authorization", result.authorization);
+        owner_.on_ready(result.error);
     }
 
     const context owner_;
