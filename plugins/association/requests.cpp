@@ -113,7 +113,7 @@ bool requests::prepare(const sdk::send_call& call, std::vector<item>& items, std
 std::string requests::return_reason_of(const item& refused) const {
     using broker::association::no_target;
     if (config_.dynamic_name) return sdk::join(no_target, "the registered queue ", broker::quoted(target_), " has rejected the message");
-    // A middleware or a structural endpoint in between may have put its own words first.
+    // Only the text of a refusal crosses the C ABI. A middleware or a structural endpoint in between may have put its own words first.
     const std::string_view refusal = operations_.refusal_of(refused.position);
     const std::size_t start = refusal.find(no_target);
     return start == std::string_view::npos ? std::string() : std::string(refusal.substr(start));

@@ -19,6 +19,10 @@ using stateful::store_request;
 
 namespace {
 
+// Released phrases that end the host's reason for not rendering a template. The C ABI reports that reason only as text.
+constexpr std::string_view missing_value_phrase = "} has no value";
+constexpr std::string_view missing_payload_phrase = "the message has no payload";
+
 constexpr std::size_t max_key_bytes = 1024;
 constexpr std::size_t max_slice_bytes = 4 << 20;
 constexpr std::size_t max_retry_bytes = 64 << 20;
@@ -119,9 +123,9 @@ bool processor::applies(const operation_config& operation, const mqb_message& me
     }
     // The host adds a cause if the value is not merely missing, such as invalid JSON or an error in an expression.
     const std::string reason = host_.why_not_rendered(condition, message);
-    if (reason.ends_with("} has no value")) return false;
+    if (reason.ends_with(missing_value_phrase)) return false;
     // A condition on fields cannot exclude a tombstone, whose key would otherwise keep its old value.
-    if (message.payload.data == nullptr && reason.ends_with("the message has no payload")) return true;
+    if (message.payload.data == nullptr && reason.ends_with(missing_payload_phrase)) return true;
     throw sdk::rejected("when: ", reason);
 }
 

@@ -170,7 +170,7 @@ void connection::note(int event) {
     is_retried_ = has_peer_ || event == ZMQ_EVENT_CONNECT_RETRIED;
     lost_.restart();
     if (has_peer_ && !std::exchange(trouble_, {}).empty()) host_.connected();
-    if (!has_peer_ && (trouble_.empty() || (event & failed_handshakes && !trouble_.ends_with(why))))
+    if (!has_peer_ && (trouble_.empty() || (event & failed_handshakes && trouble_ != config_.url + why)))
         host_.reconnecting(trouble_ = config_.url + why);
 }
 

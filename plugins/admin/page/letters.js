@@ -14,7 +14,8 @@ const selection = () => ({ route: list.route, search: list.search, group: list.g
 const isFiltered = () => Boolean(list.search || list.group);
 const counted = (count) => `${whole(count)} dead ${count === 1 ? "letter" : "letters"}`;
 
-// The error of a step ends with its place, as in `(step "total" at steps[2], routes.yaml:14)`.
+// The error of a step ends with its place, as in `(step "total" at steps[2], routes.yaml:14)`. This is a released
+// phrase: a stored dead letter has the place only in that text.
 function placeOf({ error, endpoint }) {
   const [, name, path] = error.match(/\(step (?:"([^"]*)" )?at ([^,()]+)[^()]*\)$/) ?? [];
   return name ?? path ?? endpoint;

@@ -12,6 +12,9 @@ namespace {
 
 constexpr std::string_view debezium_placeholder = "__debezium_unavailable_value";
 
+// A released phrase that ends the host's reason for not rendering a template, after the token. The C ABI reports that reason only as text.
+constexpr std::string_view missing_value_phrase = "} has no value";
+
 // Whether a text quotes a token that reads this field or a part of it.
 bool names_payload_field(std::string_view text, std::string_view field) {
     const auto has_token = [&](char next) { return text.find(sdk::join("${payload:", field, next)) != std::string_view::npos; };
@@ -124,7 +127,7 @@ void row_encoder::append_mapped_field(std::string& body, const column& target, s
         rendered_.text = std::string_view(*target.source);
     } else if (!host_.render(tokens, message.raw(), rendered_.text)) {
         const std::string reason = host_.why_not_rendered(tokens, message.raw());
-        const bool is_missing = reason.ends_with("} has no value") || message.is_null();
+        const bool is_missing = reason.ends_with(missing_value_phrase) || message.is_null();
         if (!is_missing) throw refusal(reason);
         for (const std::string& name : unchanged_fields(message))
             if (names_payload_field(reason, name)) has_lost_cell_ = true;

@@ -121,6 +121,7 @@ class OnBothServers:
         for mode in ("index", "update"):
             self.deliver([{"id": 1}, *bad, json.dumps(odd, indent=2) + "\r\n"], ["not one JSON object"] * len(bad), mode=mode)
             self.assert_stored([{"id": 1}, odd])
+        self.deliver(bad[:1], ["the `split` middleware separates lines"])
 
     def test_a_bad_id_or_index_fails_only_its_message(self):
         good = rows("é" * 256, 2**70)

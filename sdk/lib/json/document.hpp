@@ -77,6 +77,8 @@ public:
     node read(std::string_view text, std::string_view subject = "the payload");
     // Why the last text is not JSON.
     std::string fault() const { return scanned_.fault(); }
+    // Whether that is because more text follows its value.
+    bool has_more_text() const noexcept { return scanned_.problem == base::json_problem::more_text; }
     // Forgets the text, and frees what a large one needed.
     void clear() noexcept;
 

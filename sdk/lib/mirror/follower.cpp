@@ -24,6 +24,11 @@ std::string storable_reason(std::string_view reason) {
     return text;
 }
 
+// A released phrase, by which a reason says that it already recommends a command. Reasons are only text: they arrive in the markers of a
+// capture, possibly through a broker, and are stored in the table's record.
+constexpr std::string_view verify_command_phrase = "`mqbridge verify";
+static_assert(repair_command.starts_with(verify_command_phrase));
+
 // An error that names its own remedy does so after a semicolon.
 std::string with_remedy(std::string_view error) {
     constexpr std::size_t max_error_bytes = 1200;
@@ -342,7 +347,7 @@ void follower::add_doubt(table& subject, std::string_view reason, bool wants_pas
     const bool reaches_capture = record.lane.empty();
     if (wants_pass && reaches_capture && can_set_aside(subject)) advice = "; the mirror asks its capture for a repair";
     if (has_scheduled_pass) advice = "; the mirror compares it with its source";
-    if (text == record.refusal || text.find("`mqbridge verify") != std::string::npos) advice = {};
+    if (text == record.refusal || text.find(verify_command_phrase) != std::string::npos) advice = {};
     environment_.warn(sdk::join(title_of(record), " is in doubt: ", text, advice));
 }
 
