@@ -71,6 +71,7 @@ add_library(mqb_engine STATIC
     route/table_exchange.cpp
     route/table_report.cpp
     text/encoding.cpp
+    text/lenient_json.cpp
     text/near_match.cpp
     text/readable.cpp)
 target_link_libraries(mqb_engine PRIVATE Boost::json OpenSSL::Crypto)

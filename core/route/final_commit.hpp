@@ -3,7 +3,7 @@
 
 #include "core/route.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <algorithm>
 
@@ -14,12 +14,12 @@ inline std::string final_commit_option(const endpoint_definition& output, const 
     constexpr std::string_view key = "commits_at_end";
     const auto factory = types.find(output.type);
     if (!factory || factory->schema().find(key) == std::string_view::npos) return {};
-    const boost::json::value& surface = table_report::member(parsed_schema(factory->schema()), "x-mqb-surface");
-    const boost::json::value& rule = table_report::member(surface, key);
-    const boost::json::array& values = table_report::items(rule, "values");
-    const boost::json::value options = table_report::parse(output.config);
-    std::string name = table_report::text(rule, "option");
-    if (std::find(values.begin(), values.end(), table_report::member(options, name)) == values.end()) return {};
+    const boost::json::value& surface = lenient::member(parsed_schema(factory->schema()), "x-mqb-surface");
+    const boost::json::value& rule = lenient::member(surface, key);
+    const boost::json::array& values = lenient::items(rule, "values");
+    const boost::json::value options = lenient::parse(output.config);
+    std::string name = lenient::text(rule, "option");
+    if (std::find(values.begin(), values.end(), lenient::member(options, name)) == values.end()) return {};
     return name;
 }
 

@@ -5,7 +5,7 @@
 #include "core/reconnect/reconnecting_consumer.hpp"
 #include "core/route.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -18,8 +18,8 @@ namespace mqb::core {
 inline bool has_allowed_values(const boost::json::value& options, const boost::json::value& allowed) {
     if (!allowed.is_object()) return true;
     return std::ranges::all_of(allowed.get_object(), [&](const boost::json::key_value_pair& option) {
-        const boost::json::array& values = table_report::items(allowed, option.key_c_str());
-        return std::find(values.begin(), values.end(), table_report::member(options, option.key_c_str())) != values.end();
+        const boost::json::array& values = lenient::items(allowed, option.key_c_str());
+        return std::find(values.begin(), values.end(), lenient::member(options, option.key_c_str())) != values.end();
     });
 }
 
@@ -29,11 +29,11 @@ inline std::optional<endpoint_definition> lag_probe_of(const route_definition& r
     if (route.drain || route.connect_only || route.requires_exactly_once) return std::nullopt;
     const auto factory = types.find(route.input.type);
     if (!factory || !of_input.has(promises::keeps_position) || !route.input.nested.empty()) return std::nullopt;
-    const boost::json::value& surface = table_report::member(parsed_schema(factory->schema()), "x-mqb-surface");
-    boost::json::value options = table_report::parse(route.input.config);
-    for (const boost::json::value& rule : table_report::items(surface, "early_lag")) {
-        if (!options.is_object() || !has_allowed_values(options, table_report::member(rule, "if"))) continue;
-        if (const boost::json::object* const changes = table_report::member(rule, "set").if_object()) {
+    const boost::json::value& surface = lenient::member(parsed_schema(factory->schema()), "x-mqb-surface");
+    boost::json::value options = lenient::parse(route.input.config);
+    for (const boost::json::value& rule : lenient::items(surface, "early_lag")) {
+        if (!options.is_object() || !has_allowed_values(options, lenient::member(rule, "if"))) continue;
+        if (const boost::json::object* const changes = lenient::member(rule, "set").if_object()) {
             for (const boost::json::key_value_pair& change : *changes) {
                 if (change.value().is_null())
                     options.get_object().erase(change.key());

@@ -2,6 +2,7 @@
 
 #include "core/route/parsed_schema.hpp"
 #include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -18,8 +19,8 @@ table_exchange::table_exchange(const route_definition& route, const route_enviro
 bool table_exchange::takes_part(const endpoint_definition& endpoint) const {
     const auto factory = endpoints_.find(endpoint.type);
     if (!factory) return false;
-    const boost::json::value& options = table_report::member(parsed_schema(factory->schema()), "properties");
-    return table_report::member(options, "repair").is_object();
+    const boost::json::value& options = lenient::member(parsed_schema(factory->schema()), "properties");
+    return lenient::member(options, "repair").is_object();
 }
 
 bool table_exchange::has_participants() const {
@@ -65,9 +66,9 @@ std::string table_exchange::failure_at_end() const {
     const boost::json::value report = table_report::merge(responses_);
     std::string cause;
     std::size_t count = 0;
-    for (const boost::json::value& table : table_report::items(report, "tables")) {
-        if (table_report::text(table, "state") != "set_aside") continue;
-        if (count == 0) cause = "the table " + table_report::name(table) + " is set aside: " + table_report::text(table, "reason");
+    for (const boost::json::value& table : lenient::items(report, "tables")) {
+        if (lenient::text(table, "state") != "set_aside") continue;
+        if (count == 0) cause = "the table " + table_report::name(table) + " is set aside: " + lenient::text(table, "reason");
         ++count;
     }
     if (count > 1) cause += " (" + std::to_string(count) + " tables are set aside)";
@@ -146,9 +147,9 @@ errand table_exchange::perform(std::string action) {
     errand reading = ask(input_, boost::json::serialize(request), responses_.front());
     const status answer = co_await reading;
     if (answer != status::ok) co_return answer;
-    const boost::json::value catalog = table_report::parse(responses_.front());
-    request["tables"] = table_report::items(catalog, "tables");
-    request["sequences"] = table_report::items(catalog, "sequences");
+    const boost::json::value catalog = lenient::parse(responses_.front());
+    request["tables"] = lenient::items(catalog, "tables");
+    request["sequences"] = lenient::items(catalog, "sequences");
     errand writing = ask_outputs(boost::json::serialize(request));
     co_await writing;
     publish();

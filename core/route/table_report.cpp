@@ -1,6 +1,6 @@
 #include "core/route/table_report.hpp"
 
-#include <boost/json/parse.hpp>
+#include "core/text/lenient_json.hpp"
 
 #include <algorithm>
 #include <map>
@@ -9,6 +9,8 @@
 namespace mqb::core::table_report {
 
 namespace {
+
+using lenient::text;
 
 std::size_t state_rank(const boost::json::value& table) {
     const auto* const state = std::ranges::find(states, text(table, "state"));
@@ -28,36 +30,6 @@ void merge_table(const boost::json::value& table, boost::json::value& merged) {
 
 }  // namespace
 
-boost::json::value parse(std::string_view json) {
-    boost::json::parse_options options;
-    options.allow_invalid_utf8 = true;
-    boost::system::error_code invalid;
-    return boost::json::parse(json, invalid, {}, options);
-}
-
-const boost::json::value& member(const boost::json::value& object, std::string_view key) {
-    static const boost::json::value absent;
-    const boost::json::value* const found = object.is_object() ? object.get_object().if_contains(key) : nullptr;
-    return found != nullptr ? *found : absent;
-}
-
-const boost::json::array& items(const boost::json::value& object, std::string_view key) {
-    static const boost::json::array absent;
-    const boost::json::value& found = member(object, key);
-    return found.is_array() ? found.get_array() : absent;
-}
-
-std::string text(const boost::json::value& object, std::string_view key) {
-    const boost::json::value& found = member(object, key);
-    return found.is_string() ? std::string{found.get_string()} : std::string{};
-}
-
-std::uint64_t number(const boost::json::value& object, std::string_view key) {
-    boost::system::error_code invalid;
-    const auto found = member(object, key).to_number<std::uint64_t>(invalid);
-    return invalid ? 0 : found;
-}
-
 std::string name(const boost::json::value& table) {
     const std::string schema = text(table, "schema");
     return schema.empty() ? text(table, "table") : schema + '.' + text(table, "table");
@@ -67,9 +39,9 @@ boost::json::object merge(std::span<const std::string> responses) {
     std::map<std::pair<std::string, std::string>, boost::json::value> by_name;
     boost::json::array findings;
     for (const std::string& response : responses) {
-        const boost::json::value report = parse(response);
-        for (const boost::json::value& finding : items(report, "findings")) findings.push_back(finding);
-        for (const boost::json::value& table : items(report, "tables")) {
+        const boost::json::value report = lenient::parse(response);
+        for (const boost::json::value& finding : lenient::items(report, "findings")) findings.push_back(finding);
+        for (const boost::json::value& table : lenient::items(report, "tables")) {
             if (!table.is_object()) continue;
             const std::pair key{text(table, "schema"), text(table, "table")};
             boost::json::value& merged = by_name[key];

@@ -4,7 +4,6 @@
 #include <boost/json/value.hpp>
 
 #include <array>
-#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -14,12 +13,6 @@ namespace mqb::core::table_report {
 // A later one prevails in a merge.
 inline constexpr std::array<std::string_view, 4> states{"in_step", "in_doubt", "copying", "set_aside"};
 
-// Null if the text is not JSON.
-[[nodiscard]] boost::json::value parse(std::string_view json);
-[[nodiscard]] const boost::json::value& member(const boost::json::value& object, std::string_view key);
-[[nodiscard]] const boost::json::array& items(const boost::json::value& object, std::string_view key);
-[[nodiscard]] std::string text(const boost::json::value& object, std::string_view key);
-[[nodiscard]] std::uint64_t number(const boost::json::value& object, std::string_view key);
 // As in "public.orders".
 [[nodiscard]] std::string name(const boost::json::value& table);
 

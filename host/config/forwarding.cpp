@@ -1,7 +1,7 @@
 #include "host/config/forwarding.hpp"
 
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/editions/option_tree.hpp"
 #include "host/config/endpoint_planner.hpp"
 
@@ -43,8 +43,8 @@ route_shape inherited_by_forwarder(const route_shape& feeder, const planned_ends
 std::optional<forwarded_output> take_forwarding(typed_config& output, std::string_view schema_text, findings& found) {
     const entry* const target = output.config ? output.config->find("to") : nullptr;
     if (target == nullptr) return std::nullopt;
-    const boost::json::value& traits = core::table_report::member(core::parsed_schema(schema_text), "x-mqb-traits");
-    const boost::json::array* const shared = core::table_report::member(traits, "forwards").if_array();
+    const boost::json::value& traits = core::lenient::member(core::parsed_schema(schema_text), "x-mqb-traits");
+    const boost::json::array* const shared = core::lenient::member(traits, "forwards").if_array();
     if (shared == nullptr) return std::nullopt;
 
     forwarded_output forwarded{output, *target, forwarder_suffix(output, found)};

@@ -1,6 +1,7 @@
 #include "host/config/load_checks.hpp"
 
 #include "core/route/final_commit.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <filesystem>
 
@@ -18,17 +19,17 @@ std::string step_with_store(const core::endpoint_definition& endpoint) {
 
 // A sequence does not promise keeps_position for its own checkpoint.
 std::string input_part_with_state(const core::endpoint_definition& input) {
-    const boost::json::value options = core::table_report::parse(input.config);
-    if (input.type == "sequence" && !core::table_report::text(options, "cursor_id").empty()) return input.path + ".sequence";
+    const boost::json::value options = core::lenient::parse(input.config);
+    if (input.type == "sequence" && !core::lenient::text(options, "cursor_id").empty()) return input.path + ".sequence";
     for (const core::nested_definition& part : input.nested)
         if (std::string path = input_part_with_state(part.endpoint); !path.empty()) return path;
     return step_with_store(input);
 }
 
 bool reads_named_pipe(const core::endpoint_definition& input) {
-    const boost::json::value options = core::table_report::parse(input.config);
+    const boost::json::value options = core::lenient::parse(input.config);
     std::error_code absent;
-    if (input.type == "file" && std::filesystem::is_fifo(core::table_report::text(options, "path"), absent)) return true;
+    if (input.type == "file" && std::filesystem::is_fifo(core::lenient::text(options, "path"), absent)) return true;
     return std::ranges::any_of(input.nested, [](const core::nested_definition& part) { return reads_named_pipe(part.endpoint); });
 }
 

@@ -1,7 +1,7 @@
 #include "host/config/other_writers.hpp"
 
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/option_text.hpp"
 #include "host/config/shared_positions.hpp"
 
@@ -33,7 +33,7 @@ bool names_table(const core::route_definition& mirror, const std::string& table)
     const auto is_table = [&](const boost::json::value& item) {
         return item.is_string() && ('.' + std::string{item.get_string()}).ends_with('.' + table);
     };
-    const boost::json::value options = core::table_report::parse(mirror.input.config);
+    const boost::json::value options = core::lenient::parse(mirror.input.config);
     return options.is_object() && std::ranges::any_of(options.get_object(), [&](const auto& option) {
                const bool lists_tables = option.key() == "tables" || option.key() == "publication_tables";
                return lists_tables && option.value().is_array() && std::ranges::any_of(option.value().get_array(), is_table);
@@ -47,8 +47,8 @@ void name_other_writers(planned_route& mirror, const route_shape& shape, const s
     core::endpoint_definition& output = mirror.definition.output;
     const auto factory = types.endpoints.find(output.type);
     if (!mirror.is_enabled || !mirror.has_mirror_output || !factory) return;
-    const boost::json::value& properties = core::table_report::member(core::parsed_schema(factory->schema()), "properties");
-    if (core::table_report::member(properties, "other_writers").is_null()) return;
+    const boost::json::value& properties = core::lenient::member(core::parsed_schema(factory->schema()), "properties");
+    if (core::lenient::member(properties, "other_writers").is_null()) return;
     const bool has_template = option_text(output.config, "table").find("${") != std::string::npos;
     boost::json::array writers;
     for (const planned_route& other : routes) {
@@ -66,7 +66,7 @@ void name_other_writers(planned_route& mirror, const route_shape& shape, const s
         }
     }
     if (writers.empty()) return;
-    boost::json::value options = core::table_report::parse(output.config);
+    boost::json::value options = core::lenient::parse(output.config);
     options.as_object()["other_writers"] = std::move(writers);
     output.config = boost::json::serialize(options);
 }

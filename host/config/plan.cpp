@@ -4,7 +4,7 @@
 #include "core/route/component_traits.hpp"
 #include "core/route/parsed_schema.hpp"
 #include "core/route/stamp_roles.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/declared_ids.hpp"
 #include "host/config/editions/name_translator.hpp"
 #include "host/config/editions/vocabulary.hpp"
@@ -78,8 +78,8 @@ void warn_of_late_events(const route_shape& route, const core::endpoint_definiti
     const auto window = std::find_if(input.middlewares.rbegin(), input.middlewares.rend(), is_window);
     if (!source.has.has(core::promises::redelivers_late) || window == input.middlewares.rend()) return;
     const boost::json::value options = boost::json::parse(window->config);
-    const boost::json::string* const lateness = core::table_report::member(options, "allowed_lateness").if_string();
-    const bool has_event_time = core::table_report::member(options, "time").is_string();
+    const boost::json::string* const lateness = core::lenient::member(options, "allowed_lateness").if_string();
+    const bool has_event_time = core::lenient::member(options, "time").is_string();
     if (lateness == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
     const auto delay_ms = static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, "redelivery_option").value_or(0));
     if (delay_ms == 0 || core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;

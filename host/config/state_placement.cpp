@@ -1,7 +1,7 @@
 #include "host/config/state_placement.hpp"
 
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/state/server_store.hpp"
@@ -24,18 +24,17 @@ void add_local_position(const reader_position& reader, std::vector<state_item>& 
 }
 
 bool uses_state_directory(std::string_view schema_text) {
-    const boost::json::value& traits = core::table_report::member(core::parsed_schema(schema_text), "x-mqb-traits");
-    const boost::json::value& trait = core::table_report::member(traits, "uses_state_directory");
+    const boost::json::value& traits = core::lenient::member(core::parsed_schema(schema_text), "x-mqb-traits");
+    const boost::json::value& trait = core::lenient::member(traits, "uses_state_directory");
     return trait.is_bool() && trait.get_bool();
 }
 
 bool locates_its_position(std::string_view schema_text) {
-    namespace fields = core::table_report;
     const bool has_complete_rules = !uses_state_directory(schema_text);
     if (has_complete_rules && schema_text.find(R"("local_state")") != std::string_view::npos) return true;
-    const boost::json::value& described = fields::member(core::parsed_schema(schema_text), "x-mqb-surface");
-    return std::ranges::any_of(fields::items(described, "rules"), [&](const boost::json::value& one) {
-        return (has_complete_rules && fields::member(one, "position").is_string()) || fields::text(one, "fact") == "position_at_source";
+    const boost::json::value& described = core::lenient::member(core::parsed_schema(schema_text), "x-mqb-surface");
+    return std::ranges::any_of(core::lenient::items(described, "rules"), [&](const boost::json::value& one) {
+        return (has_complete_rules && core::lenient::member(one, "position").is_string()) || core::lenient::text(one, "fact") == "position_at_source";
     });
 }
 

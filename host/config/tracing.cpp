@@ -1,6 +1,6 @@
 #include "host/config/tracing.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/editions/name_translator.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -25,10 +25,10 @@ core::trace_definition journal_limits_of(const service_setting& setting, finding
     std::vector<std::string> no_secrets;
     const node_ptr translated = name_translator{found, true}.translate(setting.value, journal_schema(), setting.where);
     const std::string text = validation{found, no_secrets}.check(*translated, journal_schema(), setting.where);
-    const boost::json::value options = core::table_report::parse(text);
-    if (core::table_report::member(options, "enabled") == false) return limits;
-    limits.journal_bytes = core::table_report::number(options, "max_bytes");
-    limits.journal_age_ms = core::table_report::number(options, "max_age_ms");
+    const boost::json::value options = core::lenient::parse(text);
+    if (core::lenient::member(options, "enabled") == false) return limits;
+    limits.journal_bytes = core::lenient::number(options, "max_bytes");
+    limits.journal_age_ms = core::lenient::number(options, "max_age_ms");
     return limits;
 }
 
@@ -45,7 +45,7 @@ tracing_plan plan_tracing(const settings& given, endpoint_planner& planner, find
     typed_config step{"otel", given.otel.where.at, given.otel.value, given.otel.where.path};
     step.edition = given.otel.where.edition;
     tracing.step = planner.plan_shared_step(std::move(step));
-    if (tracing.step && !core::table_report::member(core::table_report::parse(tracing.step->config), "propagate").is_bool()) {
+    if (tracing.step && !core::lenient::member(core::lenient::parse(tracing.step->config), "propagate").is_bool()) {
         found.error(given.otel.where.at, given.otel.where.path, "needs the plugin otel of this version of mqbridge");
         tracing.step.reset();
     }
@@ -59,7 +59,7 @@ void apply_tracing(const tracing_plan& tracing, core::route_definition& route) {
     route.trace.otel_config = tracing.step->config;
     if (!route.requires_exactly_once) return;
     // A new traceparent would make a redelivered message differ from the one that was written.
-    boost::json::value options = core::table_report::parse(tracing.step->config);
+    boost::json::value options = core::lenient::parse(tracing.step->config);
     options.as_object()["propagate"] = false;
     route.trace.otel_config = boost::json::serialize(options);
 }

@@ -1,7 +1,7 @@
 #include "host/config/editions/resolver.hpp"
 
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/editions/name_translator.hpp"
 #include "host/config/editions/option_tree.hpp"
 #include "host/config/editions/rule_runner.hpp"
@@ -81,11 +81,11 @@ bool derives_metadata(const typed_config& step) {
 bool is_repeatable(const typed_config& step, core::side which, const core::CustomMiddlewareFactory& types) {
     const auto factory = types.find(step.type);
     if (!factory || derives_metadata(step)) return false;
-    const boost::json::value& traits = core::table_report::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
+    const boost::json::value& traits = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
     if (step.keys.on_error) return false;
-    if (step.keys.when) return core::table_report::text(traits, "in_comparison") == "omit";
-    const bool decodes = which == core::consumer_side && !core::table_report::text(traits, "sides_differ").empty();
-    return decodes || !core::table_report::text(traits, "in_comparison").empty();
+    if (step.keys.when) return core::lenient::text(traits, "in_comparison") == "omit";
+    const bool decodes = which == core::consumer_side && !core::lenient::text(traits, "sides_differ").empty();
+    return decodes || !core::lenient::text(traits, "in_comparison").empty();
 }
 
 // `order_by` and exactly once bring their own order.

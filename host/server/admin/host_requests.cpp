@@ -1,7 +1,7 @@
 #include "host/server/admin/host_requests.hpp"
 
 #include "core/middlewares/telemetry/metric_registry.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/admin/details.hpp"
 #include "host/server/admin/route_links.hpp"
@@ -295,17 +295,17 @@ std::function<void()> host_requests::replay(const std::string& route, const json
 void request_repair(supervisor& routes, const boost::json::value& request, const scrubber& clean,
                     const std::function<void(std::string)>& respond) {
     const boost::json::object control{{"action", "repair"},
-                                      {"tables", core::table_report::items(request, "tables")},
-                                      {"allows_mass_delete", core::table_report::member(request, "allows_mass_delete") == true},
-                                      {"skips_saving", core::table_report::member(request, "skips_saving") == true}};
+                                      {"tables", core::lenient::items(request, "tables")},
+                                      {"allows_mass_delete", core::lenient::member(request, "allows_mass_delete") == true},
+                                      {"skips_saving", core::lenient::member(request, "skips_saving") == true}};
     const auto on_outcome = [clean, respond](const core::control_outcome& outcome) {
-        if (outcome.answer == core::status::ok) return respond(boost::json::serialize(core::table_report::parse(outcome.text)));
+        if (outcome.answer == core::status::ok) return respond(boost::json::serialize(core::lenient::parse(outcome.text)));
         const bool is_transient = outcome.answer == core::status::retry || outcome.answer == core::status::disconnected;
         std::string reason = clean.clean(outcome.text);
         if (reason.empty()) reason = is_transient ? "the route's input is not connected or is busy" : "the route's input repairs no tables";
         respond(boost::json::serialize(boost::json::object{{"error", reason}, {"is_transient", is_transient}}));
     };
-    routes.control_input(core::table_report::text(request, "route"), "tables", boost::json::serialize(control), on_outcome);
+    routes.control_input(core::lenient::text(request, "route"), "tables", boost::json::serialize(control), on_outcome);
 }
 
 }  // namespace mqb::host::admin

@@ -1,6 +1,7 @@
 #include "host/server/routes/table_status.hpp"
 
 #include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "core/text/controls.hpp"
 #include "host/state/utf8.hpp"
 
@@ -12,30 +13,31 @@
 
 namespace mqb::host {
 
+namespace lenient = core::lenient;
 namespace table_report = core::table_report;
 
 namespace {
 
 void scrub_reason(boost::json::value& subject, const scrubber& clean) {
-    if (subject.is_object()) subject.get_object()["reason"] = clean.clean(table_report::text(subject, "reason"));
+    if (subject.is_object()) subject.get_object()["reason"] = clean.clean(lenient::text(subject, "reason"));
 }
 
 std::string table_line(const std::string& route, const boost::json::value& table, const std::string& state) {
     std::string line = fmt::format("{}: the table {} is {}", route, table_report::name(table), state);
     if (const std::string progress = table_progress(table); !progress.empty()) line += " (" + progress + ')';
-    if (const std::string reason = table_report::text(table, "reason"); !reason.empty()) line += ": " + reason;
+    if (const std::string reason = lenient::text(table, "reason"); !reason.empty()) line += ": " + reason;
     return core::escaped_controls(line, core::escape_style::line) + '\n';
 }
 
 }  // namespace
 
 std::string tables_json(const std::string& report, const scrubber& clean) {
-    const boost::json::value parsed = table_report::parse(report);
+    const boost::json::value parsed = lenient::parse(report);
     boost::json::array tables;
-    for (const boost::json::value& table : table_report::items(parsed, "tables")) {
+    for (const boost::json::value& table : lenient::items(parsed, "tables")) {
         boost::json::object shown;
         for (const char* const key : {"schema", "table", "state", "reason", "target", "pass", "rows_read", "rows_expected", "result"})
-            if (const boost::json::value& value = table_report::member(table, key); !value.is_null()) shown[key] = value;
+            if (const boost::json::value& value = lenient::member(table, key); !value.is_null()) shown[key] = value;
         if (boost::json::value* const result = shown.if_contains("result")) scrub_reason(*result, clean);
         scrub_reason(tables.emplace_back(std::move(shown)), clean);
     }
@@ -45,8 +47,8 @@ std::string tables_json(const std::string& report, const scrubber& clean) {
 }
 
 std::string table_progress(const boost::json::value& table) {
-    const std::uint64_t read = table_report::number(table, "rows_read");
-    const std::uint64_t expected = table_report::number(table, "rows_expected");
+    const std::uint64_t read = lenient::number(table, "rows_read");
+    const std::uint64_t expected = lenient::number(table, "rows_expected");
     if (read == 0) return {};
     return expected < read ? fmt::format("{} rows", read) : fmt::format("{} of about {} rows", read, expected);
 }
@@ -59,8 +61,8 @@ std::string table_lines(const std::string& route, const boost::json::value& stat
         std::string words{state};
         std::ranges::replace(words, '_', ' ');
         std::size_t count = 0;
-        for (const boost::json::value& table : table_report::items(status, "tables")) {
-            if (table_report::text(table, "state") != state) continue;
+        for (const boost::json::value& table : lenient::items(status, "tables")) {
+            if (lenient::text(table, "state") != state) continue;
             ++count;
             if (state != "in_step" && count <= max_lines_per_state) lines += table_line(route, table, words);
         }

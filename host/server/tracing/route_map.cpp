@@ -2,7 +2,7 @@
 
 #include "core/route/component_traits.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 
 #include <mqb/base/url.hpp>
@@ -18,7 +18,7 @@ using event_kind = core::point_event_kind;
 
 // Joins the scopes and names that the schema marks. Like the search for cycles, it takes the route's name for a missing one.
 std::string written_address(const boost::json::value& schema, const boost::json::value& options, const std::string& route) {
-    namespace lenient = core::table_report;
+    namespace lenient = core::lenient;
     const boost::json::object* const properties = lenient::member(schema, "properties").if_object();
     if (properties == nullptr) return {};
     std::vector<std::string> parts;
@@ -82,7 +82,7 @@ private:
     void set_address(const core::endpoint_definition& endpoint, traced_point& traced) const {
         const auto factory = environment_.endpoints.find(endpoint.type);
         if (!factory) return;
-        const boost::json::value options = core::table_report::parse(endpoint.config);
+        const boost::json::value options = core::lenient::parse(endpoint.config);
         traced.address = environment_.log.without_secrets(written_address(core::parsed_schema(factory->schema()), options, route_));
         if (traced.address.find("${env:") != std::string::npos) return;  // its value may be a secret
         const auto compiled = core::templates::compile(traced.address);

@@ -2,7 +2,7 @@
 
 #include "core/broken_record.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/state/metadata_entry.hpp"
 
 #include <mqb/sdk/source_metadata.hpp>
@@ -16,8 +16,8 @@ source_positions::source_positions(core::route_definition& route, const core::Cu
     const bool has_branches = std::ranges::any_of(route.input.nested, [](const core::nested_definition& part) { return !part.store; });
     if (prefixes_.empty() || has_branches || route.trace.input_gives_source || sdk::environment_asks_for_source()) return;
     std::string& config = route.input.config;
-    const boost::json::value options = core::table_report::parse(config);
-    const boost::json::value& present = core::table_report::member(options, "source_metadata");
+    const boost::json::value options = core::lenient::parse(config);
+    const boost::json::value& present = core::lenient::member(options, "source_metadata");
     if (present == true) return;
     // The text is edited in place, because a JSON parser would round the numbers of other options.
     constexpr std::string_view off = R"("source_metadata":false)";
@@ -32,8 +32,8 @@ void source_positions::add_keys(const core::endpoint_definition& input, const co
         if (!nested.store) add_keys(nested.endpoint, types);
     const auto factory = types.find(input.type);
     if (!factory) return;
-    const boost::json::value& surface = core::table_report::member(core::parsed_schema(factory->schema()), "x-mqb-surface");
-    for (const boost::json::value& prefix : core::table_report::items(surface, "source_keys"))
+    const boost::json::value& surface = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-surface");
+    for (const boost::json::value& prefix : core::lenient::items(surface, "source_keys"))
         if (prefix.is_string()) prefixes_.push_back("mqb.src." + std::string{prefix.get_string()});
 }
 

@@ -2,7 +2,7 @@
 
 #include "core/passing.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
@@ -132,7 +132,7 @@ public:
     [[nodiscard]] core::result<core::promises> promise(std::string_view, core::side, core::promises inner) const override { return inner; }
     boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> wrap(core::instance_context context, std::string config,
                                                                                core::consumer& inner) override {
-        const bool propagates = core::table_report::member(core::table_report::parse(config), "propagate") == true;
+        const bool propagates = core::lenient::member(core::lenient::parse(config), "propagate") == true;
         auto wrapping = step_->wrap(std::move(context), std::move(config), inner);
         auto step = co_await std::move(wrapping);
         if (step) *step = std::make_unique<annotating_consumer>(std::move(*step), tracker_, propagates);
@@ -153,8 +153,8 @@ private:
 std::shared_ptr<core::middleware_factory> with_span_attributes(std::shared_ptr<core::middleware_factory> step,
                                                                std::shared_ptr<message_tracker> tracker) {
     if (!step) return step;
-    const boost::json::value& traits = core::table_report::member(core::parsed_schema(step->schema()), "x-mqb-traits");
-    if (core::table_report::member(traits, "takes_span_attributes") != true) return step;
+    const boost::json::value& traits = core::lenient::member(core::parsed_schema(step->schema()), "x-mqb-traits");
+    if (core::lenient::member(traits, "takes_span_attributes") != true) return step;
     return std::make_shared<annotating_factory>(std::move(step), std::move(tracker));
 }
 

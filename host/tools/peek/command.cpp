@@ -1,7 +1,7 @@
 #include "host/tools/peek/command.hpp"
 
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/supervisor/run_plan.hpp"
 #include "host/tools/common/terminal.hpp"
@@ -204,7 +204,7 @@ private:
 
     // Some servers answer for an unknown name as they do for an empty source.
     void note_empty_source() const {
-        namespace lenient = core::table_report;
+        namespace lenient = core::lenient;
         const boost::json::value& schema = core::parsed_schema(plan_.types.endpoints.find(route().input.type)->schema());
         const boost::json::object* const properties = lenient::member(schema, "properties").if_object();
         if (properties == nullptr) return;

@@ -2,7 +2,7 @@
 
 #include "core/expressions/evaluator.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 
 #include <fmt/format.h>
@@ -30,11 +30,11 @@ void warn_of_step_fields(const core::middleware_definition& step, const scrubber
     std::vector<step_record*> records = report.records_at(step.path);
     if (const std::string warning = absent_fields_warning(step.when, records); !warning.empty())
         report.warnings.push_back(secrets.clean(step.path + ": when: " + warning));
-    const boost::json::value options = core::table_report::parse(step.config);
-    const boost::json::object* const mapping = core::table_report::member(options, "mapping").if_object();
+    const boost::json::value options = core::lenient::parse(step.config);
+    const boost::json::object* const mapping = core::lenient::member(options, "mapping").if_object();
     if (step.type != "transform" || (mapping != nullptr && !mapping->empty())) return;  // its expression reads the mapping's result
     std::erase_if(records, [](const step_record* record) { return record->result == step_result::skipped; });
-    const std::string source = options.is_string() ? std::string{options.get_string()} : core::table_report::text(options, "expression");
+    const std::string source = options.is_string() ? std::string{options.get_string()} : core::lenient::text(options, "expression");
     const std::string warning = secrets.clean(absent_fields_warning(source, records));
     const auto is_same = [&](const std::string& line) { return line.starts_with(step.path) && line.find(warning) != std::string::npos; };
     if (!warning.empty() && std::ranges::none_of(report.warnings, is_same)) report.warnings.push_back(step.path + ": " + warning);
@@ -50,11 +50,11 @@ std::string field_expression(const core::watched_field& field) {
 }
 
 void note_switch_values(const core::endpoint_definition& choice, const std::string& default_path, try_report& report) {
-    const boost::json::value options = core::table_report::parse(choice.config);
+    const boost::json::value options = core::lenient::parse(choice.config);
     std::vector<core::watched_field> fields;
-    if (const std::string key = core::table_report::text(options, "metadata_key"); !key.empty()) fields.push_back({{{key}}, true});
-    for (const boost::json::value& rule : core::table_report::items(options, "when"))
-        add_fields_of(core::table_report::text(rule, "if"), fields);
+    if (const std::string key = core::lenient::text(options, "metadata_key"); !key.empty()) fields.push_back({{{key}}, true});
+    for (const boost::json::value& rule : core::lenient::items(options, "when"))
+        add_fields_of(core::lenient::text(rule, "if"), fields);
     std::vector<step_record*> unmatched;
     for (message_history& history : report.messages) {
         const auto record = std::ranges::find(history.steps, choice.path, &step_record::path);

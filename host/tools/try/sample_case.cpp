@@ -2,7 +2,7 @@
 
 #include "core/points/route_points.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "core/wall_time.hpp"
 #include "host/config/secret_file.hpp"
 #include "host/tools/test/mocks.hpp"
@@ -61,8 +61,8 @@ void add_replies(const try_options& options, const std::vector<std::string>& ask
 bool connects_by_itself(const core::point& point, const config::known_types& types) {
     const auto factory = point.role == core::point_role::step ? types.middlewares.find(point.type) : nullptr;
     if (!factory) return false;
-    const boost::json::value& traits = core::table_report::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
-    return core::table_report::member(traits, "connects") == true;
+    const boost::json::value& traits = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
+    return core::lenient::member(traits, "connects") == true;
 }
 
 void add_metadata_options(const try_options& options, written_message& message) {

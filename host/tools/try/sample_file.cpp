@@ -2,7 +2,7 @@
 
 #include "core/dead_letters.hpp"
 #include "core/expressions/json_document.hpp"
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/text_decoding.hpp"
 #include "host/tools/common/file_extension.hpp"
 #include "host/tools/test/passive_observer.hpp"
@@ -194,10 +194,10 @@ sample_content read_records(const try_options& options, const config::planned_ro
 }
 
 bool reads_json_lines(const config::planned_route& route) {
-    const boost::json::value input = core::table_report::parse(route.definition.input.config);
-    const std::string format = core::table_report::text(input, "format");
+    const boost::json::value input = core::lenient::parse(route.definition.input.config);
+    const std::string format = core::lenient::text(input, "format");
     if (!format.empty() || route.edition < 2 || route.definition.input.type != "file") return format == "jsonl";
-    std::string path = core::table_report::text(input, "path");
+    std::string path = core::lenient::text(input, "path");
     while (is_among(lower_case_extension(path), {".gz", ".zst", ".lz4", ".enc"})) path.resize(path.rfind('.'));
     return is_among(lower_case_extension(path), {".jsonl", ".ndjson"});
 }

@@ -1,8 +1,8 @@
 #include "host/tools/try/template_notes.hpp"
 
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
 #include "core/templates/renderer.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <mqb/base/url.hpp>
 
@@ -20,7 +20,7 @@ struct option_template {
 
 void collect_option_templates(const std::string& option, const boost::json::value& value, const boost::json::value& schema,
                               std::vector<option_template>& found) {
-    namespace lenient = core::table_report;
+    namespace lenient = core::lenient;
     if (value.is_object()) {
         for (const auto& member : value.get_object()) {
             const std::string key{member.key()};
@@ -71,7 +71,7 @@ void add_template_notes(const core::route_definition& route, const config::known
         const auto factory = catalogue.find_endpoint(endpoint.type);
         const boost::json::value& schema = core::parsed_schema(factory ? (*factory)->schema() : std::string_view{"{}"});
         std::vector<option_template> templates;
-        collect_option_templates({}, core::table_report::parse(endpoint.config), schema, templates);
+        collect_option_templates({}, core::lenient::parse(endpoint.config), schema, templates);
         for (const option_template& subject : templates) {
             note_option_template(endpoint.path, subject, secrets, report);
             if (subject.option == "url_from")

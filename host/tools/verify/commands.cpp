@@ -1,6 +1,6 @@
 #include "host/tools/verify/commands.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/logs/line_logger.hpp"
@@ -67,8 +67,8 @@ int verify_selected(const verify_options& options, const loaded_routes& loaded, 
 
 // A capture without a mirror is checked alone. So is one without markers, because a load route may take only some of its tables.
 std::vector<mirror_routes> mirrors_to_check(const config::planned_route& capture, const loaded_routes& loaded) try {
-    const boost::json::value options = core::table_report::parse(capture.definition.input.config);
-    if (!capture.has_mirror_output && core::table_report::member(options, "repair") != true) return {mirror_routes{&capture, &capture}};
+    const boost::json::value options = core::lenient::parse(capture.definition.input.config);
+    if (!capture.has_mirror_output && core::lenient::member(options, "repair") != true) return {mirror_routes{&capture, &capture}};
     return select_mirrors(loaded, {capture.definition.name});
 } catch (const verify_error&) { return {mirror_routes{&capture, &capture}}; }
 
@@ -79,12 +79,12 @@ void check_catalogs(const mirror_routes& mirror, const config::known_types& type
     side_instance instance{std::move(route), core::table_task::check, types, reported_already};
     while (!instance.has_ended()) {}
     const boost::json::value report = instance.report();
-    for (const boost::json::value& finding : core::table_report::items(report, "findings")) {
-        const std::string severity = core::table_report::text(finding, "severity");
+    for (const boost::json::value& finding : core::lenient::items(report, "findings")) {
+        const std::string severity = core::lenient::text(finding, "severity");
         std::vector<std::string>* texts = &result.notes;
         if (severity == "warning") texts = &result.warnings;
         if (severity == "error") texts = &result.obstacles;
-        std::string text = harmless(core::table_report::text(finding, "text"));
+        std::string text = harmless(core::lenient::text(finding, "text"));
         if (std::ranges::count(*texts, text) == 0) texts->push_back(std::move(text));
     }
 } catch (const verify_error& error) { result.notes.push_back(std::string{"the tables were not checked: "} + error.what()); }

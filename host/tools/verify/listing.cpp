@@ -1,6 +1,7 @@
 #include "host/tools/verify/listing.hpp"
 
 #include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/routes/report.hpp"
@@ -16,6 +17,7 @@
 
 namespace mqb::host {
 
+namespace lenient = core::lenient;
 namespace table_report = core::table_report;
 
 namespace {
@@ -24,12 +26,12 @@ constexpr std::array verified_counts{"rows", "missing", "extra", "different", "i
 
 // A report omits default values.
 std::string reported_word(const boost::json::value& object, std::string_view key, const char* standard) {
-    const std::string word = table_report::text(object, key);
+    const std::string word = lenient::text(object, key);
     return word.empty() ? standard : word;
 }
 
 const boost::json::array& listed_rows(const verified_table& table) {
-    return table_report::items(table_report::member(table.report, "result"), "listed");
+    return lenient::items(lenient::member(table.report, "result"), "listed");
 }
 
 std::string difference_lines(const verified_table& table, const scrubber& clean) {
@@ -38,9 +40,9 @@ std::string difference_lines(const verified_table& table, const scrubber& clean)
     const std::size_t shown = std::min(listed_rows(table).size(), max_lines);
     std::string lines;
     for (const boost::json::value& row : std::span{listed_rows(table).data(), shown}) {
-        std::string line = reported_word(row, "what", "missing") + ' ' + table_report::text(row, "key");
+        std::string line = reported_word(row, "what", "missing") + ' ' + lenient::text(row, "key");
         std::vector<std::string> columns;
-        for (const boost::json::value& column : table_report::items(row, "columns"))
+        for (const boost::json::value& column : lenient::items(row, "columns"))
             if (column.is_string()) columns.emplace_back(column.get_string());
         if (!columns.empty()) line += fmt::format(" in {}", fmt::join(columns, ", "));
         lines += fmt::format("{}: {}\n", name, harmless(line));
@@ -51,23 +53,23 @@ std::string difference_lines(const verified_table& table, const scrubber& clean)
     for (const boost::json::value& saved : table.saved)
         lines += fmt::format(
             "{}: {} rows are saved in {}\n  to put them back, in place of the rows with their keys: {}\n  to discard them: {}\n", name,
-            table_report::number(saved, "rows"), harmless(table_report::text(saved, "table")),
-            harmless(table_report::text(saved, "restore")), harmless(table_report::text(saved, "remove")));
+            lenient::number(saved, "rows"), harmless(lenient::text(saved, "table")),
+            harmless(lenient::text(saved, "restore")), harmless(lenient::text(saved, "remove")));
     return lines;
 }
 
 // The key is copied as text, because parsing would round its decimals.
 std::string difference_json(const boost::json::value& row) {
-    std::string key = table_report::text(row, "key");
-    if (!table_report::parse(key).is_object()) key = config::json_string(key);
+    std::string key = lenient::text(row, "key");
+    if (!lenient::parse(key).is_object()) key = config::json_string(key);
     return fmt::format(R"({{"what":{},"key":{},"columns":{}}})", config::json_string(reported_word(row, "what", "missing")), key,
-                       boost::json::serialize(table_report::items(row, "columns")));
+                       boost::json::serialize(lenient::items(row, "columns")));
 }
 
 std::string verified_table_json(const verified_table& table, const scrubber& clean) {
     std::string members;
     for (const char* const key : {"schema", "table", "target"})
-        members += fmt::format(R"("{}":{},)", key, config::json_string(table_report::text(table.report, key)));
+        members += fmt::format(R"("{}":{},)", key, config::json_string(lenient::text(table.report, key)));
     members +=
         fmt::format(R"("outcome":{},"reason":{},)", config::json_string(table.outcome), config::json_string(clean.clean(table.reason)));
     for (const char* const key : verified_counts) members += fmt::format(R"("{}":{},)", key, table.count(key));
@@ -88,19 +90,19 @@ std::string verdict_line(const verified_mirror& mirror) {
 }  // namespace
 
 verified_table::verified_table(boost::json::value entry) : report(std::move(entry)) {
-    const boost::json::value& result = table_report::member(report, "result");
+    const boost::json::value& result = lenient::member(report, "result");
     outcome = reported_word(result, "outcome", "unknown");
-    reason = table_report::text(result, "reason");
-    saved = table_report::items(result, "saved");
+    reason = lenient::text(result, "reason");
+    saved = lenient::items(result, "saved");
     if (outcome == "unknown" && reason.empty()) reason = reported_word(report, "reason", "the target has not compared it");
 }
 
 std::uint64_t verified_table::count(std::string_view key) const {
-    return table_report::number(table_report::member(report, "result"), key);
+    return lenient::number(lenient::member(report, "result"), key);
 }
 
 int verified_mirror::exit_code() const {
-    const auto is_error = [](const boost::json::value& finding) { return table_report::text(finding, "severity") == "error"; };
+    const auto is_error = [](const boost::json::value& finding) { return lenient::text(finding, "severity") == "error"; };
     if (!error.empty() || std::ranges::any_of(findings, is_error)) return exit_failed;
     if (std::ranges::count(tables, "different", &verified_table::outcome) != 0) return exit_different;
     return std::ranges::all_of(tables, &verified_table::ends_equal) ? exit_done : exit_failed;
@@ -118,7 +120,7 @@ std::string verification_text(const verified_mirror& mirror, const scrubber& cle
         details += difference_lines(table, clean);
     }
     for (const boost::json::value& finding : mirror.findings)
-        details += harmless(reported_word(finding, "severity", "note") + ": " + clean.clean(table_report::text(finding, "text"))) + '\n';
+        details += harmless(reported_word(finding, "severity", "note") + ": " + clean.clean(lenient::text(finding, "text"))) + '\n';
     return aligned(rows, 2) + details + verdict_line(mirror);
 }
 
@@ -132,7 +134,7 @@ std::string verification_json(const verified_mirror& mirror, const scrubber& cle
     boost::json::array findings;
     for (const boost::json::value& finding : mirror.findings)
         findings.push_back(boost::json::object{{"severity", reported_word(finding, "severity", "note")},
-                                               {"text", clean.clean(table_report::text(finding, "text"))}});
+                                               {"text", clean.clean(lenient::text(finding, "text"))}});
     return fmt::format(R"({{{},"tables":[{}],"findings":{}}})", members, fmt::join(tables, ","), boost::json::serialize(findings));
 }
 
@@ -156,9 +158,9 @@ void verify_progress::show(const std::string& text) {
 void verify_progress::show_tables(const std::string& text, const boost::json::value& report) {
     std::uint64_t read = 0;
     std::uint64_t expected = 0;
-    for (const boost::json::value& table : table_report::items(report, "tables")) {
-        read += table_report::number(table, "rows_read");
-        expected += std::max(table_report::number(table, "rows_read"), table_report::number(table, "rows_expected"));
+    for (const boost::json::value& table : lenient::items(report, "tables")) {
+        read += lenient::number(table, "rows_read");
+        expected += std::max(lenient::number(table, "rows_read"), lenient::number(table, "rows_expected"));
     }
     show(expected == 0 ? text : fmt::format("{}; read {} of about {} rows", text, read, expected));
 }

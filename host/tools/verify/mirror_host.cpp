@@ -1,6 +1,6 @@
 #include "host/tools/verify/mirror_host.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/server/admin/client.hpp"
 #include "host/server/admin/host_requests.hpp"
 #include "host/server/exit_code.hpp"
@@ -46,7 +46,7 @@ public:
         };
         boost::asio::post(routes_.control(), [this, request, respond] {
             if (routes_.is_stopping()) return;
-            if (core::table_report::text(request, "do") == "repair") return admin::request_repair(routes_, request, clean_, respond);
+            if (core::lenient::text(request, "do") == "repair") return admin::request_repair(routes_, request, clean_, respond);
             routes_.ask_lags([this, respond] { respond(status_json({}, routes_.reports(), clean_)); });
         });
         while (response.wait_for(std::chrono::milliseconds{50}) != std::future_status::ready) check_signals();
@@ -85,18 +85,18 @@ void mirror_host::check_signals() const {
 }
 
 boost::json::value mirror_host::ask(const boost::json::object& request) const {
-    if (own_) return core::table_report::parse(own_->ask(request));
+    if (own_) return core::lenient::parse(own_->ask(request));
     const auto response = admin::ask(context_.directory.socket_file(), boost::json::serialize(request), std::chrono::minutes{5});
     if (!response) throw verify_error{response.error().text};
     if (!*response) throw verify_error{why_nobody_answers(context_.directory)};
-    return core::table_report::parse(**response);
+    return core::lenient::parse(**response);
 }
 
 boost::json::value mirror_host::status_of(const std::string& route) const {
     boost::json::object request;
     request["do"] = "status";
     const boost::json::value response = ask(request);
-    const boost::json::value& status = core::table_report::member(core::table_report::member(response, "routes"), route);
+    const boost::json::value& status = core::lenient::member(core::lenient::member(response, "routes"), route);
     if (status.is_null()) throw verify_error{"the running host has no route \"" + route + "\"; reload it, or stop it"};
     return status;
 }

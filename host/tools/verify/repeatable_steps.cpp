@@ -3,8 +3,8 @@
 #include "core/expressions/program.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/parsed_schema.hpp"
-#include "core/route/table_report.hpp"
 #include "core/templates/text_template.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/tools/verify/mirror_plan.hpp"
 
 #include <fmt/format.h>
@@ -19,8 +19,8 @@ namespace {
 std::string comparison_role(const core::middleware_definition& step, const core::CustomMiddlewareFactory& types) {
     const auto factory = step.made_by ? step.made_by : types.find(step.type);
     if (!factory) return {};
-    const boost::json::value& traits = core::table_report::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
-    return core::table_report::text(traits, "in_comparison");
+    const boost::json::value& traits = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
+    return core::lenient::text(traits, "in_comparison");
 }
 
 // Such metadata differs between a change and the same row in a snapshot. An expression that also reads the row may ask for the operation,
@@ -57,7 +57,7 @@ std::string comparison_obstacle(const core::middleware_definition& step, const c
         if (!step.nested.empty()) return "it uses another endpoint or a store";
         return "it is not known to give the same result again, without side effects";
     }
-    const boost::json::value options = boost::json::array{core::table_report::parse(step.config), boost::json::string{step.when}};
+    const boost::json::value options = boost::json::array{core::lenient::parse(step.config), boost::json::string{step.when}};
     if (any_option_text(options, generates_values)) return "it uses the clock, a counter or a random value";
     if (any_option_text(options, depends_on_change)) return "it depends on the kind or the position of a change";
     return {};

@@ -1,6 +1,7 @@
 #include "host/tools/verify/route_waits.hpp"
 
 #include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <fmt/format.h>
 
@@ -9,6 +10,7 @@
 
 namespace mqb::host {
 
+namespace lenient = core::lenient;
 namespace table_report = core::table_report;
 
 namespace {
@@ -32,8 +34,8 @@ public:
     boost::json::value next() {
         std::this_thread::sleep_for(std::chrono::milliseconds{100});
         boost::json::value status = host_.status_of(route_);
-        const std::string state = table_report::text(status, "state");
-        const std::string cause = table_report::text(status, "cause");
+        const std::string state = lenient::text(status, "state");
+        const std::string cause = lenient::text(status, "cause");
         if ((state == "running" || state == "draining") && cause.empty()) limit_.renew();
         const bool is_halted = state == "paused" || state == "failed" || state == "stopped" || (state == "completed" && !may_complete_);
         if (!is_halted && !limit_.has_expired()) return status;
@@ -48,35 +50,35 @@ private:
     wait_limit limit_;
 };
 
-std::uint64_t backlog_in(const boost::json::value& status) { return table_report::number(table_report::member(status, "lag"), "messages"); }
+std::uint64_t backlog_in(const boost::json::value& status) { return lenient::number(lenient::member(status, "lag"), "messages"); }
 
 boost::json::value next_with_lag(route_watch& watch, const std::string& route) {
     for (const wait_limit limit; !limit.has_expired();) {
         boost::json::value status = watch.next();
-        if (table_report::member(table_report::member(status, "lag"), "messages").is_number()) return status;
+        if (lenient::member(lenient::member(status, "lag"), "messages").is_number()) return status;
     }
     throw verify_error{"the route " + route + " does not report its lag"};
 }
 
 std::map<std::string, boost::json::value> tables_by_name(const boost::json::value& report) {
     std::map<std::string, boost::json::value> tables;
-    for (const boost::json::value& table : table_report::items(report, "tables")) tables[table_report::name(table)] = table;
+    for (const boost::json::value& table : lenient::items(report, "tables")) tables[table_report::name(table)] = table;
     return tables;
 }
 
 // The ids of a table's passes grow, and a later pass does the work of one that it has replaced.
 bool has_result_of(const boost::json::value& table, const std::string& pass) {
-    return table_report::text(table_report::member(table, "result"), "pass") >= pass;
+    return lenient::text(lenient::member(table, "result"), "pass") >= pass;
 }
 
 std::string wait_reason(const std::string& name, const boost::json::value& table, const boost::json::value& target_status) {
-    const std::uint64_t in_flight = table_report::number(target_status, "in_flight");
+    const std::uint64_t in_flight = lenient::number(target_status, "in_flight");
     std::string text = "waiting for the target to compare and repair " + name;
-    if (!table_report::text(table, "pass").empty()) {
+    if (!lenient::text(table, "pass").empty()) {
         text = in_flight != 0 ? fmt::format("waiting for the steps and the target to take {} messages, to repair {}", in_flight, name)
                               : "waiting for the source to send " + name + ", which a lock or an open transaction can delay";
     }
-    const std::string reason = table_report::text(table, "reason");
+    const std::string reason = lenient::text(table, "reason");
     return reason.empty() ? text : text + " (" + reason + ')';
 }
 
@@ -86,14 +88,14 @@ std::map<std::string, std::string> schedule_passes(const mirror_host& host, rout
     for (const wait_limit limit; !limit.has_expired();) {
         capture.next();
         response = host.ask(request);
-        if (table_report::member(response, "is_transient") != true) break;
+        if (lenient::member(response, "is_transient") != true) break;
     }
-    if (const std::string error = table_report::text(response, "error"); !error.empty()) throw verify_error{"cannot repair: " + error};
+    if (const std::string error = lenient::text(response, "error"); !error.empty()) throw verify_error{"cannot repair: " + error};
     auto scheduled = tables_by_name(response);
     std::map<std::string, std::string> passes;
     for (const boost::json::value& table : request.at("tables").as_array()) {
         const std::string name = table_report::name(table);
-        if (std::string pass = table_report::text(scheduled[name], "pass"); !pass.empty()) passes[name] = std::move(pass);
+        if (std::string pass = lenient::text(scheduled[name], "pass"); !pass.empty()) passes[name] = std::move(pass);
     }
     return passes;
 }
@@ -106,10 +108,10 @@ void await_backlog(const mirror_host& host, const std::string& route, verify_pro
     route_watch watch{host, route};
     for (int round = 0; round < measurements; ++round) {
         boost::json::value status = next_with_lag(watch, route);
-        const std::uint64_t goal = table_report::number(status, "received") + backlog_in(status);
+        const std::uint64_t goal = lenient::number(status, "received") + backlog_in(status);
         for (;; status = next_with_lag(watch, route)) {
-            const std::uint64_t in_flight = table_report::number(status, "in_flight");
-            if (table_report::number(status, "received") >= goal + in_flight || backlog_in(status) + in_flight == 0) break;
+            const std::uint64_t in_flight = lenient::number(status, "in_flight");
+            if (lenient::number(status, "received") >= goal + in_flight || backlog_in(status) + in_flight == 0) break;
             progress.show(fmt::format("waiting for the route {}, which is {} messages behind", route, backlog_in(status) + in_flight));
         }
     }
@@ -117,8 +119,8 @@ void await_backlog(const mirror_host& host, const std::string& route, verify_pro
 
 void await_drain(const mirror_host& host, const std::string& route, verify_progress& progress) {
     route_watch watch{host, route, true};
-    for (boost::json::value status = watch.next(); table_report::text(status, "state") != "completed"; status = watch.next())
-        progress.show(fmt::format("draining the route {}: {} messages", route, table_report::number(status, "received")));
+    for (boost::json::value status = watch.next(); lenient::text(status, "state") != "completed"; status = watch.next())
+        progress.show(fmt::format("draining the route {}: {} messages", route, lenient::number(status, "received")));
 }
 
 std::map<std::string, boost::json::value> await_repair(const mirror_host& host, const mirror_routes& mirror,
@@ -138,15 +140,15 @@ std::map<std::string, boost::json::value> await_repair(const mirror_host& host, 
             if (has_result_of(sources[name], pass)) results.emplace(name, sources[name].at("result"));
             if (has_result_of(targets[name], pass)) results.emplace(name, targets[name].at("result"));
             if (results.contains(name)) continue;
-            if (!table_report::text(sources[name], "pass").empty()) limit.renew();
+            if (!lenient::text(sources[name], "pass").empty()) limit.renew();
             if (awaited.empty()) awaited = "; " + wait_reason(name, sources[name], target_status);
         }
         // The target delivers nothing while it compares a table.
-        const std::uint64_t delivered_before = std::exchange(delivered, table_report::number(target_status, "delivered"));
-        const bool is_target_busy = table_report::number(target_status, "in_flight") != 0 && delivered == delivered_before;
+        const std::uint64_t delivered_before = std::exchange(delivered, lenient::number(target_status, "delivered"));
+        const bool is_target_busy = lenient::number(target_status, "in_flight") != 0 && delivered == delivered_before;
         if (is_target_busy || (mirror.is_pair() && backlog_in(target_status) != 0)) limit.renew();
         const auto repaired =
-            std::ranges::count_if(results, [](const auto& entry) { return table_report::text(entry.second, "reason").empty(); });
+            std::ranges::count_if(results, [](const auto& entry) { return lenient::text(entry.second, "reason").empty(); });
         progress.show_tables(fmt::format("repaired {} of {} tables{}", repaired, passes.size(), awaited), source_status);
     }
     return results;

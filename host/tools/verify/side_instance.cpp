@@ -1,6 +1,6 @@
 #include "host/tools/verify/side_instance.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/tools/verify/mirror_plan.hpp"
 
@@ -55,6 +55,6 @@ bool side_instance::has_ended() {
     return is_over;
 }
 
-boost::json::value side_instance::report() const { return core::table_report::parse(monitor_->tables()); }
+boost::json::value side_instance::report() const { return core::lenient::parse(monitor_->tables()); }
 
 }  // namespace mqb::host

@@ -1,6 +1,7 @@
 #include "host/tools/verify/verification.hpp"
 
 #include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/tools/verify/route_waits.hpp"
 #include "host/tools/verify/side_instance.hpp"
 
@@ -10,12 +11,13 @@
 
 namespace mqb::host {
 
+namespace lenient = core::lenient;
 namespace table_report = core::table_report;
 
 namespace {
 
 void request_comparison(core::endpoint_definition& endpoint, const boost::json::object& request) {
-    boost::json::value options = table_report::parse(endpoint.config);
+    boost::json::value options = lenient::parse(endpoint.config);
     options.as_object()["comparison"] = request;
     endpoint.config = boost::json::serialize(options);
 }
@@ -27,7 +29,7 @@ public:
           comparison_(comparing_route(mirror, context.loaded.types)), host_(context), progress_(mirror.capture_name()) {}
 
     void run() {
-        const bool sends_markers = table_report::member(table_report::parse(comparison_.input.config), "repair") == true;
+        const bool sends_markers = lenient::member(lenient::parse(comparison_.input.config), "repair") == true;
         if (options_.repair && mirror_.is_pair() && !sends_markers)
             throw verify_error{"a repair through a broker needs `repair: true` on the capture, which keeps each table's messages in order"};
         if (options_.cut_over && !host_.is_running()) drain();
@@ -85,7 +87,7 @@ private:
         }
         const boost::json::value report = instance.report();
         std::vector<verified_table> tables;
-        for (const boost::json::value& entry : table_report::items(report, "tables")) {
+        for (const boost::json::value& entry : lenient::items(report, "tables")) {
             verified_table& table = tables.emplace_back(entry);
             if (doubt.empty() || table.outcome != "different") continue;
             table.outcome = "unknown";
@@ -139,7 +141,7 @@ private:
             }
             table = after;
             const boost::json::value& pass = passes[table_report::name(after.report)];
-            if (std::string refusal = table_report::text(pass, "reason"); !refusal.empty()) table.reason = std::move(refusal);
+            if (std::string refusal = lenient::text(pass, "reason"); !refusal.empty()) table.reason = std::move(refusal);
             if (pass.is_null() && table.reason.empty()) table.reason = "the route has not finished its repair; see `mqbridge status`";
         }
     }
@@ -174,7 +176,7 @@ private:
         side_instance instance{catalog_route(mirror_, context_.loaded.types), core::table_task::cut_over, context_.loaded.types,
                                context_.log};
         while (!instance.has_ended()) progress_.show("setting the sequences");
-        result_.findings = table_report::items(instance.report(), "findings");
+        result_.findings = lenient::items(instance.report(), "findings");
     }
 
     const mirror_routes& mirror_;

@@ -1,6 +1,6 @@
 #include "host/tools/watch/commands.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/tracing/trace_report.hpp"
@@ -16,24 +16,24 @@ namespace mqb::host {
 
 namespace {
 
-namespace fields = core::table_report;
+namespace lenient = core::lenient;
 
 void print_trace_row(std::string_view label, const std::string& text) {
     if (!text.empty()) std::cout << fmt::format("  {:<15} {}\n", label, harmless(text));
 }
 
 std::string trace_step(const boost::json::value& step) {
-    const std::string name = fields::text(step, "name");
-    return fmt::format("{} ({}{})", fields::text(step, "path"), fields::text(step, "type"),
+    const std::string name = lenient::text(step, "name");
+    return fmt::format("{} ({}{})", lenient::text(step, "path"), lenient::text(step, "type"),
                        name.empty() ? "" : fmt::format(" \"{}\"", name));
 }
 
 std::string trace_headline(const boost::json::value& entry) {
-    std::string line = fmt::format("{}  {}", fields::text(entry, "time"), fields::text(entry, "route"));
-    if (fields::member(entry, "replay") == true) line += " (replay)";
-    if (fields::member(entry, "part") == true) line += " (part)";
-    line += ": " + fields::text(entry, "outcome");
-    const boost::json::value& step = fields::member(entry, "step");
+    std::string line = fmt::format("{}  {}", lenient::text(entry, "time"), lenient::text(entry, "route"));
+    if (lenient::member(entry, "replay") == true) line += " (replay)";
+    if (lenient::member(entry, "part") == true) line += " (part)";
+    line += ": " + lenient::text(entry, "outcome");
+    const boost::json::value& step = lenient::member(entry, "step");
     return step.is_null() ? line : fmt::format("{} at {}", line, trace_step(step));
 }
 
@@ -41,59 +41,59 @@ std::string trace_position(const boost::json::value& position) {
     std::string line;
     if (!position.is_object()) return line;
     for (const auto& part : position.get_object())
-        line += fmt::format("{}{}={}", line.empty() ? "" : " ", part.key_c_str(), fields::text(position, part.key()));
+        line += fmt::format("{}{}={}", line.empty() ? "" : " ", part.key_c_str(), lenient::text(position, part.key()));
     return line;
 }
 
 void print_trace_destination(const boost::json::value& destination) {
-    const std::uint64_t delivered = fields::number(destination, "delivered");
-    const std::uint64_t failed = fields::number(destination, "failed");
-    std::string line = fields::text(destination, "type");
-    if (const std::string address = fields::text(destination, "address"); !address.empty()) line += ' ' + address;
-    line += fmt::format(" ({})", fields::text(destination, "path"));
+    const std::uint64_t delivered = lenient::number(destination, "delivered");
+    const std::uint64_t failed = lenient::number(destination, "failed");
+    std::string line = lenient::text(destination, "type");
+    if (const std::string address = lenient::text(destination, "address"); !address.empty()) line += ' ' + address;
+    line += fmt::format(" ({})", lenient::text(destination, "path"));
     if (delivered + failed > 1) line += fmt::format(": {} delivered, {} failed", delivered, failed);
     print_trace_row(delivered == 0 ? "failed to reach" : "delivered to", line);
 }
 
 void print_trace_entry(const boost::json::value& entry) {
     std::cout << harmless(trace_headline(entry)) << '\n';
-    print_trace_row("sender's id", fields::text(entry, "sender_id"));
-    print_trace_row("correlation id", fields::text(entry, "correlation_id"));
-    print_trace_row("key", fields::text(entry, "key"));
-    const bool is_shared = fields::member(entry, "shared_id") == true;
-    print_trace_row("id", fields::text(entry, "id") + (is_shared ? " (shared with another message in flight)" : ""));
-    print_trace_row("received", fmt::format("{} from {}", fields::text(entry, "received_at"), fields::text(entry, "source")));
-    print_trace_row("position", trace_position(fields::member(entry, "position")));
-    const bool is_redelivered = fields::number(entry, "delivery_count") > 1;
-    print_trace_row("attempts", fmt::format("{}{}", fields::number(entry, "attempts"), is_redelivered ? ", after a redelivery" : ""));
-    for (const boost::json::value& step : fields::items(entry, "passed_failures"))
+    print_trace_row("sender's id", lenient::text(entry, "sender_id"));
+    print_trace_row("correlation id", lenient::text(entry, "correlation_id"));
+    print_trace_row("key", lenient::text(entry, "key"));
+    const bool is_shared = lenient::member(entry, "shared_id") == true;
+    print_trace_row("id", lenient::text(entry, "id") + (is_shared ? " (shared with another message in flight)" : ""));
+    print_trace_row("received", fmt::format("{} from {}", lenient::text(entry, "received_at"), lenient::text(entry, "source")));
+    print_trace_row("position", trace_position(lenient::member(entry, "position")));
+    const bool is_redelivered = lenient::number(entry, "delivery_count") > 1;
+    print_trace_row("attempts", fmt::format("{}{}", lenient::number(entry, "attempts"), is_redelivered ? ", after a redelivery" : ""));
+    for (const boost::json::value& step : lenient::items(entry, "passed_failures"))
         print_trace_row("failed at", trace_step(step) + ", and was passed on");
-    for (const boost::json::value& destination : fields::items(entry, "destinations")) print_trace_destination(destination);
-    if (const boost::json::value& letter = fields::member(entry, "dead_letter"); !letter.is_null()) {
-        print_trace_row("error", fields::text(letter, "error"));
-        print_trace_row("dead letter", fmt::format("mqbridge dlq show {}", fields::number(letter, "id")));
+    for (const boost::json::value& destination : lenient::items(entry, "destinations")) print_trace_destination(destination);
+    if (const boost::json::value& letter = lenient::member(entry, "dead_letter"); !letter.is_null()) {
+        print_trace_row("error", lenient::text(letter, "error"));
+        print_trace_row("dead letter", fmt::format("mqbridge dlq show {}", lenient::number(letter, "id")));
     }
     std::cout << '\n';
 }
 
 void print_trace(const boost::json::value& report, const std::string& value, const std::string& route) {
-    for (const boost::json::value& entry : fields::items(report, "entries")) print_trace_entry(entry);
+    for (const boost::json::value& entry : lenient::items(report, "entries")) print_trace_entry(entry);
     const std::string scope = route.empty() ? "" : fmt::format(" of the route \"{}\"", harmless(route));
-    if (fields::items(report, "entries").empty())
+    if (lenient::items(report, "entries").empty())
         std::cout << fmt::format("No entry{} has the id or key \"{}\".\n", scope, harmless(value));
-    if (fields::member(report, "more") == true) std::cout << "Only the latest entries are shown.\n";
-    if (const std::string since = fields::text(report, "since"); !since.empty()) std::cout << "The journal begins at " << since << ".\n";
-    for (const boost::json::value& gap : fields::items(report, "gaps")) {
+    if (lenient::member(report, "more") == true) std::cout << "Only the latest entries are shown.\n";
+    if (const std::string since = lenient::text(report, "since"); !since.empty()) std::cout << "The journal begins at " << since << ".\n";
+    for (const boost::json::value& gap : lenient::items(report, "gaps")) {
         std::cout << "Entries may be missing";
         for (const char* const end : {"from", "until"})
-            if (const std::string time = fields::text(gap, end); !time.empty()) std::cout << ' ' << end << ' ' << time;
-        std::cout << ": " << harmless(fields::text(gap, "reason")) << ".\n";
+            if (const std::string time = lenient::text(gap, end); !time.empty()) std::cout << ' ' << end << ' ' << time;
+        std::cout << ": " << harmless(lenient::text(gap, "reason")) << ".\n";
     }
 }
 
 void print_other_routes(const boost::json::value& report) {
     std::set<std::string> routes;
-    for (const boost::json::value& entry : fields::items(report, "entries")) routes.insert(harmless(fields::text(entry, "route")));
+    for (const boost::json::value& entry : lenient::items(report, "entries")) routes.insert(harmless(lenient::text(entry, "route")));
     if (!routes.empty()) std::cout << fmt::format("Other routes have entries for it: {}.\n", fmt::join(routes, ", "));
 }
 
@@ -116,17 +116,17 @@ int trace_message(const trace_options& options) {
     state::set_process_server(*server);
 
     const std::string text = trace_report(*path, options.value, options.route, clean);
-    const boost::json::value report = fields::parse(text);
-    if (const std::string error = fields::text(report, "error"); !error.empty()) return fail(error, exit_bad_input);
+    const boost::json::value report = lenient::parse(text);
+    if (const std::string error = lenient::text(report, "error"); !error.empty()) return fail(error, exit_bad_input);
     if (options.json) std::cout << text << '\n';
-    if (fields::member(report, "enabled") != true)
+    if (lenient::member(report, "enabled") != true)
         return fail(path->string() +
                         " has no journal; add `journal: {}` at the top level of the route file. "
                         "`mqbridge dlq list --search` finds dead letters without it",
                     exit_failed);
     if (!options.json) print_trace(report, clean.clean(options.value), options.route);
-    if (!fields::items(report, "entries").empty()) return exit_done;
-    if (!options.json && !options.route.empty()) print_other_routes(fields::parse(trace_report(*path, options.value, {}, clean)));
+    if (!lenient::items(report, "entries").empty()) return exit_done;
+    if (!options.json && !options.route.empty()) print_other_routes(lenient::parse(trace_report(*path, options.value, {}, clean)));
     return exit_failed;
 }
 
