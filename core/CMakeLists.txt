@@ -40,6 +40,7 @@ add_library(mqb_engine STATIC
     reconnect/reconnecting_publisher.cpp
     reconnect/reconnecting_store.cpp
     reconnect/source_activity.cpp
+    route/component_description.cpp
     route/component_traits.cpp
     route/crossing_publisher.cpp
     route/dead_letter_expiry.cpp
@@ -303,7 +304,7 @@ mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/
     expressions/golden_test.cpp expressions/json_document_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
 mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
-mqb_add_test(core_route_chain LABEL unit SOURCES route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_route_chain LABEL unit SOURCES route/component_description_test.cpp route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_structural SINGLE_THREADED LABEL unit SOURCES structural/branching_test.cpp structural/fanin_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
     structural/switch_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit

@@ -1,8 +1,8 @@
 #include "core/route/component_traits.hpp"
 
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
+#include "core/text/lenient_json.hpp"
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
@@ -37,122 +37,84 @@ constexpr std::string_view released_channel =
 constexpr auto released_endpoints = std::to_array<released_traits>({{"memory", released_channel}, {"stream_buffer", released_channel}});
 constexpr auto released_stores = std::to_array<released_traits>({{"memory", R"({"in_memory": true})"}});
 
-boost::json::object object_in(std::string_view json) {
-    boost::system::error_code invalid;
-    boost::json::value parsed = boost::json::parse(json, invalid);
-    return parsed.is_object() ? std::move(parsed.get_object()) : boost::json::object{};
+bool has_options(const boost::json::value& expected, std::string_view config) {
+    const boost::json::value options = lenient::parse(config);
+    return expected.is_object() && std::ranges::all_of(expected.get_object(), [&](const boost::json::key_value_pair& option) {
+               const boost::json::value* const actual = options.is_object() ? options.get_object().if_contains(option.key()) : nullptr;
+               return actual != nullptr && *actual == option.value();
+           });
 }
 
-boost::json::object declared_traits(std::string_view type, std::string_view schema, std::span<const released_traits> released) {
-    if (const boost::json::object* const keywords = parsed_schema(schema).if_object()) {
-        const boost::json::value* const traits = keywords->if_contains("x-mqb-traits");
-        if (traits != nullptr && traits->is_object()) return traits->get_object();
-    }
+bool condition_holds(const boost::json::value& condition, std::string_view config) {
+    if (!condition.is_object()) return condition == true;
+    const boost::json::value* const required = condition.get_object().if_contains("if");
+    const boost::json::value* const excluded = condition.get_object().if_contains("unless");
+    return (required == nullptr || has_options(*required, config)) && (excluded == nullptr || !has_options(*excluded, config));
+}
+
+component_traits traits_for(std::string_view type, const component_description& description, std::span<const released_traits> released,
+                            std::string_view config) {
+    if (description.written_traits) return read_traits(*description.written_traits, config);
     const auto entry = std::ranges::find(released, type, &released_traits::type);
-    return entry == released.end() ? boost::json::object{} : object_in(entry->traits);
-}
-
-// A trait whose value has the wrong type counts as absent, like an unknown keyword.
-class trait_reader {
-public:
-    trait_reader(boost::json::object traits, std::string_view config) : traits_(std::move(traits)), config_(config) {}
-
-    [[nodiscard]] std::string text(std::string_view key) const {
-        const boost::json::value* const trait = traits_.if_contains(key);
-        return trait != nullptr && trait->is_string() ? std::string{trait->get_string()} : std::string{};
-    }
-
-    [[nodiscard]] std::string object_text(std::string_view key) const {
-        const boost::json::value* const trait = traits_.if_contains(key);
-        return trait != nullptr && trait->is_object() ? boost::json::serialize(*trait) : std::string{};
-    }
-
-    [[nodiscard]] bool holds(std::string_view key) const {
-        const boost::json::value* const trait = traits_.if_contains(key);
-        if (trait == nullptr || !trait->is_object()) return trait != nullptr && *trait == true;
-        const boost::json::value* const required = trait->get_object().if_contains("if");
-        const boost::json::value* const excluded = trait->get_object().if_contains("unless");
-        return (required == nullptr || has_options(*required)) && (excluded == nullptr || !has_options(*excluded));
-    }
-
-private:
-    [[nodiscard]] bool has_options(const boost::json::value& expected) const {
-        const boost::json::object options = object_in(config_);
-        return expected.is_object() && std::ranges::all_of(expected.get_object(), [&](const boost::json::key_value_pair& option) {
-                   const boost::json::value* const actual = options.if_contains(option.key());
-                   return actual != nullptr && *actual == option.value();
-               });
-    }
-
-    boost::json::object traits_;
-    std::string_view config_;
-};
-
-component_traits read_traits(boost::json::object declared, std::string_view config) {
-    const trait_reader reader{std::move(declared), config};
-    component_traits traits;
-    traits.sides_differ = reader.text("sides_differ");
-    traits.warning = reader.text("warning");
-    traits.keeps_payload = reader.holds("keeps_payload");
-    traits.filters = reader.holds("filters");
-    traits.transforms = reader.holds("transforms");
-    if (const std::string option = reader.text("enriches"); !option.empty() || reader.holds("enriches")) traits.enriches = option;
-    traits.writes_metadata = reader.holds("writes_metadata");
-    traits.splits = reader.holds("splits");
-    traits.retries = reader.holds("retries");
-    traits.takes_failures = reader.holds("takes_failures");
-    traits.counts = reader.holds("counts");
-    traits.single_writer = reader.holds("single_writer");
-    traits.holds_windows = reader.holds("holds_windows");
-    traits.replay_options = reader.object_text("replay_options");
-    traits.id_option = reader.text("id_option");
-    traits.lease_option = reader.text("lease_option");
-    traits.process_scope_option = reader.text("process_scope_option");
-    traits.holds_messages = reader.holds("holds_messages");
-    traits.refuses_when = reader.text("refuses_when");
-    traits.refuses_on_error = reader.text("refuses_on_error");
-    traits.in_memory = reader.holds("in_memory");
-    traits.channel_option = reader.text("channel_option");
-    traits.channel_scheme = reader.text("channel_scheme");
-    traits.broadcasts = reader.holds("broadcasts");
-    traits.pair_option = reader.text("pair_option");
-    return traits;
+    return entry == released.end() ? component_traits{} : read_traits(lenient::parse(entry->traits), config);
 }
 
 }  // namespace
 
+component_traits read_traits(const boost::json::value& written, std::string_view config) {
+    const auto holds = [&](std::string_view key) { return condition_holds(lenient::member(written, key), config); };
+    const auto is_true = [&](std::string_view key) { return lenient::member(written, key) == true; };
+    const auto text = [&](std::string_view key) { return lenient::text(written, key); };
+    component_traits traits;
+    traits.sides_differ = text("sides_differ");
+    traits.warning = text("warning");
+    traits.keeps_payload = holds("keeps_payload");
+    traits.filters = holds("filters");
+    traits.transforms = holds("transforms");
+    if (const std::string option = text("enriches"); !option.empty() || holds("enriches")) traits.enriches = option;
+    traits.writes_metadata = holds("writes_metadata");
+    traits.splits = holds("splits");
+    traits.retries = holds("retries");
+    traits.takes_failures = holds("takes_failures");
+    traits.counts = holds("counts");
+    traits.single_writer = holds("single_writer");
+    traits.holds_windows = holds("holds_windows");
+    if (const boost::json::value& options = lenient::member(written, "replay_options"); options.is_object())
+        traits.replay_options = boost::json::serialize(options);
+    traits.id_option = text("id_option");
+    traits.lease_option = text("lease_option");
+    traits.process_scope_option = text("process_scope_option");
+    traits.holds_messages = holds("holds_messages");
+    traits.refuses_when = text("refuses_when");
+    traits.refuses_on_error = text("refuses_on_error");
+    traits.takes_span_attributes = is_true("takes_span_attributes");
+    traits.connects = is_true("connects");
+    traits.in_comparison = text("in_comparison");
+    traits.in_memory = holds("in_memory");
+    traits.channel_option = text("channel_option");
+    traits.channel_scheme = text("channel_scheme");
+    traits.broadcasts = holds("broadcasts");
+    traits.pair_option = text("pair_option");
+    if (lenient::member(written, "forwards").is_array()) traits.forwards = lenient::texts(written, "forwards");
+    traits.uses_state_directory = is_true("uses_state_directory");
+    return traits;
+}
+
 component_traits step_traits(std::string_view type, const CustomMiddlewareFactory& types) {
-    const auto factory = types.find(type);
-    return read_traits(declared_traits(type, factory ? factory->schema() : "", released_steps), "{}");
+    return traits_for(type, description_of(types.find(type)), released_steps, "{}");
 }
 
 component_traits step_traits(const middleware_definition& step, const CustomMiddlewareFactory& types) {
     const auto factory = step.made_by ? step.made_by : types.find(step.type);
-    return read_traits(declared_traits(step.type, factory ? factory->schema() : "", released_steps), step.config);
+    return traits_for(step.type, description_of(factory), released_steps, step.config);
 }
 
 component_traits endpoint_traits(const endpoint_definition& endpoint, const CustomEndpointFactory& types) {
-    const auto factory = types.find(endpoint.type);
-    return read_traits(declared_traits(endpoint.type, factory ? factory->schema() : "", released_endpoints), endpoint.config);
+    return traits_for(endpoint.type, description_of(types.find(endpoint.type)), released_endpoints, endpoint.config);
 }
 
 component_traits store_traits(const endpoint_definition& store, const store_factory& factory) {
-    return read_traits(declared_traits(store.type, factory.schema(), released_stores), store.config);
-}
-
-std::optional<std::uint64_t> declared_duration_ms(const endpoint_definition& endpoint, const CustomEndpointFactory& types,
-                                                  const std::string& key) {
-    std::optional<std::uint64_t> longest;
-    for (const nested_definition& part : endpoint.nested)
-        if (!part.store) longest = std::max(longest, declared_duration_ms(part.endpoint, types, key));
-    const auto factory = types.find(endpoint.type);
-    boost::system::error_code absent;
-    const boost::json::value* const name = parsed_schema(factory ? factory->schema() : "").find_pointer("/x-mqb-surface/" + key, absent);
-    if (name == nullptr || !name->is_string()) return longest;
-    const boost::json::object options = object_in(endpoint.config);
-    const boost::json::value* const value = options.if_contains(name->get_string());
-    if (value == nullptr || !value->is_int64()) return longest;
-    return value->get_int64() * (name->get_string().ends_with("_seconds") ? 1000 : 1);
+    return traits_for(store.type, description_of(factory.schema()), released_stores, store.config);
 }
 
 }  // namespace mqb::core

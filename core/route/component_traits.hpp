@@ -3,9 +3,12 @@
 
 #include "core/route.hpp"
 
+#include <boost/json/value.hpp>
+
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace mqb::core {
 
@@ -31,6 +34,9 @@ struct component_traits {
     std::string process_scope_option;
     bool holds_messages = false;
     std::string refuses_when, refuses_on_error;  // why; empty if it takes the key
+    bool takes_span_attributes = false;
+    bool connects = false;
+    std::string in_comparison;  // "apply", "omit" or empty
 
     // Of a step or a store.
     bool in_memory = false;
@@ -40,7 +46,12 @@ struct component_traits {
     std::string channel_scheme;
     bool broadcasts = false;
     std::string pair_option;
+    std::optional<std::vector<std::string>> forwards;
+    bool uses_state_directory = false;
 };
+
+// Evaluates the conditions in the value of the keyword for these options.
+[[nodiscard]] component_traits read_traits(const boost::json::value& written, std::string_view config);
 
 // A type that is not in the registry, or whose schema lacks the keyword, has the traits of the released plugin of that name, if any.
 // Without a configuration, conditions see no options.
@@ -48,9 +59,5 @@ struct component_traits {
 [[nodiscard]] component_traits step_traits(const middleware_definition& step, const CustomMiddlewareFactory& types);
 [[nodiscard]] component_traits endpoint_traits(const endpoint_definition& endpoint, const CustomEndpointFactory& types);
 [[nodiscard]] component_traits store_traits(const endpoint_definition& store, const store_factory& factory);
-
-// The value of the duration option that this key of the endpoint's surface names. Of nested endpoints, the longest.
-[[nodiscard]] std::optional<std::uint64_t> declared_duration_ms(const endpoint_definition& endpoint, const CustomEndpointFactory& types,
-                                                                const std::string& key);
 
 }  // namespace mqb::core

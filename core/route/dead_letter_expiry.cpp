@@ -2,9 +2,10 @@
 
 #include "core/metadata_entries.hpp"
 #include "core/metadata_time.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
-#include "core/route/parsed_schema.hpp"
 #include "core/route/screening_publisher.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -23,22 +24,15 @@ void add_expiry_key(std::vector<std::string>& keys, std::string_view key) {
 }
 
 void add_declared_expiry_keys(std::vector<std::string>& keys, const std::shared_ptr<endpoint_factory>& factory) {
-    if (!factory) return;
-    boost::system::error_code absent;
-    const boost::json::value* const declared = parsed_schema(factory->schema()).find_pointer("/x-mqb-surface/expiry_keys", absent);
-    if (declared == nullptr || !declared->is_array()) return;
-    for (const boost::json::value& key : declared->get_array())
-        if (key.is_string()) add_expiry_key(keys, key.get_string());
+    for (const std::string& key : description_of(factory).expiry_keys) add_expiry_key(keys, key);
 }
 
 bool makes_exact_copies(const endpoint_definition& output, const std::shared_ptr<endpoint_factory>& factory) {
-    if (!factory) return false;
-    boost::system::error_code absent;
-    const boost::json::value* const name = parsed_schema(factory->schema()).find_pointer("/x-mqb-surface/exact_copy_option", absent);
-    if (name == nullptr || !name->is_string()) return false;
-    const boost::json::value options = boost::json::parse(output.config, absent);
-    const boost::json::value* const option = options.is_object() ? options.get_object().if_contains(name->get_string()) : nullptr;
-    return option != nullptr && !option->is_null() && *option != false;
+    const std::string& name = description_of(factory).exact_copy_option;
+    if (name.empty()) return false;
+    const boost::json::value options = lenient::parse(output.config);
+    const boost::json::value& option = lenient::member(options, name);
+    return !option.is_null() && option != false;
 }
 
 // Applications also use the two standard names for headers of their own.

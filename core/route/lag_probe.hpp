@@ -4,7 +4,7 @@
 
 #include "core/reconnect/reconnecting_consumer.hpp"
 #include "core/route.hpp"
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <boost/json/serialize.hpp>
@@ -15,11 +15,10 @@
 namespace mqb::core {
 
 // Whether each option in `allowed` has one of the values listed there. An absent option is null.
-inline bool has_allowed_values(const boost::json::value& options, const boost::json::value& allowed) {
-    if (!allowed.is_object()) return true;
-    return std::ranges::all_of(allowed.get_object(), [&](const boost::json::key_value_pair& option) {
-        const boost::json::array& values = lenient::items(allowed, option.key_c_str());
-        return std::find(values.begin(), values.end(), lenient::member(options, option.key_c_str())) != values.end();
+inline bool has_allowed_values(const boost::json::value& options, const boost::json::object& allowed) {
+    return std::ranges::all_of(allowed, [&](const boost::json::key_value_pair& option) {
+        const boost::json::array* const values = option.value().if_array();
+        return values != nullptr && std::find(values->begin(), values->end(), lenient::member(options, option.key())) != values->end();
     });
 }
 
@@ -29,17 +28,14 @@ inline std::optional<endpoint_definition> lag_probe_of(const route_definition& r
     if (route.drain || route.connect_only || route.requires_exactly_once) return std::nullopt;
     const auto factory = types.find(route.input.type);
     if (!factory || !of_input.has(promises::keeps_position) || !route.input.nested.empty()) return std::nullopt;
-    const boost::json::value& surface = lenient::member(parsed_schema(factory->schema()), "x-mqb-surface");
     boost::json::value options = lenient::parse(route.input.config);
-    for (const boost::json::value& rule : lenient::items(surface, "early_lag")) {
-        if (!options.is_object() || !has_allowed_values(options, lenient::member(rule, "if"))) continue;
-        if (const boost::json::object* const changes = lenient::member(rule, "set").if_object()) {
-            for (const boost::json::key_value_pair& change : *changes) {
-                if (change.value().is_null())
-                    options.get_object().erase(change.key());
-                else
-                    options.get_object()[change.key()] = change.value();
-            }
+    for (const component_description::lag_rule& rule : description_of(factory).early_lag) {
+        if (!options.is_object() || !has_allowed_values(options, rule.allowed)) continue;
+        for (const boost::json::key_value_pair& change : rule.changes) {
+            if (change.value().is_null())
+                options.get_object().erase(change.key());
+            else
+                options.get_object()[change.key()] = change.value();
         }
         endpoint_definition input = route.input;
         input.config = boost::json::serialize(options);

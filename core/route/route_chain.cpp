@@ -3,6 +3,7 @@
 #include "core/limits/chain_probes.hpp"
 #include "core/points/route_points.hpp"
 #include "core/reconnect/isolating_publisher.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/dead_letter_expiry.hpp"
 #include "core/route/message_expiry.hpp"
@@ -351,7 +352,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
         *leaf = std::make_unique<request_deadlines>(std::move(*leaf), parts.clock);
     if (e.nested.empty()) *leaf = with_isolation(std::move(*leaf), *promised, parts);
     if (is_destination_of(parts.definition.output, e))
-        if (const auto max_age_ms = declared_duration_ms(parts.definition.input, parts.endpoints, "max_age_option"))
+        if (const auto max_age_ms = declared_duration_ms(parts.definition.input, parts.endpoints, &component_description::max_age_option))
             *leaf = std::make_unique<message_expiry>(std::move(*leaf), *max_age_ms, parts.clock);
     auto link = std::make_unique<reconnecting_publisher>(
         std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));

@@ -1,7 +1,7 @@
 #include "core/route/route_tasks.hpp"
 
 #include "core/middlewares/config_fields.hpp"
-#include "core/route/final_commit.hpp"
+#include "core/route/component_description.hpp"
 
 #include <algorithm>
 

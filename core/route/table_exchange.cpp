@@ -1,6 +1,6 @@
 #include "core/route/table_exchange.hpp"
 
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/table_report.hpp"
 #include "core/text/lenient_json.hpp"
 
@@ -17,10 +17,7 @@ table_exchange::table_exchange(const route_definition& route, const route_enviro
 }
 
 bool table_exchange::takes_part(const endpoint_definition& endpoint) const {
-    const auto factory = endpoints_.find(endpoint.type);
-    if (!factory) return false;
-    const boost::json::value& options = lenient::member(parsed_schema(factory->schema()), "properties");
-    return lenient::member(options, "repair").is_object();
+    return description_of(endpoints_.find(endpoint.type)).answers_tables;
 }
 
 bool table_exchange::has_participants() const {

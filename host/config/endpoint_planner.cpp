@@ -345,7 +345,7 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given) 
         const int number = ++stores_[given.store];
         table = "mqb_" + given.store + (number == 1 ? "" : std::to_string(number)) + '_' + route_;
     }
-    if (const auto schema = schema_of(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
+    if (const auto schema = read_schema(factory->schema())) what.config = fields_of_store(what, **schema, table, to_);
     const node_ptr written = what.config;
     const std::size_t listed = out_.inventory.size();
     resolver_.resolve(what, factory->schema(), core::consumer_side);
@@ -427,7 +427,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         out_.is_complete = false;
         return "{}";
     }
-    const auto schema = schema_of(schema_text);
+    const auto schema = read_schema(schema_text);
     if (!schema) {
         break_route('"' + what.type + "\": " + schema.error().text);
         return "{}";
@@ -461,14 +461,14 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
 }
 
 void endpoint_planner::note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain) {
-    const auto schema = schema_of(schema_text);
+    const auto schema = read_schema(schema_text);
     if (!schema || chain.empty()) return;
     const std::string cause = loss_cause(what.config ? *what.config : node{}, **schema, which);
     chain.front().loss_cause = what.edition == 1 || cause.empty() ? cause : with_common_names(cause, **schema, which);
 }
 
 void endpoint_planner::note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path) {
-    const auto schema = schema_of(schema_text);
+    const auto schema = read_schema(schema_text);
     if (!schema || wanted_) return;
     const node options = what.config ? *what.config : node{};
     for (const std::string& note : limit_notes(options, **schema, which)) out_.limits.push_back(path + '.' + what.type + ": " + note);
@@ -486,7 +486,7 @@ void endpoint_planner::note_uses(const typed_config& what, core::side which) {
 void endpoint_planner::note_address(const typed_config& what, std::string_view schema_text, const answered& endpoint, core::side which) {
     if (wanted_ || !is_enabled_ || route_.empty() || endpoint.chain.empty()) return;
     if (which == core::publisher_side && endpoint.chain.back().has.has(core::promises::responds)) return;
-    const auto schema = schema_of(schema_text);
+    const auto schema = read_schema(schema_text);
     auto address = schema ? address_of(**schema, endpoint.definition.config, route_) : std::nullopt;
     if (!address) return;
     address->which = which;

@@ -112,7 +112,6 @@ private:
                                   const reasons& missing, const char* kind, std::set<std::string> type_names::*wanted);
     std::string config(const typed_config& what, const std::string& referrer, std::string_view schema_text, std::uint32_t sides,
                        core::side which);
-    core::result<std::shared_ptr<const schema>> schema_of(std::string_view text) { return resolver_.schema_of(text); }
     void note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain);
     void note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path);
     void note_uses(const typed_config& what, core::side which);

@@ -1,7 +1,6 @@
 #include "host/config/forwarding.hpp"
 
-#include "core/route/parsed_schema.hpp"
-#include "core/text/lenient_json.hpp"
+#include "core/route/component_description.hpp"
 #include "host/config/editions/option_tree.hpp"
 #include "host/config/endpoint_planner.hpp"
 
@@ -43,16 +42,12 @@ route_shape inherited_by_forwarder(const route_shape& feeder, const planned_ends
 std::optional<forwarded_output> take_forwarding(typed_config& output, std::string_view schema_text, findings& found) {
     const entry* const target = output.config ? output.config->find("to") : nullptr;
     if (target == nullptr) return std::nullopt;
-    const boost::json::value& traits = core::lenient::member(core::parsed_schema(schema_text), "x-mqb-traits");
-    const boost::json::array* const shared = core::lenient::member(traits, "forwards").if_array();
-    if (shared == nullptr) return std::nullopt;
+    const auto& shared = core::description_of(schema_text).traits.forwards;
+    if (!shared) return std::nullopt;
 
     forwarded_output forwarded{output, *target, forwarder_suffix(output, found)};
     auto reader = std::make_shared<node>(*output.config);
-    std::erase_if(reader->entries, [&](const entry& option) {
-        const boost::json::value key(option.key.c_str());
-        return std::find(shared->begin(), shared->end(), key) == shared->end();
-    });
+    std::erase_if(reader->entries, [&](const entry& option) { return std::ranges::find(*shared, option.key) == shared->end(); });
     reader->entries.push_back({"follows_writer", output.at, node_of_json(boost::json::value(true), output.at)});
     forwarded.reader.config = std::move(reader);
 

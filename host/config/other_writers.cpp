@@ -1,6 +1,6 @@
 #include "host/config/other_writers.hpp"
 
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/option_text.hpp"
 #include "host/config/shared_positions.hpp"
@@ -45,10 +45,8 @@ bool names_table(const core::route_definition& mirror, const std::string& table)
 void name_other_writers(planned_route& mirror, const route_shape& shape, const std::vector<planned_route>& routes, const known_types& types,
                         findings& found) {
     core::endpoint_definition& output = mirror.definition.output;
-    const auto factory = types.endpoints.find(output.type);
-    if (!mirror.is_enabled || !mirror.has_mirror_output || !factory) return;
-    const boost::json::value& properties = core::lenient::member(core::parsed_schema(factory->schema()), "properties");
-    if (core::lenient::member(properties, "other_writers").is_null()) return;
+    if (!mirror.is_enabled || !mirror.has_mirror_output) return;
+    if (!core::description_of(types.endpoints.find(output.type)).options().contains("other_writers")) return;
     const bool has_template = option_text(output.config, "table").find("${") != std::string::npos;
     boost::json::array writers;
     for (const planned_route& other : routes) {

@@ -1,8 +1,8 @@
 #include "host/config/plan.hpp"
 
 #include "core/expressions/date_precision.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
-#include "core/route/parsed_schema.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/declared_ids.hpp"
@@ -81,7 +81,7 @@ void warn_of_late_events(const route_shape& route, const core::endpoint_definiti
     const boost::json::string* const lateness = core::lenient::member(options, "allowed_lateness").if_string();
     const bool has_event_time = core::lenient::member(options, "time").is_string();
     if (lateness == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
-    const auto delay_ms = static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, "redelivery_option").value_or(0));
+    const auto delay_ms = static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, &core::component_description::redelivery_option).value_or(0));
     if (delay_ms == 0 || core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;
     const char* const order = source.has.has(core::promises::orders_on_request) ? "add require: [ordered], or " : "";
     to.warning(route.at, joined(route.path, window->path),
@@ -199,10 +199,8 @@ void warn_of_responses(const planned_ends& ends, findings& to) {
 // Returns null unless a held_default rule of the option's schema applies to these options.
 const boost::json::value* held_default_of(const boost::json::value& option, const boost::json::object& options) {
     boost::system::error_code absent;
-    const boost::json::value* const rules = option.find_pointer("/x-mqb-warnings", absent);
-    if (rules == nullptr || !rules->is_array()) return nullptr;
     const auto is_given = [&](const boost::json::value& name) { return name.is_string() && options.contains(name.get_string()); };
-    for (const boost::json::value& rule : rules->get_array()) {
+    for (const boost::json::value& rule : core::lenient::items(option, "x-mqb-warnings")) {
         const boost::json::value* const others = rule.find_pointer("/without", absent);
         if (others != nullptr && (others->is_array() ? std::ranges::any_of(others->get_array(), is_given) : is_given(*others))) continue;
         if (const boost::json::value* const value = rule.find_pointer("/held_default", absent)) return value;
@@ -213,14 +211,9 @@ const boost::json::value* held_default_of(const boost::json::value& option, cons
 void apply_held_defaults(core::endpoint_definition& input, const known_types& types) {
     for (core::nested_definition& nested : input.nested)
         if (!nested.store) apply_held_defaults(nested.endpoint, types);
-    const auto factory = types.endpoints.find(input.type);
-    if (!factory) return;
-    boost::system::error_code invalid;
-    const boost::json::value& description = core::parsed_schema(factory->schema());
-    const boost::json::value* const properties = description.find_pointer("/properties", invalid);
-    boost::json::value options = boost::json::parse(input.config, invalid);
-    if (properties == nullptr || !properties->is_object() || !options.is_object()) return;
-    for (const auto& option : properties->get_object()) {
+    boost::json::value options = core::lenient::parse(input.config);
+    if (!options.is_object()) return;
+    for (const auto& option : core::description_of(types.endpoints.find(input.type)).options()) {
         const boost::json::value* const value = held_default_of(option.value(), options.get_object());
         if (value != nullptr && options.get_object().emplace(option.key(), *value).second) input.config = boost::json::serialize(options);
     }

@@ -8,6 +8,8 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <map>
+#include <mutex>
 #include <charconv>
 #include <stdexcept>
 
@@ -225,6 +227,13 @@ schema read(const json::value& from) {
     return to;
 }
 
+core::result<std::shared_ptr<const schema>> read_schema_text(std::string_view text) {
+    try {
+        if (text.empty()) text = "{}";
+        return std::make_shared<const schema>(read(json::parse({text.data(), text.size()})));
+    } catch (const std::exception& e) { return core::failure{core::status::bad_config, std::string{"its schema is invalid: "} + e.what()}; }
+}
+
 }  // namespace
 
 const property* schema::find(std::string_view key) const noexcept {
@@ -254,10 +263,12 @@ std::string schema::type_text() const {
 }
 
 core::result<std::shared_ptr<const schema>> read_schema(std::string_view text) {
-    try {
-        if (text.empty()) text = "{}";
-        return std::make_shared<const schema>(read(json::parse({text.data(), text.size()})));
-    } catch (const std::exception& e) { return core::failure{core::status::bad_config, std::string{"its schema is invalid: "} + e.what()}; }
+    // Recursive, because a surface contains schemas. Never destroyed, because a thread may outlive main.
+    static std::recursive_mutex mutex;
+    static auto& schemas = *new std::map<std::string, core::result<std::shared_ptr<const schema>>, std::less<>>;
+    const std::scoped_lock lock{mutex};
+    if (const auto known = schemas.find(text); known != schemas.end()) return known->second;
+    return schemas.emplace(text, read_schema_text(text)).first->second;
 }
 
 }  // namespace mqb::config

@@ -127,6 +127,7 @@ struct property {
 };
 
 // Fails where the text is not a JSON object or a keyword has a value of a wrong type.
+// Equal texts give the same object, which lives as long as the process. Any thread.
 [[nodiscard]] core::result<std::shared_ptr<const schema>> read_schema(std::string_view text);
 
 }  // namespace mqb::config

@@ -1,8 +1,8 @@
 #include "host/config/stamp_rules.hpp"
 
+#include "core/route/component_description.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/config/option_text.hpp"
-
-#include <boost/json/parse.hpp>
 
 #include <fnmatch.h>
 
@@ -22,18 +22,12 @@ bool stamp_rule_applies(const boost::json::value& rule, std::string_view kind, c
 }  // namespace
 
 std::vector<std::string> stamp_rules(std::string_view schema, std::string_view config, std::string_view kind, core::side which) {
-    boost::system::error_code absent;
-    const boost::json::value description = boost::json::parse(schema, absent);
-    const boost::json::value options = boost::json::parse(config, absent);
-    const boost::json::value* const properties = description.find_pointer("/properties", absent);
-    if (properties == nullptr || !properties->is_object()) return {};
+    const boost::json::value options = core::lenient::parse(config);
     std::vector<std::string> texts;
-    for (const auto& option : properties->get_object()) {
-        const boost::json::value* const rules = option.value().find_pointer("/x-mqb-warnings", absent);
-        if (rules == nullptr || !rules->is_array()) continue;
+    for (const auto& option : core::description_of(schema).options()) {
         std::string value = member_text(options, option.key());
         if (value.empty()) value = member_text(option.value(), "x-mqb-implied-default");
-        for (const boost::json::value& rule : rules->get_array()) {
+        for (const boost::json::value& rule : core::lenient::items(option.value(), "x-mqb-warnings")) {
             if (!stamp_rule_applies(rule, kind, which, value)) continue;
             std::string& text = texts.emplace_back(member_text(rule, "text"));
             if (const std::size_t at = text.find("{}"); at != std::string::npos) text.replace(at, 2, value);

@@ -1,7 +1,6 @@
 #include "host/config/state_placement.hpp"
 
-#include "core/route/parsed_schema.hpp"
-#include "core/text/lenient_json.hpp"
+#include "core/route/component_description.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/state/server_store.hpp"
@@ -23,28 +22,14 @@ void add_local_position(const reader_position& reader, std::vector<state_item>& 
         listed->kind = state_kind::position;
 }
 
-bool uses_state_directory(std::string_view schema_text) {
-    const boost::json::value& traits = core::lenient::member(core::parsed_schema(schema_text), "x-mqb-traits");
-    const boost::json::value& trait = core::lenient::member(traits, "uses_state_directory");
-    return trait.is_bool() && trait.get_bool();
-}
-
-bool locates_its_position(std::string_view schema_text) {
-    const bool has_complete_rules = !uses_state_directory(schema_text);
-    if (has_complete_rules && schema_text.find(R"("local_state")") != std::string_view::npos) return true;
-    const boost::json::value& described = core::lenient::member(core::parsed_schema(schema_text), "x-mqb-surface");
-    return std::ranges::any_of(core::lenient::items(described, "rules"), [&](const boost::json::value& one) {
-        return (has_complete_rules && core::lenient::member(one, "position").is_string()) || core::lenient::text(one, "fact") == "position_at_source";
-    });
-}
-
 // An input that keeps a position, and does not say where, may have it in its instance directory.
 bool has_undeclared_position(const core::endpoint_definition& input, const known_types& types) {
     const auto has_one = [&](const core::nested_definition& part) { return !part.store && has_undeclared_position(part.endpoint, types); };
     if (!input.nested.empty()) return std::ranges::any_of(input.nested, has_one);
     const auto factory = types.endpoints.find(input.type);
-    if (!factory || (factory->sides() & core::consumer_side) == 0 || locates_its_position(factory->schema())) return false;
-    if (uses_state_directory(factory->schema())) return true;
+    const core::component_description& description = core::description_of(factory);
+    if (!factory || (factory->sides() & core::consumer_side) == 0 || description.locates_its_position) return false;
+    if (description.traits.uses_state_directory) return true;
     const auto declared = factory->promise(input.config, core::consumer_side);
     return declared.has_value() && declared->has(core::promises::keeps_position);
 }

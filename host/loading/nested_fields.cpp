@@ -2,6 +2,7 @@
 
 #include "core/json_pointer.hpp"
 #include "core/registry.hpp"
+#include "core/route/component_description.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -50,9 +51,9 @@ core::result<std::vector<nested_field>> nested_fields(std::string_view schema, s
     if (schema.find("x-mqb-endpoint") == schema.npos && schema.find("x-mqb-store") == schema.npos &&
         schema.find("x-mqb-checkpoint-store") == schema.npos)
         return std::vector<nested_field>{};
+    const json::value& s = core::description_of(schema).schema;
+    if (s.is_null()) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
     boost::system::error_code e;
-    const json::value s = json::parse(json::string_view{schema.data(), schema.size()}, e);
-    if (e) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
     const json::value c = json::parse(json::string_view{config.data(), config.size()}, e);
     if (e) return core::failure{core::status::bad_config, "its configuration is not valid JSON"};
     std::vector<nested_field> found;

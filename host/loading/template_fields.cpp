@@ -2,7 +2,7 @@
 #include "core/expressions/code.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/expressions/json_text.hpp"
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/renderer.hpp"
 #include "host/loading/host_object.hpp"
@@ -151,7 +151,7 @@ std::string_view take_template_warning() {
 core::result<prepared_config> prepare_templates(std::string_view schema, std::string_view config) {
     if (schema.find("x-mqb-template") == schema.npos && schema.find("x-mqb-expressions") == schema.npos)
         return prepared_config{std::string{config}, {}};
-    const json::value& s = core::parsed_schema(schema);
+    const json::value& s = core::description_of(schema).schema;
     if (s.is_null()) return core::failure{core::status::bad_config, "its schema is not valid JSON"};
     json_document document;
     if (!document.read(config).empty()) return core::failure{core::status::bad_config, "its configuration is not valid JSON"};

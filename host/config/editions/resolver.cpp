@@ -1,7 +1,6 @@
 #include "host/config/editions/resolver.hpp"
 
-#include "core/route/parsed_schema.hpp"
-#include "core/text/lenient_json.hpp"
+#include "core/route/component_description.hpp"
 #include "host/config/editions/name_translator.hpp"
 #include "host/config/editions/option_tree.hpp"
 #include "host/config/editions/rule_runner.hpp"
@@ -81,11 +80,11 @@ bool derives_metadata(const typed_config& step) {
 bool is_repeatable(const typed_config& step, core::side which, const core::CustomMiddlewareFactory& types) {
     const auto factory = types.find(step.type);
     if (!factory || derives_metadata(step)) return false;
-    const boost::json::value& traits = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
+    const core::component_traits& traits = core::description_of(factory).traits;
     if (step.keys.on_error) return false;
-    if (step.keys.when) return core::lenient::text(traits, "in_comparison") == "omit";
-    const bool decodes = which == core::consumer_side && !core::lenient::text(traits, "sides_differ").empty();
-    return decodes || !core::lenient::text(traits, "in_comparison").empty();
+    if (step.keys.when) return traits.in_comparison == "omit";
+    const bool decodes = which == core::consumer_side && !traits.sides_differ.empty();
+    return decodes || !traits.in_comparison.empty();
 }
 
 // `order_by` and exactly once bring their own order.
@@ -104,12 +103,6 @@ std::string reader_suffix(const nesting& place, std::size_t number) {
 }
 
 }  // namespace
-
-core::result<std::shared_ptr<const schema>> resolver::schema_of(std::string_view text) {
-    auto known = schemas_.find(text);
-    if (known == schemas_.end()) known = schemas_.emplace(text, read_schema(text)).first;
-    return known->second;
-}
 
 void resolver::start_route(const route_shape* route) {
     route_ = route;
@@ -142,7 +135,7 @@ void resolver::survey(endpoint_shape endpoint, core::side which, std::set<std::s
     for (const typed_config& step : endpoint.middlewares) survey_step(step, which);
     facts_.reads_source = facts_.reads_source || mentions_source(component.config);
     const auto factory = types_.endpoints.find(component.type);
-    const auto options = schema_of(factory ? factory->schema() : "");
+    const auto options = read_schema(factory ? factory->schema() : "");
     if (!options) return;
     if (has_rules(**options)) {
         component.config = name_translator{reported_later}.translate(component.config, **options, {component.at, {}, which});
@@ -172,7 +165,7 @@ void resolver::survey_step(typed_config step, core::side which) {
     facts_.is_repeatable = facts_.is_repeatable && is_repeatable(step, which, types_.middlewares);
     facts_.reads_source = facts_.reads_source || mentions_source(step.config) || mentions_source(step.keys.when);
     const auto factory = types_.middlewares.find(step.type);
-    const auto options = schema_of(factory ? factory->schema() : "");
+    const auto options = read_schema(factory ? factory->schema() : "");
     if (!options || !has_rules(**options)) return;
     findings reported_later;
     step.config = name_translator{reported_later}.translate(step.config, **options, {step.at, {}, which});
@@ -203,7 +196,7 @@ void resolver::resolve(endpoint_shape& endpoint, core::side which, const nesting
 }
 
 void resolver::resolve(typed_config& component, std::string_view schema_text, core::side which, const nesting& place) {
-    const auto options = schema_of(schema_text);
+    const auto options = read_schema(schema_text);
     if (!options) return;
     const bool is_upgraded = upgrade_ && component.edition == 1 && has_rules(**options);
     const std::size_t errors = found_.error_count();

@@ -43,8 +43,6 @@ public:
 
     [[nodiscard]] const route_facts& facts() const noexcept { return facts_; }
     [[nodiscard]] std::vector<reader_position> take_positions() { return std::exchange(positions_, {}); }
-    // Many routes use the same few types.
-    [[nodiscard]] core::result<std::shared_ptr<const schema>> schema_of(std::string_view text);
 
 private:
     void survey(endpoint_shape endpoint, core::side which, std::set<std::string>& facts, std::vector<std::string> open);
@@ -59,7 +57,6 @@ private:
     findings& found_;
     type_names* wanted_ = nullptr;
     upgrade_notes* upgrade_ = nullptr;
-    std::map<std::string, core::result<std::shared_ptr<const schema>>, std::less<>> schemas_;
 
     // Of the current route.
     const route_shape* route_ = nullptr;

@@ -31,19 +31,14 @@ private:
     void add_own_address(const deployed_route& route, const core::endpoint_definition& endpoint, core::side direction) {
         const auto factory = route.types->endpoints.find(endpoint.type);
         if (!factory) return;
-        auto& schema = schemas_[std::string{factory->schema()}];
-        if (!schema) {
-            const auto parsed = config::read_schema(factory->schema());
-            if (!parsed) return;
-            schema = *parsed;
-        }
-        auto address = config::address_of(*schema, endpoint.config, route.name());
+        const auto schema = config::read_schema(factory->schema());  // the addresses of one type must share this object
+        if (!schema) return;
+        auto address = config::address_of(**schema, endpoint.config, route.name());
         if (!address) return;
         address->which = direction;
         addresses_.push_back(std::move(*address));
     }
 
-    std::map<std::string, std::shared_ptr<const config::schema>> schemas_;  // by their text; addresses of one type must share a schema
     std::vector<config::endpoint_address> addresses_;
 };
 

@@ -1,27 +1,16 @@
 #include "host/server/plans/local_files.hpp"
 
-#include <boost/json/parse.hpp>
+#include "core/route/component_description.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <filesystem>
 
 namespace mqb::host {
 
-namespace {
-
-// Empty if there is no string at `pointer`.
-std::string string_in_document(std::string_view document, const char* pointer) {
-    boost::system::error_code ignored;
-    const boost::json::value root = boost::json::parse({document.data(), document.size()}, ignored);
-    const boost::json::value* const found = root.find_pointer(pointer, ignored);
-    return found != nullptr && found->is_string() ? found->get_string().c_str() : "";
-}
-
-}  // namespace
-
 std::optional<std::string> local_file_of(const core::endpoint_definition& endpoint, const config::known_types& types) {
-    const std::string path = string_in_document(endpoint.config, "/path");
-    const auto factory = types.endpoints.find(endpoint.type);
-    if (path.empty() || !factory || string_in_document(factory->schema(), "/properties/path/x-mqb-uri") != "path") return std::nullopt;
+    const std::string path = core::lenient::text(core::lenient::parse(endpoint.config), "path");
+    const auto* const option = core::description_of(types.endpoints.find(endpoint.type)).options().if_contains("path");
+    if (path.empty() || option == nullptr || core::lenient::text(*option, "x-mqb-uri") != "path") return std::nullopt;
     std::error_code failed;
     const std::filesystem::path absolute = std::filesystem::absolute(path, failed);
     if (failed) return std::nullopt;

@@ -1,5 +1,7 @@
 #include "host/server/routes/replay.hpp"
 
+#include "core/route/component_description.hpp"
+
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -42,8 +44,7 @@ void add_skipped(const replay_screen* screen, route_report& report) {
 }
 
 bool writes_alone(const core::endpoint_definition& output, const core::CustomEndpointFactory& endpoints) {
-    const auto factory = endpoints.find(output.type);
-    if (factory && factory->schema().find("\"x-mqb-exclusive\"") != std::string_view::npos) return true;
+    if (core::description_of(endpoints.find(output.type)).has_exclusive_option) return true;
     return has_lonely_part(output.nested, endpoints) ||
            std::ranges::any_of(output.middlewares, [&](const auto& m) { return has_lonely_part(m.nested, endpoints); });
 }

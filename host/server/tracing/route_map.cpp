@@ -1,7 +1,7 @@
 #include "host/server/tracing/route_map.hpp"
 
+#include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
-#include "core/route/parsed_schema.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 
@@ -17,13 +17,12 @@ namespace {
 using event_kind = core::point_event_kind;
 
 // Joins the scopes and names that the schema marks. Like the search for cycles, it takes the route's name for a missing one.
-std::string written_address(const boost::json::value& schema, const boost::json::value& options, const std::string& route) {
+std::string written_address(const core::component_description& endpoint, const boost::json::value& options, const std::string& route) {
     namespace lenient = core::lenient;
-    const boost::json::object* const properties = lenient::member(schema, "properties").if_object();
-    if (properties == nullptr) return {};
+    if (!lenient::member(endpoint.schema, "properties").is_object()) return {};
     std::vector<std::string> parts;
     bool takes_name = false;
-    for (const auto& property : *properties) {
+    for (const auto& property : endpoint.options()) {
         const std::string role = lenient::text(property.value(), "x-mqb-address");
         const std::string value = lenient::text(options, property.key());
         const bool is_name = role.starts_with("name") || lenient::member(property.value(), "x-mqb-separators").is_string();
@@ -83,7 +82,7 @@ private:
         const auto factory = environment_.endpoints.find(endpoint.type);
         if (!factory) return;
         const boost::json::value options = core::lenient::parse(endpoint.config);
-        traced.address = environment_.log.without_secrets(written_address(core::parsed_schema(factory->schema()), options, route_));
+        traced.address = environment_.log.without_secrets(written_address(core::description_of(factory), options, route_));
         if (traced.address.find("${env:") != std::string::npos) return;  // its value may be a secret
         const auto compiled = core::templates::compile(traced.address);
         if (compiled && compiled->reads_message() && !compiled->generates()) traced.address_template = *compiled;

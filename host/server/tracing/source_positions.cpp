@@ -1,7 +1,7 @@
 #include "host/server/tracing/source_positions.hpp"
 
 #include "core/broken_record.hpp"
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/state/metadata_entry.hpp"
 
@@ -30,11 +30,7 @@ source_positions::source_positions(core::route_definition& route, const core::Cu
 void source_positions::add_keys(const core::endpoint_definition& input, const core::CustomEndpointFactory& types) {
     for (const core::nested_definition& nested : input.nested)
         if (!nested.store) add_keys(nested.endpoint, types);
-    const auto factory = types.find(input.type);
-    if (!factory) return;
-    const boost::json::value& surface = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-surface");
-    for (const boost::json::value& prefix : core::lenient::items(surface, "source_keys"))
-        if (prefix.is_string()) prefixes_.push_back("mqb.src." + std::string{prefix.get_string()});
+    for (const std::string& prefix : core::description_of(types.find(input.type)).source_keys) prefixes_.push_back("mqb.src." + prefix);
 }
 
 bool source_positions::is_position(std::string_view key) const noexcept {

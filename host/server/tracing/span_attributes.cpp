@@ -1,7 +1,7 @@
 #include "host/server/tracing/span_attributes.hpp"
 
 #include "core/passing.hpp"
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
@@ -152,9 +152,7 @@ private:
 
 std::shared_ptr<core::middleware_factory> with_span_attributes(std::shared_ptr<core::middleware_factory> step,
                                                                std::shared_ptr<message_tracker> tracker) {
-    if (!step) return step;
-    const boost::json::value& traits = core::lenient::member(core::parsed_schema(step->schema()), "x-mqb-traits");
-    if (core::lenient::member(traits, "takes_span_attributes") != true) return step;
+    if (!core::description_of(step).traits.takes_span_attributes) return step;
     return std::make_shared<annotating_factory>(std::move(step), std::move(tracker));
 }
 

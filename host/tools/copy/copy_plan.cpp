@@ -1,6 +1,6 @@
 #include "host/tools/copy/copy_plan.hpp"
 
-#include "core/route/final_commit.hpp"
+#include "core/route/component_description.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/editions/name_translator.hpp"

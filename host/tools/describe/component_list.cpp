@@ -1,5 +1,6 @@
 #include "host/tools/describe/component_list.hpp"
 
+#include "core/route/component_description.hpp"
 #include "host/config/option_text.hpp"
 #include "host/runtime/type_lookup.hpp"
 #include "host/tools/describe/examples.hpp"
@@ -22,12 +23,10 @@ struct listed_component {
     std::vector<std::string> aliases = {};
 };
 
-std::string surface_text(std::string_view schema) { return config::option_text(schema, "x-mqb-surface"); }
-
 std::string component_summary(std::string_view schema) {
-    std::string text = config::option_text(surface_text(schema), "summary");
-    if (!text.empty()) return text;
-    text = config::option_text(schema, "description");
+    const core::component_description& description = core::description_of(schema);
+    if (!description.summary.empty()) return description.summary;
+    std::string text = config::member_text(description.schema, "description");
     if (const std::size_t stop = text.find(". "); stop != std::string::npos) text.resize(stop + 1);
     return text.substr(0, text.find('\n'));
 }
@@ -59,7 +58,7 @@ void list_offers(const loading::catalogue_entry& file, loading::plugin_catalogue
     for (loading::offer offer : file.offers) {
         const std::string schema = offered_schema(offer, catalogue);
         if (offer.kind == offer_kind::store) offer.name += "://";
-        const bool may_be_alias = offer.kind == offer_kind::store || !surface_text(schema).empty();
+        const bool may_be_alias = offer.kind == offer_kind::store || core::description_of(schema).has_surface;
         const auto [first, is_new] = index_by_schema.try_emplace(std::pair{offer.kind, schema}, components.size());
         if (may_be_alias && !is_new)
             components[first->second].aliases.push_back(offer.name);

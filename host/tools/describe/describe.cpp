@@ -1,3 +1,4 @@
+#include "core/route/component_description.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -244,14 +245,6 @@ std::string_view take_kind_prefix(std::string& name) {
     return {};
 }
 
-// A plugin that adds a middleware to its released format declares this, so that the bare name keeps its meaning.
-bool defers_to_format(std::string_view middleware_schema) {
-    boost::system::error_code error;
-    const boost::json::value schema = boost::json::parse(middleware_schema, error);
-    const boost::json::value* const flag = schema.find_pointer("/x-mqb-surface/format_first", error);
-    return flag != nullptr && flag->is_bool() && flag->get_bool();
-}
-
 }  // namespace
 
 int describe(const describe_options& given) {
@@ -266,7 +259,7 @@ int describe(const describe_options& given) {
     look_up({{options.name}, {options.name}, {options.name}, {scheme}}, catalogue, types);
     const auto middleware = types.middlewares.find(options.name);
     const bool has_both_kinds = middleware && catalogue.find_format(options.name);
-    const bool shows_format = has_both_kinds && (kind.empty() ? defers_to_format(middleware->schema()) : kind == "format");
+    const bool shows_format = has_both_kinds && (kind.empty() ? core::description_of(middleware).format_first : kind == "format");
     subject found;
     const bool is_stream = standard_stream_side(options.name) != 0 && options.edition >= 2 &&
                            types.missing_endpoints.contains(options.name) && !types.middlewares.find(options.name);

@@ -1,6 +1,6 @@
 #include "host/tools/peek/command.hpp"
 
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/supervisor/run_plan.hpp"
@@ -205,11 +205,8 @@ private:
     // Some servers answer for an unknown name as they do for an empty source.
     void note_empty_source() const {
         namespace lenient = core::lenient;
-        const boost::json::value& schema = core::parsed_schema(plan_.types.endpoints.find(route().input.type)->schema());
-        const boost::json::object* const properties = lenient::member(schema, "properties").if_object();
-        if (properties == nullptr) return;
         const boost::json::value options = lenient::parse(route().input.config);
-        for (const auto& property : *properties) {
+        for (const auto& property : core::description_of(plan_.types.endpoints.find(route().input.type)).options()) {
             const std::string name = lenient::text(options, property.key());
             if (name.empty() || !lenient::text(property.value(), "x-mqb-address").starts_with("name")) continue;
             return note(fmt::format("\"{}\" has no messages to read, or does not exist", name));

@@ -1,6 +1,6 @@
 #include "host/tools/peek/rules.hpp"
 
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "host/config/editions/option_tree.hpp"
 
 #include <fmt/format.h>
@@ -89,10 +89,8 @@ private:
 
 core::result<peek_method> apply_peek_rules(core::endpoint_definition& input, const config::known_types& types,
                                            const peek_request& request) try {
-    const boost::json::value& schema = core::parsed_schema(types.endpoints.find(input.type)->schema());
-    boost::system::error_code ignored;
-    const boost::json::value* const rules = schema.find_pointer("/x-mqb-surface/peek", ignored);
-    if (rules == nullptr) throw std::runtime_error("it does not declare how to read without consuming");
+    const auto& rules = core::description_of(types.endpoints.find(input.type)).peek;
+    if (!rules) throw std::runtime_error("it does not declare how to read without consuming");
     peek_method method = peek_rewriter{input, request}.run(rules->as_array());
     for (const core::middleware_definition& step : input.middlewares)
         if (!step.nested.empty())

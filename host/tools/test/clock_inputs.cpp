@@ -1,23 +1,12 @@
 #include "host/tools/test/clock_inputs.hpp"
 
+#include "core/route/component_description.hpp"
 #include "host/tools/test/mocks.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 namespace mqb::host {
-
-bool is_clock_driven(const core::endpoint_factory& factory) {
-    boost::system::error_code error;
-    const boost::json::value schema = boost::json::parse(std::string{factory.schema()}, error);
-    const boost::json::value* const properties = schema.find_pointer("/properties", error);
-    if (properties == nullptr || !properties->is_object()) return false;
-    for (const auto& property : properties->get_object()) {
-        const boost::json::value* const keyword = property.value().find_pointer("/x-mqb-clock-driven", error);
-        if (keyword != nullptr && *keyword == true) return true;
-    }
-    return false;
-}
 
 config::known_types find_clock_inputs(const std::vector<config::planned_route>& routes, const config::known_types& mocked,
                                       const plugin_options& plugins) {
@@ -29,7 +18,7 @@ config::known_types find_clock_inputs(const std::vector<config::planned_route>& 
         each_mock(definition, mocked, [&](const core::endpoint_definition& endpoint, mock_role role) {
             if (role != mock_role::input) return;
             const auto factory = catalogue.find_endpoint(endpoint.type);
-            if (factory && is_clock_driven(**factory)) found.endpoints.add(endpoint.type, *factory);
+            if (factory && core::description_of(*factory).is_clock_driven) found.endpoints.add(endpoint.type, *factory);
         });
     }
     return found;

@@ -6,9 +6,6 @@
 
 namespace mqb::host {
 
-// Whether one of the endpoint's options has the keyword x-mqb-clock-driven.
-[[nodiscard]] bool is_clock_driven(const core::endpoint_factory& factory);
-
 // Opens the plugins of the routes' mocked inputs, and returns the types that are clock-driven.
 [[nodiscard]] config::known_types find_clock_inputs(const std::vector<config::planned_route>& routes, const config::known_types& mocked,
                                                     const plugin_options& plugins);

@@ -3,6 +3,7 @@
 #include "core/errand.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/points/route_points.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/tools/test/clock_inputs.hpp"
 
@@ -227,7 +228,7 @@ void each_mock(core::route_definition& route, const config::known_types& types,
             walk(n.endpoint, side == core::consumer_side || (side == 0 && role == mock_role::input) ? mock_role::input : as_output);
         };
         const auto factory = types.endpoints.find(e.type);
-        if (is_clock_driven(*factory)) remove_checkpoint_store(e);
+        if (core::description_of(factory).is_clock_driven) remove_checkpoint_store(e);
         for (core::nested_definition& n : e.nested)
             inside(n, factory->schema(), e.type == "request" && n.where == "/to" ? mock_role::asked : role);
         if (dynamic_cast<const mock_factory*>(factory.get()) || (role == mock_role::input && e.nested.empty())) visit(e, role);

@@ -1,9 +1,9 @@
 #include "host/tools/test/test_case.hpp"
 
 #include "core/expressions/dates.hpp"
+#include "core/route/component_description.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/test_schema.hpp"
-#include "host/tools/test/clock_inputs.hpp"
 #include "host/tools/test/mocks.hpp"
 
 #include <algorithm>
@@ -60,7 +60,7 @@ public:
         const bool has_input = written_.find("input") != nullptr;
         each_mock(copy, types, [&](core::endpoint_definition& e, mock_role role) {
             (role == mock_role::input ? inputs_ : outputs_).push_back(e.path);
-            if (!has_input && is_clock_driven(*types.endpoints.find(e.type))) out_.runs_clock_inputs = true;
+            if (!has_input && core::description_of(types.endpoints.find(e.type)).is_clock_driven) out_.runs_clock_inputs = true;
         });
         if (!has_input && !out_.runs_clock_inputs)
             to_.error(written_.at, joined(path_, "input"),

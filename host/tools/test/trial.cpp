@@ -1,9 +1,9 @@
 #include "host/tools/test/trial.hpp"
 
 #include "core/points/route_points.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/structural/sequence.hpp"
-#include "host/tools/test/clock_inputs.hpp"
 #include "host/tools/test/passive_observer.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -64,7 +64,7 @@ public:
         made.shutdown_timeout = endless_shutdown;
         has_handler_ = !made.output.middlewares.empty() && made.output.middlewares.back().made_by;
         const auto mock = [&](core::endpoint_definition& e, mock_role role) {
-            if (test.runs_clock_inputs && is_clock_driven(*types.endpoints.find(e.type))) return;
+            if (test.runs_clock_inputs && core::description_of(types.endpoints.find(e.type)).is_clock_driven) return;
             const bool has_reply =
                 test.mocks.contains(e.path) && std::ranges::any_of(test.mocks.at(e.path), [](const auto& a) { return bool(a.reply); });
             e.type = "mock";

@@ -1,8 +1,7 @@
 #include "host/tools/try/sample_case.hpp"
 
 #include "core/points/route_points.hpp"
-#include "core/route/parsed_schema.hpp"
-#include "core/text/lenient_json.hpp"
+#include "core/route/component_description.hpp"
 #include "core/wall_time.hpp"
 #include "host/config/secret_file.hpp"
 #include "host/tools/test/mocks.hpp"
@@ -59,10 +58,7 @@ void add_replies(const try_options& options, const std::vector<std::string>& ask
 }
 
 bool connects_by_itself(const core::point& point, const config::known_types& types) {
-    const auto factory = point.role == core::point_role::step ? types.middlewares.find(point.type) : nullptr;
-    if (!factory) return false;
-    const boost::json::value& traits = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
-    return core::lenient::member(traits, "connects") == true;
+    return point.role == core::point_role::step && core::description_of(types.middlewares.find(point.type)).traits.connects;
 }
 
 void add_metadata_options(const try_options& options, written_message& message) {

@@ -1,6 +1,6 @@
 #include "host/tools/try/template_notes.hpp"
 
-#include "core/route/parsed_schema.hpp"
+#include "core/route/component_description.hpp"
 #include "core/templates/renderer.hpp"
 #include "core/text/lenient_json.hpp"
 
@@ -69,7 +69,7 @@ void add_template_notes(const core::route_definition& route, const config::known
     each_mock(definition, types, [&](const core::endpoint_definition& endpoint, mock_role role) {
         if (role == mock_role::input || endpoint.config.find("${") == std::string::npos) return;
         const auto factory = catalogue.find_endpoint(endpoint.type);
-        const boost::json::value& schema = core::parsed_schema(factory ? (*factory)->schema() : std::string_view{"{}"});
+        const boost::json::value& schema = core::description_of(factory ? (*factory)->schema() : "{}").schema;
         std::vector<option_template> templates;
         collect_option_templates({}, core::lenient::parse(endpoint.config), schema, templates);
         for (const option_template& subject : templates) {

@@ -3,7 +3,7 @@
 #include "core/route/state_path.hpp"
 #include "core/step_builder.hpp"
 #include "host/config/editions/vocabulary.hpp"
-#include "host/tools/upgrade/schema_cache.hpp"
+#include "host/tools/upgrade/options_of.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -136,17 +136,17 @@ public:
         result["output"] = endpoint(route_->output);
         if (route_->dead_letters.endpoint) result["dead_letters"] = endpoint(*route_->dead_letters.endpoint);
         for (const core::middleware_definition& step : route_->output.middlewares)
-            if (step.made_by) result["handler"] = component(step, schemas_.of(step.made_by), true);
+            if (step.made_by) result["handler"] = component(step, options_of(step.made_by), true);
         return result;
     }
 
 private:
     json::object endpoint(const core::endpoint_definition& definition) {
-        const config::schema& schema = schemas_.of(types_.endpoints.find(definition.type));
+        const config::schema& schema = options_of(types_.endpoints.find(definition.type));
         json::object result = component(definition, schema, !built_in_.endpoints.find(definition.type));
         json::array& steps = result["steps"].as_array();
         for (const core::middleware_definition& step : definition.middlewares) {
-            const config::schema& options = schemas_.of(types_.middlewares.find(step.type));
+            const config::schema& options = options_of(types_.middlewares.find(step.type));
             if (step.made_by || (options.appearance && options.appearance->is_without_effect)) continue;
             const bool has_surface = options.appearance && options.appearance->is_declared;
             steps.insert(steps.begin(), component(step, options, (shows_all_ || !has_surface) && !built_in_.middlewares.find(step.type)));
@@ -160,7 +160,7 @@ private:
 
     json::object nested_part(const core::nested_definition& part) {
         if (!part.store) return endpoint(part.endpoint);
-        return component(part.endpoint, schemas_.of(part.store), shows_all_ && !built_in_.stores.find(part.endpoint.type));
+        return component(part.endpoint, options_of(part.store), shows_all_ && !built_in_.stores.find(part.endpoint.type));
     }
 
     // Only plugins receive their identity and its directory, so built-in components keep no state under it.
@@ -179,7 +179,6 @@ private:
     const config::known_types& types_;
     bool shows_all_;
     config::known_types built_in_;
-    schema_cache schemas_;
     const core::route_definition* route_ = nullptr;
 };
 

@@ -2,7 +2,7 @@
 #include "host/config/editions/surface.hpp"
 #include "host/config/step_keys.hpp"
 #include "host/tools/upgrade/edits.hpp"
-#include "host/tools/upgrade/schema_cache.hpp"
+#include "host/tools/upgrade/options_of.hpp"
 
 #include <algorithm>
 
@@ -61,7 +61,7 @@ private:
         if (!factory && !mentions_variable(type) && (name != nullptr || !has_name))
             context_.remarks.push_back(context_.draft.place_of(entry) +
                                        ": warning: its plugin is missing, so its options are not upgraded and its defaults may change");
-        const config::schema& schema = schemas_.of(factory);
+        const config::schema& schema = options_of(factory);
         if (element* const options = has_name ? entry.find("config") : &entry) visit_options(*options, schema);
         return schema;
     }
@@ -101,7 +101,6 @@ private:
 
     const edit_context& context_;
     const config::known_types& types_;
-    schema_cache schemas_;
 };
 
 }  // namespace

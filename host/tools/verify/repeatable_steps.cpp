@@ -2,7 +2,6 @@
 
 #include "core/expressions/program.hpp"
 #include "core/route/component_traits.hpp"
-#include "core/route/parsed_schema.hpp"
 #include "core/templates/text_template.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/tools/verify/mirror_plan.hpp"
@@ -14,14 +13,6 @@
 namespace mqb::host {
 
 namespace {
-
-// The trait `in_comparison`: "apply", "omit" or empty.
-std::string comparison_role(const core::middleware_definition& step, const core::CustomMiddlewareFactory& types) {
-    const auto factory = step.made_by ? step.made_by : types.find(step.type);
-    if (!factory) return {};
-    const boost::json::value& traits = core::lenient::member(core::parsed_schema(factory->schema()), "x-mqb-traits");
-    return core::lenient::text(traits, "in_comparison");
-}
 
 // Such metadata differs between a change and the same row in a snapshot. An expression that also reads the row may ask for the operation,
 // because a delete has only the key.
@@ -51,8 +42,8 @@ bool any_option_text(const boost::json::value& option, bool (*matches)(std::stri
 
 // Empty if the step can be applied.
 std::string comparison_obstacle(const core::middleware_definition& step, const core::CustomMiddlewareFactory& types) {
-    if (comparison_role(step, types) != "apply") {
-        const core::component_traits traits = core::step_traits(step, types);
+    const core::component_traits traits = core::step_traits(step, types);
+    if (traits.in_comparison != "apply") {
         if (traits.counts || traits.holds_windows || !traits.lease_option.empty()) return "its result depends on earlier messages";
         if (!step.nested.empty()) return "it uses another endpoint or a store";
         return "it is not known to give the same result again, without side effects";
@@ -66,7 +57,7 @@ std::string comparison_obstacle(const core::middleware_definition& step, const c
 }  // namespace
 
 void keep_repeatable_steps(std::vector<core::middleware_definition>& steps, const core::CustomMiddlewareFactory& types) {
-    std::erase_if(steps, [&](const core::middleware_definition& step) { return comparison_role(step, types) == "omit"; });
+    std::erase_if(steps, [&](const core::middleware_definition& step) { return core::step_traits(step, types).in_comparison == "omit"; });
     for (const core::middleware_definition& step : steps) {
         const std::string obstacle = comparison_obstacle(step, types);
         if (!obstacle.empty()) throw verify_error{fmt::format("{} ({}) prevents a comparison: {}", step.path, step.type, obstacle)};
