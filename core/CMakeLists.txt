@@ -10,6 +10,7 @@ add_library(mqb_engine STATIC
     metadata_edit.cpp
     owned_message.cpp
     random_id.cpp
+    released_texts.cpp
     route.cpp
     sha256_sum.cpp
     source_lag.cpp
@@ -197,6 +198,7 @@ add_library(mqb_builtins STATIC
     middlewares/stage/stage_chain.cpp
     middlewares/stage/stage_consumer.cpp
     middlewares/stage/stage_factory.cpp
+    middlewares/stage/stage_log.cpp
     middlewares/stage/stage_publisher.cpp
     middlewares/stage/stage_tally.cpp
     middlewares/telemetry/log_step.cpp
@@ -293,7 +295,7 @@ mqb_add_test(core_engine LABEL unit SOURCES engine_test.cpp route/route_shutdown
 mqb_add_test(core_route_parts SINGLE_THREADED LABEL unit SOURCES route/dispatch_queue_test.cpp route/flight_sender_test.cpp route/flusher_test.cpp
     route/retry_order_test.cpp route/route_health_test.cpp route/route_reader_test.cpp route/route_tasks_test.cpp route/send_plan_test.cpp
     LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp released_texts_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp

@@ -1,6 +1,7 @@
 #include "core/masked_metadata.hpp"
 
 #include "core/metadata_entries.hpp"
+#include "core/released_texts.hpp"
 
 #include <mqb/base/credential_names.hpp>
 #include <mqb/base/url.hpp>
@@ -13,8 +14,6 @@ namespace mqb::core {
 namespace {
 
 constexpr std::string_view credential_mask = "***";
-// Listeners keep the credentials of their callers under this prefix.
-constexpr std::string_view caller_credential_prefix = "mqb.src.http_";
 
 std::string masked_query(std::string_view query) {
     std::string masked;
@@ -64,7 +63,7 @@ void append_little_endian(std::string& block, std::size_t number, unsigned bytes
 }  // namespace
 
 std::string masked_value(std::string_view key, std::string_view value) {
-    if (key.starts_with(caller_credential_prefix) || base::is_credential_name(key, base::credential_use::shown))
+    if (released::is_caller_credential(key) || base::is_credential_name(key, base::credential_use::shown))
         return std::string{credential_mask};
     if (key.ends_with("query")) return masked_query(value);
     const std::string_view before_query = value.substr(0, value.find('?'));

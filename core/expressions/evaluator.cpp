@@ -101,7 +101,7 @@ outcome<T> evaluated(const program& p, workspace& work, const message& input, st
         machine m{c, work, &of};
         return result_of(m, m.run(c.start));
     } catch (const closure_failure& why) {
-        return with_context(c, mistake{why.offset, why.length, why.text}, why.frames);
+        return with_context(c, static_cast<const mistake&>(why), why.frames);
     } catch (const mistake& why) { return with_context(c, why); } catch (const arena::exhausted&) {
         const node& whole = c.nodes[c.start];
         return mistake{whole.offset, whole.length,

@@ -34,6 +34,19 @@ std::string over(std::string_view expression, const std::string& block) {
 
 }  // namespace
 
+TEST_CASE("a fault of the whole payload has its code and no context, also inside a closure") {
+    for (const char* const expression : {"price", "map([1, 2], # * price)"}) {
+        const auto program = compile(expression, purpose::transform);
+        REQUIRE(program.has_value());
+        evaluator machine;
+        const std::string payload = "{";
+        const auto result = machine.json(*program, bytes_of(payload), {});
+        REQUIRE_FALSE(result.has_value());
+        CHECK(result.error().payload == payload_fault::not_json);
+        CHECK(result.error().context.empty());
+    }
+}
+
 TEST_CASE("metadata of every type is a value of its own") {
     enum : int { null = 0, bytes = 1, text = 2, boolean = 3, integer = 4, floating = 5, moment = 6, json = 7, endpoints_own = 200 };
     const std::string block = entry(null, "n", "") + entry(bytes, "b", "raw") + entry(bytes, "bad", "\xff") + entry(text, "t", "first") +

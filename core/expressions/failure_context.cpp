@@ -73,27 +73,27 @@ std::string element_path(const code& program_code, std::span<const closure_frame
     return text;
 }
 
-std::string context_of(const code& program_code, const mistake& failure, std::span<const closure_frame> frames) {
-    const bool concerns_whole_payload = failure.text.starts_with("the payload ") || failure.text == "the message has no payload";
-    if (concerns_whole_payload) return {};
+void add_context(const code& program_code, mistake& failure, std::span<const closure_frame> frames) {
     const std::string_view source = program_code.source;
     std::string context;
     const auto add = [&](const std::string& part) { context.append(context.empty() ? "" : ", ").append(part); };
-    if (base::trim(source).find('\n') != std::string_view::npos)
-        add("line " + std::to_string(1 + std::ranges::count(source.substr(0, failure.offset), '\n')) + " of the expression");
+    const bool has_lines = base::trim(source).find('\n') != std::string_view::npos;
+    if (has_lines) add("line " + std::to_string(1 + std::ranges::count(source.substr(0, failure.offset), '\n')) + " of the expression");
     const std::string operation = quotation(source, failure.offset, failure.length);
     const bool is_quoted = failure.text.find('"' + operation + "\" ") != std::string::npos;
     const bool is_raised = operation.starts_with("error(") || operation.starts_with("required(");
     if (!operation.empty() && !is_quoted && !is_raised) add("in `" + operation + '`');
-    if (const std::string element = element_path(program_code, frames); !element.empty()) add("at " + element);
-    return context;
+    const std::string element = element_path(program_code, frames);
+    if (!element.empty()) add("at " + element);
+    failure.context = std::move(context);
+    failure.names_line_or_element = has_lines || !element.empty();
 }
 
 }  // namespace
 
 mistake with_context(const code& program_code, mistake failure, std::span<const closure_frame> frames) {
     try {
-        failure.context = context_of(program_code, failure, frames);
+        if (failure.payload == payload_fault::none) add_context(program_code, failure, frames);
     } catch (const std::bad_alloc&) {}
     return failure;
 }

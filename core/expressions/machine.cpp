@@ -5,7 +5,9 @@
 
 namespace mqb::core::expressions {
 
-void machine::fail(const node& at, std::string text) const { throw mistake{at.offset, at.length, std::move(text)}; }
+void machine::fail(const node& at, std::string text, payload_fault payload) const {
+    throw mistake{at.offset, at.length, std::move(text), {}, payload};
+}
 
 void machine::warn_once(const node& at, std::string_view text) {
     if (!work_.warning) work_.warning = mistake{at.offset, at.length, std::string{text}};

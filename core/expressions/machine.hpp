@@ -64,7 +64,7 @@ public:
     }
 
     // For functions.
-    [[noreturn]] void fail(const node& at, std::string text) const;
+    [[noreturn]] void fail(const node& at, std::string text, payload_fault payload = payload_fault::none) const;
     [[nodiscard]] bool is_filter() const noexcept { return code_.meant_for == purpose::filter; }
     [[nodiscard]] arena& memory() noexcept { return work_.memory; }
     [[nodiscard]] std::string_view text_of(const value& text);

@@ -11,11 +11,11 @@ namespace mqb::core::expressions {
 
 void machine::read_payload(const node& n) {
     if (has_payload_) return;
-    if (!of_ || of_->payload.is_null()) fail(n, "the message has no payload");
+    if (!of_ || of_->payload.is_null()) fail(n, "the message has no payload", payload_fault::missing);
     const std::string_view wrong = work_.document.read(of_->payload.text());
     if (!wrong.empty()) {
         spend(n, of_->payload.size / 64);  // `try` can repeat the attempt
-        fail(n, "the payload is not structured JSON: " + work_.document.fault());
+        fail(n, "the payload is not structured JSON: " + work_.document.fault(), payload_fault::not_json);
     }
     has_payload_ = true;
 }
@@ -31,7 +31,8 @@ value machine::read_part(const node& n) {
             if (is_tombstone(payload, of_->metadata)) return {};
             if (!is_payload_utf8_) {
                 spend(n, payload.size / 64);
-                if (!simdjson::validate_utf8(payload.text())) fail(n, "the payload is not UTF-8 text; read it with $bytes");
+                if (!simdjson::validate_utf8(payload.text()))
+                    fail(n, "the payload is not UTF-8 text; read it with $bytes", payload_fault::not_text);
                 is_payload_utf8_ = true;
             }
             return value::of(payload.text());
@@ -94,7 +95,8 @@ value machine::metadata(const node& n) {
 value machine::follow(const node& n, const path& p) {
     const json_document& document = work_.document;
     if (std::holds_alternative<std::string>(p.steps.front()) && !document.is_object(0))
-        fail(n, "the payload must be a JSON object, but is of type " + std::string{type_name(document.at(0).what)});
+        fail(n, "the payload must be a JSON object, but is of type " + std::string{type_name(document.at(0).what)},
+             payload_fault::not_object);
     std::uint32_t place = 0;
     for (const step& s : p.steps) {
         if (const auto* key = std::get_if<std::string>(&s)) {

@@ -10,12 +10,17 @@
 
 namespace mqb::core::expressions {
 
+// What is wrong with the payload as a whole, whichever operation reads it.
+enum class payload_fault : std::uint8_t { none, missing, not_json, not_text, not_object };
+
 // Offset and length are bytes of the expression's text.
 struct mistake {
     std::uint32_t offset = 0;
     std::uint32_t length = 0;
     std::string text;
     std::string context = {};  // of a failed evaluation: its line, operands and array element, as far as `text` lacks them
+    payload_fault payload = payload_fault::none;
+    bool names_line_or_element = false;  // `context` says more than a caret can
 
     // For a reader who does not see the expression.
     [[nodiscard]] std::string full_text() const;

@@ -1,8 +1,8 @@
 // ledger_dead: what becomes of a message that can never be delivered.
 #include "core/broken_record.hpp"
-#include "core/expired_request.hpp"
 #include "core/ledger/branch_receipts.hpp"
 #include "core/ledger/ledger_ops.hpp"
+#include "core/released_texts.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -61,7 +61,8 @@ void ledger::die(ledger_batch& b, std::uint32_t index, death why) {
         return decide(b, e, fate::rejected);
     }
     if (policy_.on_error == error_policy::stop || !policy_.store) return stop_for(b, index);
-    if (note.error.find(expired_request_reason) == std::string::npos) ++dead_in_a_row_;
+    // An outage makes many requests expire in a row, so they do not count towards stop_after.
+    if (!released::means(note.error, released::meaning::request_expired)) ++dead_in_a_row_;
     longest_dead_row_ = std::max(longest_dead_row_, dead_in_a_row_);
     if (!dying_) dying_ = std::make_unique<bury_op>();
     b.states[index] = entry_state::burying;
@@ -74,7 +75,7 @@ void ledger::stop_for(ledger_batch& b, std::uint32_t index) {
     b.states[index] = entry_state::waiting;
     const failure_note& note = b.redelivery_of(index).note;
     if (!policy_.listener) return;
-    const char* what = is_broken_record(b.messages[index]) ? ": a record cannot be read" : ": refused a message";
+    const std::string what{is_broken_record(b.messages[index]) ? released::unreadable_record : released::refused_message};
     policy_.listener->on_undeliverable(note.endpoint + what + (note.error.empty() ? "" : ": " + note.error));
 }
 

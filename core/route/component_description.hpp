@@ -29,7 +29,7 @@ struct component_description {
     boost::json::value schema;  // null if the text is not JSON
 
     std::optional<boost::json::value> written_traits;  // with their conditions
-    component_traits traits;                            // for a configuration without options
+    component_traits traits;                           // for a configuration without options
 
     bool has_surface = false;
     std::string summary;

@@ -1,8 +1,8 @@
 // Refuses to repeat a request whose `expiry` has passed: nobody waits for its reply, and the service may act on it again.
 #pragma once
 
-#include "core/expired_request.hpp"
 #include "core/metadata_time.hpp"
+#include "core/released_texts.hpp"
 #include "core/route/screening_publisher.hpp"
 #include "core/timers.hpp"
 
@@ -30,7 +30,7 @@ private:
         if (!deadline || *deadline > clock_.now_wall() / 1'000'000) return {};
         const bool is_repeat = unanswered_.erase({*deadline, request.id}) != 0 || request.delivery_count > 1;
         if (!is_repeat) return {};
-        return {.refusal = expired_request_reason};
+        return {.refusal = released::expired_request_reason};
     }
 
     void on_outcome(const message& request, const outcome& result) override {

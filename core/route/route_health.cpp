@@ -1,5 +1,7 @@
 #include "core/route/route_health.hpp"
 
+#include "core/released_texts.hpp"
+
 #include <utility>
 
 namespace mqb::core {
@@ -80,7 +82,7 @@ void route_health::note_retry(const retry_notice& notice) {
 
 const char* route_health::advice_for(const retry_notice& notice) const {
     if (route_.max_deliveries != 0) return "";
-    if (notice.reason.find("Retries exhausted") != std::string_view::npos)
+    if (released::means(notice.reason, released::meaning::retries_exhausted))
         return "; to give up instead, set on_exhausted: fail on retry, or max_deliveries on the route";
     if (route_.requires_exactly_once) return "";
     if (notice.attempts > 0 && notice.stalls_input)
@@ -117,7 +119,7 @@ void route_health::log_dead_letters() {
     const std::uint64_t total = std::exchange(unlogged_dead_letters_, 0);
     std::string text = total == 1 ? "1 message was dead-lettered" : std::to_string(total) + " messages were dead-lettered";
     if (const auto& endpoint = route_.dead_letters.endpoint)
-        text += endpoint->type == "null" ? " and discarded" : " (sent to dead_letters.endpoint)";
+        text += endpoint->type == "null" ? " and discarded" : released::sent_to_dead_letter_endpoint;
     else
         text += " (see `mqbridge dlq list`)";
     if (!last.error.empty()) text += (total == 1 ? ": " : "; last reason: ") + last.error;

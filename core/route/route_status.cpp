@@ -1,6 +1,7 @@
 #include "core/route/route_status.hpp"
 
 #include "core/failure_policy.hpp"
+#include "core/released_texts.hpp"
 
 #include <utility>
 
@@ -123,7 +124,7 @@ route_snapshot route_status::snapshot(const ledger_counters& counters, const cou
     view.counts = counts_;
     view.has_connected = has_connected_;
     view.needs_operator = needs_operator_;
-    view.awaits_dead_letters = state_ == route_state::paused && cause_.starts_with(unwritable_dead_letters);
+    view.awaits_dead_letters = state_ == route_state::paused && released::means(cause_, released::meaning::dead_letters_unwritable);
     view.created = created_;
     return view;
 }

@@ -1,6 +1,7 @@
 #include "core/steps/step_keys.hpp"
 
 #include "core/points/point.hpp"
+#include "core/released_texts.hpp"
 #include "core/table_marker.hpp"
 #include "core/tombstone.hpp"
 
@@ -11,7 +12,7 @@ namespace {
 // An error can reach the sender of the message, so it omits the file's directory.
 std::string step_place_text(const middleware_definition& step) {
     if (step.name.empty() && step.line == 0) return {};
-    std::string text = " (step ";
+    std::string text{released::step_place_prefix};
     if (!step.name.empty()) text += '"' + step.name + "\" ";
     text += "at " + step.path;
     if (step.line != 0) text += ", " + step.file.substr(step.file.rfind('/') + 1) + ':' + std::to_string(step.line);
@@ -26,7 +27,7 @@ step_keys::step_keys(const middleware_definition& step, const instance_context& 
 
 std::string step_keys::placed(std::string_view error) const {
     std::string text{error};
-    if (text.find(" (step at ") == std::string::npos && text.find(" (step \"") == std::string::npos) text += place;
+    if (!released::means(text, released::meaning::names_step)) text += place;
     return text;
 }
 

@@ -151,7 +151,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
 void endpoint_planner::plan_unused() {
     for (const auto& [name, named] : names_.all()) {
         if (named.is_used) continue;
-        to_.warning(named.at, named.path, "no route refers to it");
+        to_.warning(named.at, named.path, "no route refers to it", finding_code::unused_endpoint);
         route_.clear();
         route_path_.clear();
         step_names_.clear();
@@ -393,20 +393,21 @@ void endpoint_planner::refuse_responses(const std::vector<response_place>& all) 
 }
 
 template <class Factory>
-std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Factory>& in, const typed_config& what, const reasons& broken,
-                                                const reasons& missing, const char* kind, std::set<std::string> type_names::*wanted) {
+std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Factory>& in, const typed_config& what,
+                                                const type_problems& broken, const type_problems& missing, const char* kind,
+                                                std::set<std::string> type_names::*wanted) {
     std::shared_ptr<Factory> found = what.type.empty() ? nullptr : in.find(what.type);
     if (found) return found;
     out_.is_complete = false;
     if (what.type.empty()) return nullptr;
     if (const auto why = broken.find(what.type); why != broken.end()) {
-        break_route(why->second);
+        break_route(why->second.text);
         return nullptr;
     }
     const auto where = missing.find(what.type);
     if (wanted_ && where == missing.end()) (wanted_->*wanted).insert(what.type);
-    std::string text = where != missing.end() ? where->second : std::string{"no plugin offers the "} + kind + " \"" + what.type + '"';
-    if (text.find("did you mean") == std::string::npos) text += did_you_mean(what.type, in.names());  // those of the host itself
+    std::string text = where != missing.end() ? where->second.text : std::string{"no plugin offers the "} + kind + " \"" + what.type + '"';
+    if (where == missing.end() || !where->second.suggests_name) text += did_you_mean(what.type, in.names());  // those of the host itself
     text = unknown_type_text(kind, what.type, std::move(text));
     if (is_enabled_) {
         to_.error(what.at, what.path, std::move(text));

@@ -74,7 +74,6 @@ public:
     [[nodiscard]] const std::vector<process_resource>& process_resources() const noexcept { return resources_; }
 
 private:
-    using reasons = std::map<std::string, std::string>;
     struct answered {
         core::endpoint_definition definition;
         chain_promises chain;
@@ -108,8 +107,8 @@ private:
     // The same of an answer that nobody waits for.
     void refuse_responses(const std::vector<response_place>& all);
     template <class Factory>
-    std::shared_ptr<Factory> find(const core::factory_registry<Factory>& in, const typed_config& what, const reasons& broken,
-                                  const reasons& missing, const char* kind, std::set<std::string> type_names::*wanted);
+    std::shared_ptr<Factory> find(const core::factory_registry<Factory>& in, const typed_config& what, const type_problems& broken,
+                                  const type_problems& missing, const char* kind, std::set<std::string> type_names::*wanted);
     std::string config(const typed_config& what, const std::string& referrer, std::string_view schema_text, std::uint32_t sides,
                        core::side which);
     void note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain);

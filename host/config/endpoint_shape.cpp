@@ -81,8 +81,7 @@ std::vector<typed_config> read_middlewares(const entry& list, const std::string&
     const std::string path = joined(owner, list.key);
     const std::vector<node_ptr> items = items_of(list, path, to);
     const bool are_steps = list.key == "steps";
-    if (!are_steps && edition >= 2)
-        to.error(list.at, path, R"(is replaced in edition 2; write "steps", with the entries in reverse order)");
+    if (!are_steps && edition >= 2) to.replaced(list.at, path, R"("steps", with the entries in reverse order)");
     std::vector<typed_config> middlewares;
     for (std::size_t i = 0; i < items.size(); ++i) {
         const node& item = *items[i];

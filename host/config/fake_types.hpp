@@ -117,9 +117,11 @@ inline known_types make_types() {
                                                                 promises::ordered | promises::ordered_retry | promises::stable_identity));
     out.handlers.add("work", std::make_shared<handler>(R"({"type":"object","properties":{"pace":{"type":"integer","default":1},
         "aside":{"x-mqb-endpoint":"publisher"}},"additionalProperties":false})"));
-    out.broken_endpoints.emplace("cut", "/x/libmqb_cut.so: file too short");
-    out.missing_endpoints.emplace("fiel", "no plugin offers the endpoint \"fiel\" (did you mean \"file\"?); looked in /x");
-    out.missing_middlewares.emplace("agian", "no plugin offers the middleware \"agian\" (did you mean \"again\"?); looked in /x");
+    out.broken_endpoints.emplace("cut", type_problem{"/x/libmqb_cut.so: file too short"});
+    out.missing_endpoints.emplace("fiel",
+                                  type_problem{"no plugin offers the endpoint \"fiel\" (did you mean \"file\"?); looked in /x", true});
+    out.missing_middlewares.emplace(
+        "agian", type_problem{"no plugin offers the middleware \"agian\" (did you mean \"again\"?); looked in /x", true});
     return out;
 }
 

@@ -53,8 +53,13 @@ void findings::error(position at, std::string_view path, std::string text, std::
     all_.push_back({severity::error, name_of(at), at, std::string{path}, std::move(text), std::move(excerpt)});
 }
 
-void findings::warning(position at, std::string_view path, std::string text) {
-    all_.push_back({severity::warning, name_of(at), at, std::string{path}, std::move(text)});
+void findings::warning(position at, std::string_view path, std::string text, finding_code code) {
+    all_.push_back({severity::warning, name_of(at), at, std::string{path}, std::move(text), {}, code});
+}
+
+void findings::replaced(position at, std::string_view path, std::string_view replacement) {
+    error(at, path, "is replaced in edition 2; write " + std::string{replacement});
+    all_.back().code = finding_code::replaced_in_edition_2;
 }
 
 bool findings::repeat_error(position at, std::string_view path) {

@@ -11,6 +11,9 @@ namespace mqb::config {
 
 enum class severity { warning, error };
 
+// The findings that a command treats specially.
+enum class finding_code { other, replaced_in_edition_2, unused_endpoint, omitted_output };
+
 struct finding {
     severity how = severity::error;
     std::string file;
@@ -18,6 +21,7 @@ struct finding {
     std::string path;  // "orders.input.file.path"; empty: the file as a whole
     std::string text;
     std::string excerpt = {};  // lines that show the place; they stand below
+    finding_code code = finding_code::other;
 
     // "routes.yaml:12:7: orders.input.file.pth: unknown key", and the excerpt below it; without control characters, which
     // names and values of a file may hold
@@ -38,7 +42,9 @@ public:
     // "routes.yaml:12:7"
     [[nodiscard]] std::string place_text(position at) const;
     void error(position at, std::string_view path, std::string text, std::string excerpt = {});
-    void warning(position at, std::string_view path, std::string text);
+    void warning(position at, std::string_view path, std::string text, finding_code code = finding_code::other);
+    // An error about a name of edition 1. `replacement` follows the word "write".
+    void replaced(position at, std::string_view path, std::string_view replacement);
 
     [[nodiscard]] std::size_t error_count() const noexcept;
     // Where something is wrong with the value there already, it counts once more, and is told once. False: there is nothing.

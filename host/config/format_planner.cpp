@@ -18,7 +18,7 @@ std::string unknown_format_text(const std::string& name, const known_format& for
     const std::string hint = did_you_mean(name, rules.built_in);
     std::string text = '"' + name + "\" is not a valid value";
     if (!hint.empty()) return text + hint;
-    if (format.problem.find(" is in the package ") != std::string::npos) return format.problem;
+    if (format.names_package) return format.problem;
     text += "; expected";
     for (const std::string& known : rules.built_in) text.append(" ").append(known).append(",");
     if (text.ends_with(',')) text.pop_back();

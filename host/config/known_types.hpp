@@ -16,14 +16,22 @@ struct schema;
 
 // The result of looking up a format plugin.
 struct known_format {
-    std::string problem;      // why it cannot be used; the members below is_missing are then unset
-    bool is_missing = false;  // no plugin offers it
+    std::string problem;         // why it cannot be used; the members below names_package are then unset
+    bool is_missing = false;     // no plugin offers it
+    bool names_package = false;  // `problem` says what to install
     std::shared_ptr<const schema> options;
     std::uint32_t sides = 0;
     bool compresses = false;
     bool is_appendable = false;
     std::function<core::result<void>(const std::string& options, const std::string& compression, std::uint32_t side)> check;
 };
+
+// Why a type cannot be used. For a missing one, the text says where the host has looked.
+struct type_problem {
+    std::string text;
+    bool suggests_name = false;  // the text has a near match among the plugins
+};
+using type_problems = std::map<std::string, type_problem>;  // by the name of the type
 
 // Filled before files are checked; outlives the routes.
 struct known_types {
@@ -32,15 +40,15 @@ struct known_types {
     core::CustomHandlerFactory handlers;
     core::CustomStoreFactory stores;
     // Offered by something that cannot be used: the routes that need it fail, the others run.
-    std::map<std::string, std::string> broken_endpoints;  // name, why
-    std::map<std::string, std::string> broken_middlewares;
-    std::map<std::string, std::string> broken_handlers;
-    std::map<std::string, std::string> broken_stores;
+    type_problems broken_endpoints;
+    type_problems broken_middlewares;
+    type_problems broken_handlers;
+    type_problems broken_stores;
     // Offered by nothing: an error of the file.
-    std::map<std::string, std::string> missing_endpoints;  // name, where was looked and near matches
-    std::map<std::string, std::string> missing_middlewares;
-    std::map<std::string, std::string> missing_handlers;
-    std::map<std::string, std::string> missing_stores;
+    type_problems missing_endpoints;
+    type_problems missing_middlewares;
+    type_problems missing_handlers;
+    type_problems missing_stores;
     std::map<std::string, known_format> formats;
 };
 

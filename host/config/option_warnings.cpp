@@ -1,6 +1,7 @@
 #include "host/config/option_warnings.hpp"
 
 #include "core/expressions/program.hpp"
+#include "core/released_texts.hpp"
 #include "host/config/editions/vocabulary.hpp"
 #include "host/config/scalar.hpp"
 
@@ -150,7 +151,7 @@ void add_local_state(const node& options, const schema& against, const place& wh
         const bool has_rule = rule != option.what.warnings.end();
         if (!has_rule && !names_checkpoint_file(option.what, value)) return;
         state_item item{state_kind::file, here.path, here.at, has_rule ? rule->text : "the position is saved in a file"};
-        if (item.text.ends_with("in the state directory"))
+        if (core::released::means(item.text, core::released::meaning::position_in_state_directory))
             item.kind = state_kind::position;
         else if (option.name == "path" || option.what.uri == "path" || !option.what.store.empty())
             item.local_path = value.starts_with("file://") ? value.substr(7) : value;

@@ -81,7 +81,8 @@ void warn_of_late_events(const route_shape& route, const core::endpoint_definiti
     const boost::json::string* const lateness = core::lenient::member(options, "allowed_lateness").if_string();
     const bool has_event_time = core::lenient::member(options, "time").is_string();
     if (lateness == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
-    const auto delay_ms = static_cast<std::int64_t>(core::declared_duration_ms(input, types.endpoints, &core::component_description::redelivery_option).value_or(0));
+    const auto delay_ms = static_cast<std::int64_t>(
+        core::declared_duration_ms(input, types.endpoints, &core::component_description::redelivery_option).value_or(0));
     if (delay_ms == 0 || core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;
     const char* const order = source.has.has(core::promises::orders_on_request) ? "add require: [ordered], or " : "";
     to.warning(route.at, joined(route.path, window->path),
@@ -394,7 +395,8 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     for (const endpoint_shape* output : notes.omitted_outputs)
         to.warning(output->what.at, output->path,
                    "is missing or empty, so all messages will be acknowledged and discarded; name an endpoint, or write \"null: {}\" to "
-                   "discard them");
+                   "discard them",
+                   finding_code::omitted_output);
     refuse_deadlocks(each.addresses(), notes.awaiting_reader, to);
     if (!to.has_errors()) limit_cycles(each.addresses(), out, types, to);
     return out;

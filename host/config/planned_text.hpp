@@ -36,7 +36,7 @@ inline planned plan(const std::vector<std::pair<std::string, std::string>>& text
     out.set = read_route_texts(texts, from, found, out.secrets);
     out.routes = plan_routes(out.set, types, found, out.secrets);
     for (const finding& f : found.sorted()) {
-        if (f.how == severity::warning && f.text.starts_with("is missing or empty, so all messages"))
+        if (f.code == finding_code::omitted_output)
             out.omitted_outputs.push_back(f.path);
         else
             out.lines.push_back(f.line());

@@ -105,9 +105,7 @@ private:
             names_.add_all(e, path, to_, into_.edition);
         } else if (e.key.starts_with("shutdown_timeout")) {
             read_shutdown_timeout(e, path);
-        } else if (const std::string fix = into_.edition >= 2 ? why_not_in_edition_2(e.key) : ""; !fix.empty()) {
-            to_.error(e.at, path, fix);
-        } else {
+        } else if (into_.edition < 2 || !refuse_setting_of_edition_1(e, path, to_)) {
             read_setting(e, path, into_.set, to_);
         }
     }

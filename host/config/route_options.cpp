@@ -186,8 +186,7 @@ route_options read_route_options(const node& written, const place& where, core::
     const node_ptr translated = name_translator{to, where.edition >= 2}.translate(std::make_shared<node>(written), route_schema(), where);
     const node& value = *translated;
     if (const entry* replaced = value.find("required_delivery"); replaced && where.edition >= 2)
-        to.error(replaced->at, joined(where.path, replaced->key),
-                 "is replaced in edition 2; write \"require: [" + replaced->value->text + "]\"");
+        to.replaced(replaced->at, joined(where.path, replaced->key), "\"require: [" + replaced->value->text + "]\"");
     node without_steps = value;  // each step is validated against the schema of its own type
     std::erase_if(without_steps.entries, [](const entry& member) { return member.key == "steps"; });
     boost::system::error_code failed;

@@ -8,9 +8,9 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <mutex>
-#include <charconv>
 #include <stdexcept>
 
 namespace mqb::config {

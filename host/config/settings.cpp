@@ -124,10 +124,16 @@ std::vector<std::string> setting_names() {
 
 std::vector<std::string> ignored_setting_names() { return {unused.begin(), unused.end()}; }
 
-std::string why_not_in_edition_2(std::string_view key) {
-    if (key == "log_level") return R"(is replaced in edition 2; write "log: {level: …}")";
-    if (key == "logger") return R"(is replaced in edition 2; write "log: {format: …}")";
-    return is_one_of(key, unused) ? "has no effect, and edition 2 does not accept it; remove it" : "";
+bool refuse_setting_of_edition_1(const entry& from, const std::string& path, findings& to) {
+    if (from.key == "log_level")
+        to.replaced(from.at, path, R"("log: {level: …}")");
+    else if (from.key == "logger")
+        to.replaced(from.at, path, R"("log: {format: …}")");
+    else if (is_one_of(from.key, unused))
+        to.error(from.at, path, "has no effect, and edition 2 does not accept it; remove it");
+    else
+        return false;
+    return true;
 }
 
 void read_setting(const entry& from, const std::string& path, settings& into, findings& to) {

@@ -14,7 +14,7 @@ namespace mqb::config {
 [[nodiscard]] std::vector<std::string> ignored_setting_names();
 // `endpoints`, `env_vars` and `shutdown_timeout_ms` are read by whoever reads the routes.
 void read_setting(const entry& from, const std::string& path, settings& into, findings& to);
-// Empty if edition 2 accepts the setting.
-[[nodiscard]] std::string why_not_in_edition_2(std::string_view key);
+// Reports an error and returns true if edition 2 does not accept the setting.
+[[nodiscard]] bool refuse_setting_of_edition_1(const entry& from, const std::string& path, findings& to);
 
 }  // namespace mqb::config

@@ -272,12 +272,12 @@ std::string validation::object(const node& value, const schema& against, const p
 
 void validation::unknown_key(const entry& given, const schema& against, const place& where) {
     const std::vector<std::string> names = preferred_names(against, where.side);
-    std::string text = "unknown key" + equivalent_key_hint(given.key, names);
-    if (!text.ends_with(')')) text += did_you_mean(given.key, names);
-    if (!text.ends_with(')')) text += did_you_mean(given.key, against.names());
-    if (!text.ends_with(')')) text += foreign_key_hint(given.key, against);
-    if (!text.ends_with(')')) text += names.empty() ? "; no keys are allowed here" : "; expected " + candidates(given.key, names);
-    to_.error(given.at, joined(where.path, given.name()), std::move(text));
+    std::string hint = equivalent_key_hint(given.key, names);
+    if (hint.empty()) hint = did_you_mean(given.key, names);
+    if (hint.empty()) hint = did_you_mean(given.key, against.names());
+    if (hint.empty()) hint = foreign_key_hint(given.key, against);
+    if (hint.empty()) hint = names.empty() ? "; no keys are allowed here" : "; expected " + candidates(given.key, names);
+    to_.error(given.at, joined(where.path, given.name()), "unknown key" + hint);
 }
 
 std::string validation::array(const node& value, const schema& against, const place& where) {
@@ -315,9 +315,9 @@ std::string validation::scalar(const node& value, const schema& against, const p
     if (!against.exclusive.empty()) exclusive_.push_back({value.text, against.exclusive, value.at, where.path});
     if (against.names_format) return typed(value, against, where);
     if (!against.choices.empty() && std::find(against.choices.begin(), against.choices.end(), value.text) == against.choices.end()) {
-        std::string text = shown(value, against, where) + "is not a valid value" + did_you_mean(value.text, against.choices);
-        if (!text.ends_with(')')) text += "; expected " + listed(against.choices);
-        to_.error(value.at, where.path, std::move(text));
+        std::string hint = did_you_mean(value.text, against.choices);
+        if (hint.empty()) hint = "; expected " + listed(against.choices);
+        to_.error(value.at, where.path, shown(value, against, where) + "is not a valid value" + hint);
         return "null";
     }
     return typed(value, against, where);

@@ -221,11 +221,13 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
         if (!c.why.empty() && (name_in_file_name(c.found.file) == name || c.offers(kind, name)))
             return {lookup_failure::reason::unusable, "the " + what + " cannot be used: " + c.found.file.string() + ": " + c.why};
     std::string text = "no plugin offers the " + what + optional_plugin_hint(kind, name);
+    bool names_package = false;
     for (const packaged_type& known : packaged_types) {
         const auto is_its_file = [&](const candidate& file) { return name_in_file_name(file.found.file) == known.plugin; };
         if (kind == offer_kind::format && known.extensions.empty()) continue;
         if (known.type != name || std::ranges::any_of(files_, is_its_file)) continue;
         text.append("; the plugin ").append(known.plugin).append(" is in the package ").append(known.package);
+        names_package = true;
     }
     const std::vector<std::string> near = near_matches(kind, name);
     for (std::size_t i = 0; i < near.size(); ++i) text += (i ? ", " : "; did you mean ") + near[i];
@@ -236,7 +238,7 @@ lookup_failure plugin_catalogue::not_found(offer_kind kind, std::string_view nam
     // Whoever named a file wants to know why it was not taken.
     for (const candidate& c : files_)
         if (c.found.is_named && !c.why.empty()) text += "; " + c.found.file.string() + ": " + c.why;
-    return {lookup_failure::reason::not_offered, std::move(text)};
+    return {lookup_failure::reason::not_offered, std::move(text), names_package, !near.empty()};
 }
 
 lookup_result<const library> plugin_catalogue::open_claimant(offer_kind kind, std::string_view name) {

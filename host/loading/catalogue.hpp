@@ -57,6 +57,8 @@ struct lookup_failure {
     };
     reason why = reason::not_offered;
     std::string text;
+    bool names_package = false;  // the text says what to install
+    bool suggests_name = false;  // the text has a near match
 };
 template <class Factory>
 using lookup_result = boost::system::result<std::shared_ptr<Factory>, lookup_failure>;

@@ -17,10 +17,10 @@ namespace {
 
 void require_trusted_owners(const std::filesystem::path& file, const found_file& found, const search_options& options) {
     if (found.is_named) return;
-    const std::string why = fault_in_owners(file, options.binary, found.is_beside_binary);
-    if (why.empty()) return;
-    const char* const remedy = why.ends_with("-writable") ? "; run chmod go-w on it" : "; it must belong to you or to root";
-    throw std::runtime_error("is not trusted: " + why + remedy);
+    const owner_fault fault = find_owner_fault(file, options.binary, found.is_beside_binary);
+    if (fault.text.empty()) return;
+    const char* const remedy = fault.is_writable ? "; run chmod go-w on it" : "; it must belong to you or to root";
+    throw std::runtime_error("is not trusted: " + fault.text + remedy);
 }
 
 void require_allowed_sum(const std::filesystem::path& file, const search_options& options) {

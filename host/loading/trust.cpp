@@ -31,14 +31,15 @@ bool holds_only_owner(gid_t group, uid_t owner) {
     return true;
 }
 
-std::string fault_in(const fs::path& path, std::optional<uid_t> also) {
+owner_fault fault_in(const fs::path& path, std::optional<uid_t> also) {
     struct stat s {};
-    if (::stat(path.c_str(), &s) != 0) return path.string() + " cannot be inspected";
+    if (::stat(path.c_str(), &s) != 0) return {path.string() + " cannot be inspected"};
     const bool is_ours = s.st_uid == 0 || s.st_uid == ::geteuid() || (also && s.st_uid == *also);
-    if (!is_ours) return path.string() + " belongs to another user (" + std::to_string(s.st_uid) + ")";
+    if (!is_ours) return {path.string() + " belongs to another user (" + std::to_string(s.st_uid) + ")"};
     if (S_ISDIR(s.st_mode) && (s.st_mode & S_ISVTX) && s.st_uid == 0) return {};  // nobody can replace what is another's in there
-    if (s.st_mode & S_IWOTH) return path.string() + " is world-writable";
-    if ((s.st_mode & S_IWGRP) && s.st_gid != 0 && !holds_only_owner(s.st_gid, s.st_uid)) return path.string() + " is group-writable";
+    if (s.st_mode & S_IWOTH) return {path.string() + " is world-writable", true};
+    if ((s.st_mode & S_IWGRP) && s.st_gid != 0 && !holds_only_owner(s.st_gid, s.st_uid))
+        return {path.string() + " is group-writable", true};
     return {};
 }
 
@@ -56,22 +57,26 @@ std::string quoted_for_shell(const fs::path& path) {
 
 }  // namespace
 
-std::string fault_in_owners(const fs::path& file, const fs::path& binary, bool beside_binary) {
+owner_fault find_owner_fault(const fs::path& file, const fs::path& binary, bool beside_binary) {
     std::error_code e;
     const fs::path real = fs::canonical(file, e);
     if (e) return {};  // the fault is another one, and is found by others
     const std::optional<uid_t> builder = beside_binary ? owner_of(binary) : std::nullopt;
-    if (std::string why = fault_in(real, builder); !why.empty()) return why;
+    if (owner_fault why = fault_in(real, builder); !why.text.empty()) return why;
     for (fs::path dir = real.parent_path();; dir = dir.parent_path()) {
-        if (std::string why = fault_in(dir, builder); !why.empty()) return why;
+        if (owner_fault why = fault_in(dir, builder); !why.text.empty()) return why;
         if (dir == dir.parent_path()) break;
     }
     // The way by which it was found, where links lead elsewhere.
     for (fs::path dir = fs::absolute(file, e).parent_path(); !e; dir = dir.parent_path()) {
-        if (std::string why = fault_in(dir, builder); !why.empty()) return why;
+        if (owner_fault why = fault_in(dir, builder); !why.text.empty()) return why;
         if (dir == dir.parent_path()) break;
     }
     return {};
+}
+
+std::string fault_in_owners(const fs::path& file, const fs::path& binary, bool beside_binary) {
+    return find_owner_fault(file, binary, beside_binary).text;
 }
 
 std::string untrusted_warning(const fs::path& file, const fs::path& binary, bool beside_binary) {
@@ -81,11 +86,11 @@ std::string untrusted_warning(const fs::path& file, const fs::path& binary, bool
     std::set<std::string> operands;
     for (const fs::path& start : {fs::canonical(file, ignored), fs::absolute(file, ignored)}) {
         for (fs::path path = start;; path = path.parent_path()) {
-            const std::string fault = fault_in(path, builder);
-            if (fault.ends_with("-writable"))
+            const owner_fault fault = fault_in(path, builder);
+            if (fault.is_writable)
                 operands.insert(path == start ? quoted_for_shell(fs::canonical(path.parent_path(), ignored)) + "/libmqb_*"
                                               : quoted_for_shell(fs::canonical(path, ignored)));
-            else if (!fault.empty())
+            else if (!fault.text.empty())
                 return effect + "they and the directories above them must belong to you or to root";
             if (path == path.parent_path()) break;
         }

@@ -10,6 +10,13 @@ namespace mqb::loading {
 // running user. Empty: nothing. beside_binary: it stands beside the program, whose owner is trusted too.
 [[nodiscard]] std::string fault_in_owners(const std::filesystem::path& file, const std::filesystem::path& binary, bool beside_binary);
 
+// The same, with the kind of the fault.
+struct owner_fault {
+    std::string text;
+    bool is_writable = false;  // by others, so chmod corrects it
+};
+[[nodiscard]] owner_fault find_owner_fault(const std::filesystem::path& file, const std::filesystem::path& binary, bool beside_binary);
+
 // For a file with such a fault: the effect and the remedy, in words that are the same for all plugins of its directory.
 [[nodiscard]] std::string untrusted_warning(const std::filesystem::path& file, const std::filesystem::path& binary, bool beside_binary);
 

@@ -24,8 +24,6 @@ namespace mqb::host {
 
 namespace {
 
-using reasons = std::map<std::string, std::string>;
-
 #ifdef MQB_QUICK_START
 constexpr const char* build_note = "; the quick start's build has few components, and ./dev run FILE builds those that a file uses";
 #else
@@ -34,13 +32,15 @@ constexpr const char* build_note = "";
 
 // A name that nothing offers is an error of the file; one that something offers and cannot give fails its routes alone.
 template <class Factory, class Find>
-void look_up_one(const std::string& name, core::factory_registry<Factory>& known, reasons& missing, reasons& broken, Find find) {
+void look_up_one(const std::string& name, core::factory_registry<Factory>& known, config::type_problems& missing,
+                 config::type_problems& broken, Find find) {
     if (known.find(name)) return;
     if (auto found = find()) {
         known.add(name, *found);
     } else {
         const loading::lookup_failure& failed = found.error();
-        (failed.why == loading::lookup_failure::reason::not_offered ? missing : broken).emplace(name, failed.text + build_note);
+        config::type_problems& problems = failed.why == loading::lookup_failure::reason::not_offered ? missing : broken;
+        problems.emplace(name, config::type_problem{failed.text + build_note, failed.suggests_name});
     }
 }
 
@@ -50,6 +50,7 @@ config::known_format look_up_format(const std::string& name, loading::plugin_cat
     if (!found) {
         format.problem = found.error().text;
         format.is_missing = found.error().why == loading::lookup_failure::reason::not_offered;
+        format.names_package = found.error().names_package;
         return format;
     }
     const loading::plugin_format& plugin = **found;

@@ -1,6 +1,7 @@
 #include "host/state/replay_plan.hpp"
 
 #include "core/departed_senders.hpp"
+#include "core/released_texts.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/dead_letter_expiry.hpp"
 #include "core/route/stamp_roles.hpp"
@@ -34,9 +35,6 @@ void apply_replay_options(core::middleware_definition& middleware, const core::c
     }
     middleware.config = boost::json::serialize(config);
 }
-
-// Release 0.1.0 did not mark unreadable records. These are the errors that its file input stored with them.
-bool is_old_file_error(std::string_view error) { return error.starts_with("file source '") || error.starts_with("csv: file source '"); }
 
 }  // namespace
 
@@ -78,6 +76,8 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     if (!has_handler_ && needs_handler(record))
         return "its route had an application's handler, which this replay would bypass (replay it from that application; --force and "
                "--unchanged send it without the handler)";
+    using core::released::meaning;
+    const auto error_means = [&](meaning code) { return core::released::means(record.error, code); };
     const bool is_at_input = record.endpoint == "input";
     // If two middlewares have the same name, the message may have reached the later one, which this finds.
     const auto failed =
@@ -85,10 +85,10 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     const bool names_stage = failed != stages_.end();
     if (is_at_input) {
         const std::optional<bool> unreadable = is_unreadable(record);
-        if (unreadable.value_or(is_old_file_error(record.error)))
+        if (unreadable.value_or(error_means(meaning::unreadable_file_record)))
             return "the input could not parse the record, so it is not a complete message (correct it with `mqbridge dlq edit`, or "
                    "send the stored bytes with --unchanged)";
-        if (!unreadable && !names_stage && !record.error.starts_with("one of the ") && record.why == core::death::refused)
+        if (!unreadable && !names_stage && !error_means(meaning::part_failed) && record.why == core::death::refused)
             return "it was stored by an earlier version and may be a record that the input could not parse (inspect it with `mqbridge "
                    "dlq show`, then use --force or --unchanged)";
     }
@@ -97,10 +97,10 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
                "state move` if the route was renamed)";
     const auto passed = names_stage ? std::next(failed) : stages_.begin();
     if (has_position_stamp(record)) {
-        if (record.error.starts_with("one of the ") || std::any_of(passed, stages_.end(), [](const stage& s) { return s.splits; }))
+        if (error_means(meaning::part_failed) || std::any_of(passed, stages_.end(), [](const stage& s) { return s.splits; }))
             return "other parts of the message may be committed, and would be written again (remove them with `mqbridge dlq edit`, then "
                    "use --force)";
-        if (record.error.starts_with("isolate: "))
+        if (error_means(meaning::route_crashed))
             return "the output may have committed it before the route crashed (look for it at the destination, then use --force)";
     }
     if (std::any_of(passed, stages_.end(), [](const stage& s) { return s.counts; }))

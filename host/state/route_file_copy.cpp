@@ -1,5 +1,6 @@
 #include "host/state/route_file_copy.hpp"
 
+#include "core/released_texts.hpp"
 #include "host/unique_fd.hpp"
 
 #include <mqb/base/files.hpp>
@@ -34,7 +35,8 @@ std::string file_block_key(const std::string& path, std::size_t index) {
 bool belongs_to_one_host(std::string_view name, bool is_folder) {
     if (is_folder) return name.starts_with("local");
     constexpr std::array endings{".lock", ".new", ".db", ".sqlite", "-wal", "-shm", "-journal"};
-    return name == "transactional_id" || std::ranges::any_of(endings, [&](const char* ending) { return name.ends_with(ending); });
+    return core::released::is_host_identity(name) ||
+           std::ranges::any_of(endings, [&](const char* ending) { return name.ends_with(ending); });
 }
 
 bool stays_in_directory(const std::filesystem::path& path) {

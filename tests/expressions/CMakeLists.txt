@@ -10,7 +10,7 @@ list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
 add_executable(expression_driver_alone EXCLUDE_FROM_ALL driver.cpp ${sources})
 target_include_directories(expression_driver_alone PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_options(expression_driver_alone PRIVATE -O0 -g0)
-target_link_libraries(expression_driver_alone PRIVATE mqb::base Boost::headers simdjson::simdjson mqb::re2 OpenSSL::Crypto)
+target_link_libraries(expression_driver_alone PRIVATE mqb::base Boost::json simdjson::simdjson mqb::re2 OpenSSL::Crypto)
 
 file(GLOB scripts RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *_test.py)
 foreach(script IN LISTS scripts)

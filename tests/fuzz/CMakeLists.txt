@@ -22,7 +22,7 @@ mqb_add_fuzz(journal_block LIBS mqb::base RUNS 10000 SOURCES ../../host/state/jo
 mqb_add_fuzz(state_backup LIBS mqb::core RUNS 10000 SOURCES ../../host/tools/state/backup_file.cpp)
 mqb_add_fuzz(stored_letter LIBS mqb_state RUNS 10000)
 mqb_add_fuzz(credential_mask LIBS mqb::base Boost::json
-    SOURCES ../../core/masked_metadata.cpp ../../core/metadata_edit.cpp
+    SOURCES ../../core/masked_metadata.cpp ../../core/metadata_edit.cpp ../../core/released_texts.cpp
         ../../host/server/admin/credential_mask.cpp ../../host/state/metadata_entry.cpp)
 if(TARGET mqb_codec)
     mqb_add_fuzz(envelope LIBS mqb::codec)

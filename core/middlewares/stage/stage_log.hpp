@@ -48,10 +48,7 @@ public:
 
 private:
     // The error of a step from a route file has its path, which tells steps of one type apart.
-    static bool is_from(const place& one, const std::string& text) {
-        const std::size_t suffix = text.rfind(" (step ");
-        return text.starts_with(one.name) && (suffix == std::string::npos || text.find("at " + one.path, suffix) != std::string::npos);
-    }
+    static bool is_from(const place& one, const std::string& text);
     // The text of a middleware that occurs twice in a chain gets the path of the list.
     void write(const std::string& text) {
         std::string_view path;

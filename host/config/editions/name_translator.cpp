@@ -109,8 +109,8 @@ private:
         if (spelling->key.empty()) return refuse(member, "has no effect, and edition 2 does not accept it; remove it");
         const std::string& hint = against_.appearance->find(spelling->key, where_.side)->hint;
         const bool shows_value = spelling->value && !member.value->is_secret && !option.what.is_secret;
-        refuse(member, "is replaced in edition 2; write \"" + spelling->key + (shows_value ? ": " + *spelling->value : "") + '"' +
-                           (hint.empty() ? "" : "; " + hint));
+        const std::string replacement = '"' + spelling->key + (shows_value ? ": " + *spelling->value : "") + '"';
+        settings_.found.replaced(member.at, place_of(member).path, replacement + (hint.empty() ? "" : "; " + hint));
     }
 
     void translate_common(const entry& member, const common_name& name) {

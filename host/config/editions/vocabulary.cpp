@@ -1,5 +1,7 @@
 #include "host/config/editions/vocabulary.hpp"
 
+#include "core/released_texts.hpp"
+
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
@@ -106,8 +108,9 @@ void add_vocabulary(const schema& options, std::vector<common_name>& names) {
 }
 
 bool is_without_effect(const schema& option) noexcept {
-    return std::ranges::any_of(option.warnings,
-                               [](const warning_rule& rule) { return rule.text.starts_with("has no effect; it is accepted"); });
+    return std::ranges::any_of(option.warnings, [](const warning_rule& rule) {
+        return core::released::means(rule.text, core::released::meaning::rule_of_ignored_option);
+    });
 }
 
 std::vector<std::string> preferred_names(const schema& options, std::uint32_t side) {

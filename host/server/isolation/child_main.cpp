@@ -105,7 +105,7 @@ config::known_types types_for(child_order& order) {
     look_up(type_names_of(order.route), catalogue, types);
     for (const auto* problems : {&types.broken_endpoints, &types.broken_middlewares, &types.broken_handlers, &types.broken_stores,
                                  &types.missing_endpoints, &types.missing_middlewares, &types.missing_handlers, &types.missing_stores})
-        if (!problems->empty()) throw std::runtime_error(problems->begin()->first + ": " + problems->begin()->second);
+        if (!problems->empty()) throw std::runtime_error(problems->begin()->first + ": " + problems->begin()->second.text);
     resolve(order.route, types);
     if (!order.options.order_by.empty()) order.route.order_by = required(config::read_order_key(order.options.order_by));
     return types;

@@ -1,5 +1,6 @@
 #include "host/server/isolation/quarantine.hpp"
 
+#include "core/released_texts.hpp"
 #include "core/stateful/holding_consumer.hpp"
 
 #include <functional>
@@ -56,7 +57,8 @@ private:
             if (limit == 0) {
                 core::settlements dead;
                 dead.add(current_, next_, core::disposition::reject,
-                         "isolate: the route crashed three times with only this message in flight: " +
+                         std::string{core::released::route_crashed_prefix} +
+                             "the route crashed three times with only this message in flight: " +
                              rules_->suspects.at(fingerprints_[next_]).crash);
                 advance(1);
                 pass_on(std::move(dead));

@@ -1,5 +1,7 @@
 #include "host/server/logs/journal.hpp"
 
+#include "core/released_texts.hpp"
+
 #include <fmt/format.h>
 
 #include <sys/stat.h>
@@ -47,7 +49,7 @@ int journal_stderr::sync() {
 }
 
 void journal_stderr::write_message() {
-    const bool is_warning = view().starts_with("warning: ") || view().find(": warning: ") != std::string_view::npos;
+    const bool is_warning = core::released::means(view(), core::released::meaning::warning);
     const std::string_view prefix = journal_prefix(STDERR_FILENO, is_warning ? core::log_level::warning : core::log_level::error);
     std::istringstream lines{str()};
     std::ostream journal{original_};

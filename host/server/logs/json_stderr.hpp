@@ -1,6 +1,7 @@
 // json_stderr: turns what a command prints to std::cerr into JSON log lines.
 #pragma once
 
+#include "core/released_texts.hpp"
 #include "host/server/logs/line_logger.hpp"
 
 #include <unistd.h>
@@ -37,7 +38,7 @@ private:
     void write_message() {
         std::string_view text = view();
         if (text.ends_with('\n')) text.remove_suffix(1);
-        const bool is_warning = text.starts_with("warning: ") || text.find(": warning: ") != std::string_view::npos;
+        const bool is_warning = core::released::means(text, core::released::meaning::warning);
         if (!text.empty()) log_.write_uncollapsed(is_warning ? core::log_level::warning : core::log_level::error, {}, {}, text);
         str({});
     }

@@ -102,8 +102,7 @@ bool tell_findings(const loaded_routes& loaded) {
     const scrubber clean{loaded.secrets};
     for (const std::string& text : loaded.warnings) std::cerr << "warning: " << clean.clean(text) << '\n';
     for (const config::finding& f : findings_to_print(loaded)) std::cerr << clean.clean(f.line()) << '\n';
-    const auto is_about_replacement = [](const config::finding& f) { return f.text.starts_with("is replaced in edition 2"); };
-    if (std::ranges::count_if(loaded.found.sorted(), is_about_replacement) > 1)
+    if (std::ranges::count(loaded.found.sorted(), config::finding_code::replaced_in_edition_2, &config::finding::code) > 1)
         std::cerr << "To convert a file of edition 1, remove \"edition: 2\" and run `mqbridge upgrade FILE --write`.\n";
     return !loaded.found.has_errors();
 }

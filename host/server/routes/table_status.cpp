@@ -1,8 +1,8 @@
 #include "host/server/routes/table_status.hpp"
 
 #include "core/route/table_report.hpp"
-#include "core/text/lenient_json.hpp"
 #include "core/text/controls.hpp"
+#include "core/text/lenient_json.hpp"
 #include "host/state/utf8.hpp"
 
 #include <fmt/format.h>

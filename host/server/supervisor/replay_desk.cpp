@@ -1,5 +1,7 @@
 #include "host/server/supervisor/replay_desk.hpp"
 
+#include "core/released_texts.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -76,7 +78,7 @@ watched_route* replay_desk::borrower_of(const std::string& name) const {
 // when it connects or, for a templated path, when it sends.
 bool replay_desk::fail_if_locked_out(watched_route& replay) const {
     const std::string cause = replay.report().snapshot.cause;
-    const bool is_locked_out = cause.find("is open in another publisher") != std::string::npos;
+    const bool is_locked_out = core::released::means(cause, core::released::meaning::target_locked);
     if (is_locked_out) fail(replay, cause + "; stop the host and replay with the route file");
     return is_locked_out;
 }

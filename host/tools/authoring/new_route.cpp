@@ -1,3 +1,4 @@
+#include "core/released_texts.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -111,7 +112,8 @@ private:
     }
 
     [[nodiscard]] std::string comments(const config::property& one, const std::string& prefix) const {
-        if (!is_shown(one) || one.what.description.find("has no effect") != std::string::npos) return {};
+        if (!is_shown(one) || core::released::means(one.what.description, core::released::meaning::description_of_ignored_option))
+            return {};
         const bool is_block = !one.what.properties.empty();
         std::string out = line(prefix + one.name + ':' + (one.what.standard && !is_block ? ' ' + *one.what.standard : ""), one.what);
         for (const config::property& inner : one.what.properties) out += comments(inner, prefix + "  ");

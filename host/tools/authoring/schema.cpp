@@ -31,7 +31,7 @@ config::known_types all_types(const plugin_options& options) {
     look_up(names, catalogue, out);
     for (const std::string& text : catalogue.warnings()) std::cerr << "warning: " << text << '\n';
     for (const auto* broken : {&out.broken_endpoints, &out.broken_middlewares})
-        for (const auto& [name, why] : *broken) std::cerr << "warning: \"" << name << "\" is omitted from the schema: " << why << '\n';
+        for (const auto& [name, why] : *broken) std::cerr << "warning: \"" << name << "\" is omitted from the schema: " << why.text << '\n';
     return out;
 }
 

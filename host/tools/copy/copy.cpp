@@ -1,5 +1,6 @@
 #include "host/tools/copy/copy.hpp"
 
+#include "core/released_texts.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/logs/json_stderr.hpp"
 #include "host/server/supervisor/run_plan.hpp"
@@ -100,11 +101,11 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
     return run_plan(std::move(plan.routes), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {
         progress.clear();
         const std::string& cause = routes.front().snapshot.cause;
-        if (!kept &&
-            (cause.find(": refused a message") != std::string::npos || cause.find(": a record cannot be read") != std::string::npos))
+        const bool is_refused = core::released::means(cause, core::released::meaning::message_refused);
+        if (!kept && (is_refused || core::released::means(cause, core::released::meaning::record_unreadable)))
             lines.write(core::log_level::warning, "copy", "",
                         "pass --state-dir DIR to store such records as dead letters and copy the others");
-        if (cause.find(": refused a message") != std::string::npos)
+        if (is_refused)
             lines.write(core::log_level::warning, "copy", "",
                         "the target may also have stored later messages, which are not counted as copied");
         const bool is_cut_short = plan.converts_files && routes.front().snapshot.state == core::route_state::stopped;

@@ -46,7 +46,7 @@ core::result<std::shared_ptr<const config::schema>> schema_of(const std::string&
         for (const auto* reasons : {is_middleware ? &types.missing_middlewares : &types.missing_endpoints,
                                     is_middleware ? &types.broken_middlewares : &types.broken_endpoints})
             if (const auto why = reasons->find(type); why != reasons->end())
-                return core::failure{core::status::bad_config, why->second + built_in_hint(type, is_middleware, types)};
+                return core::failure{core::status::bad_config, why->second.text + built_in_hint(type, is_middleware, types)};
         return core::failure{core::status::bad_config, "no plugin provides \"" + type + '"'};
     }
     auto out = config::read_schema(text);

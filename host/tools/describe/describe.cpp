@@ -295,7 +295,7 @@ int describe(const describe_options& given) {
         return describe_function(options);
     } else {
         const bool is_broken = types.broken_endpoints.contains(options.name);
-        std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second << '\n';
+        std::cerr << (is_broken ? types.broken_endpoints : types.missing_endpoints).begin()->second.text << '\n';
         return is_broken ? exit_failed : exit_bad_input;
     }
     if (!kind.empty() && kind != found.kind) {

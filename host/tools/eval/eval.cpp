@@ -115,7 +115,7 @@ std::optional<message_given> given_message(const eval_options& options) {
 int tell(const std::string& expression, const language::mistake& m, exit_code code) {
     std::cerr << language::with_caret(expression, m);
     // The caret shows the operands.
-    if (m.context.starts_with("line ") || m.context.ends_with(']')) std::cerr << "  " << core::readable(m.context) << '\n';
+    if (m.names_line_or_element) std::cerr << "  " << core::readable(m.context) << '\n';
     return code;
 }
 
@@ -180,7 +180,7 @@ int print_results(const language::program& expression, const message_given& give
     if (!options.by_line) {
         // An expression such as lines($text) works on the whole.
         const evaluation result = result_for(given.whole());
-        const bool needs_json = !result && result.error().text.starts_with("the payload is not structured JSON");
+        const bool needs_json = !result && result.error().payload == language::payload_fault::not_json;
         if (!needs_json || !is_json_lines(given.payload)) return print(result, "");
     }
     return print_each_line(given, options,

@@ -1,5 +1,6 @@
 #include "host/tools/peek/command.hpp"
 
+#include "core/released_texts.hpp"
 #include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
@@ -31,8 +32,8 @@ public:
     [[nodiscard]] core::log_level lowest() const noexcept override { return lines_.lowest(); }
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return lines_.without_secrets(text); }
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override {
-        if (text.starts_with("delivery is not at least once")) return;
-        constexpr std::string_view phrase = "dead-lettered (sent to dead_letters.endpoint)";
+        if (core::released::means(text, core::released::meaning::may_lose_messages)) return;
+        const std::string phrase = "dead-lettered" + std::string{core::released::sent_to_dead_letter_endpoint};
         std::string line{text};
         if (const std::size_t start = line.find(phrase); start != std::string::npos) line.replace(start, phrase.size(), "not valid");
         lines_.write(level, route, endpoint, line);

@@ -1,6 +1,7 @@
 #include "host/tools/test/trial.hpp"
 
 #include "core/points/route_points.hpp"
+#include "core/released_texts.hpp"
 #include "core/route/component_description.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/structural/sequence.hpp"
@@ -159,7 +160,9 @@ private:
 
 }  // namespace
 
-bool is_about_dead_letters(std::string_view log_line) { return log_line.find("mqbridge dlq list") != std::string_view::npos; }
+bool is_about_dead_letters(std::string_view log_line) {
+    return core::released::means(log_line, core::released::meaning::reports_dead_letters);
+}
 
 std::shared_ptr<core::store_factory> prepare_trials(const plugin_options& plugins) {
     ::setenv("OTEL_SDK_DISABLED", "true", 1);  // nothing of a test leaves the process

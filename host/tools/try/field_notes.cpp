@@ -53,8 +53,7 @@ void note_switch_values(const core::endpoint_definition& choice, const std::stri
     const boost::json::value options = core::lenient::parse(choice.config);
     std::vector<core::watched_field> fields;
     if (const std::string key = core::lenient::text(options, "metadata_key"); !key.empty()) fields.push_back({{{key}}, true});
-    for (const boost::json::value& rule : core::lenient::items(options, "when"))
-        add_fields_of(core::lenient::text(rule, "if"), fields);
+    for (const boost::json::value& rule : core::lenient::items(options, "when")) add_fields_of(core::lenient::text(rule, "if"), fields);
     std::vector<step_record*> unmatched;
     for (message_history& history : report.messages) {
         const auto record = std::ranges::find(history.steps, choice.path, &step_record::path);

@@ -95,7 +95,7 @@ std::vector<source_file> upgrader::run() {
     verify(original_, new_overrides());
     if (!overrides_.empty() && !without_overrides.found.has_errors()) verify(without_overrides, switched_off(overrides_));
     for (const config::finding& warning : original_.found.sorted())
-        if (warning.text == "no route refers to it")
+        if (warning.code == config::finding_code::unused_endpoint)
             remarks_.push_back(warning.line() + "; if another file does, upgrade both together, because its defaults depend on the route");
     // A pin would override the limit of a file that was not given, and an embedding application would refuse it.
     if (!original_.set.memory_limit.value)

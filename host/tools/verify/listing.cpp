@@ -53,8 +53,8 @@ std::string difference_lines(const verified_table& table, const scrubber& clean)
     for (const boost::json::value& saved : table.saved)
         lines += fmt::format(
             "{}: {} rows are saved in {}\n  to put them back, in place of the rows with their keys: {}\n  to discard them: {}\n", name,
-            lenient::number(saved, "rows"), harmless(lenient::text(saved, "table")),
-            harmless(lenient::text(saved, "restore")), harmless(lenient::text(saved, "remove")));
+            lenient::number(saved, "rows"), harmless(lenient::text(saved, "table")), harmless(lenient::text(saved, "restore")),
+            harmless(lenient::text(saved, "remove")));
     return lines;
 }
 
@@ -97,9 +97,7 @@ verified_table::verified_table(boost::json::value entry) : report(std::move(entr
     if (outcome == "unknown" && reason.empty()) reason = reported_word(report, "reason", "the target has not compared it");
 }
 
-std::uint64_t verified_table::count(std::string_view key) const {
-    return lenient::number(lenient::member(report, "result"), key);
-}
+std::uint64_t verified_table::count(std::string_view key) const { return lenient::number(lenient::member(report, "result"), key); }
 
 int verified_mirror::exit_code() const {
     const auto is_error = [](const boost::json::value& finding) { return lenient::text(finding, "severity") == "error"; };

@@ -1,6 +1,7 @@
 #include "host/tools/verify/repeatable_steps.hpp"
 
 #include "core/expressions/program.hpp"
+#include "core/released_texts.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/templates/text_template.hpp"
 #include "core/text/lenient_json.hpp"
@@ -17,10 +18,9 @@ namespace {
 // Such metadata differs between a change and the same row in a snapshot. An expression that also reads the row may ask for the operation,
 // because a delete has only the key.
 bool depends_on_change(std::string_view text) {
-    constexpr std::array positions{"cdc.position", "cdc.snapshot", ".lsn", ".gtid", ".old_row"};
     const auto is_mentioned = [text](std::string_view word) { return text.find(word) != std::string_view::npos; };
     if (!is_mentioned("meta")) return false;
-    if (std::ranges::any_of(positions, is_mentioned)) return true;
+    if (core::released::mentions_change_position(text)) return true;
     if (!is_mentioned(".operation")) return false;
     const auto expression = core::expressions::compile(text, core::expressions::purpose::transform);
     return !expression || !expression->needs_payload();
