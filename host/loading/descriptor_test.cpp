@@ -69,6 +69,11 @@ TEST_CASE("the draft number is looked at before anything else") {
 
 TEST_CASE("each fault of a descriptor is named") {
     sound_plugin p;
+    SUBCASE("a version that is too long") {
+        const std::string version(257, '1');
+        p.plugin.version = text(version.c_str());
+        CHECK(p.fault() == "has a version or licence that is too long or null");
+    }
     SUBCASE("too short for its factories") {
         p.plugin.struct_size = offsetof(mqb_plugin, factory_count);
         CHECK(p.fault() == "its descriptor is too short: struct_size 64 leaves no room for the factories");
