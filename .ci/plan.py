@@ -76,7 +76,7 @@ def read_jobs(manifests: dict[str, dict[str, str]]) -> list[Job]:
     plugin_jobs = frozenset(job.name for job in jobs)
     for name, part in tomllib.loads((ROOT / ".ci/jobs.toml").read_text()).items():
         plugins = frozenset(manifests if part.get("builds_plugins") else ())
-        after = plugin_jobs if part.get("after_plugins") else frozenset()
+        after = frozenset(part.get("after", ())) | (plugin_jobs if part.get("after_plugins") else frozenset())
         jobs.append(Job(name, part["seconds"], plugins, tuple(part["paths"]), after=after, is_first=part.get("first", False)))
     return jobs
 
