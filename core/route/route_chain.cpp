@@ -1,5 +1,6 @@
 #include "core/route/route_chain.hpp"
 
+#include "core/callbacks.hpp"
 #include "core/limits/chain_probes.hpp"
 #include "core/points/route_points.hpp"
 #include "core/reconnect/isolating_publisher.hpp"
@@ -57,10 +58,6 @@ std::vector<const middleware_definition*> innermost_first(const endpoint_definit
     return out;
 }
 
-std::uint64_t nanoseconds(std::chrono::milliseconds time) {
-    return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
-}
-
 point* point_at(const chain_parts& parts, const std::string& path, const std::string& type) {
     route_points* const points = parts.probes ? parts.probes->points() : nullptr;
     return points ? points->find(path, type) : nullptr;
@@ -77,7 +74,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.batch_messages = d.batch_size;
     out.byte_budget = d.max_in_flight_bytes;
     out.byte_share = d.byte_share;
-    out.longest_pause_ns = nanoseconds(d.reconnect_interval);
+    out.longest_pause_ns = to_ns(d.reconnect_interval);
     out.inner = inner;
     out.nested = nested_of(parts, path, nested);
     const std::string identity = state_path(d, path);
@@ -153,7 +150,7 @@ std::unique_ptr<publisher> with_isolation(std::unique_ptr<publisher> leaf, const
     const auto retries = [&](const middleware_definition& step) { return step_traits(step, parts.middlewares).retries; };
     const bool limits_attempts = route.max_deliveries != 0 || std::ranges::any_of(route.output.middlewares, retries);
     isolating_publisher::settings settings;
-    settings.patience_ns = limits_attempts ? 0 : nanoseconds(std::chrono::seconds{15});
+    settings.patience_ns = limits_attempts ? 0 : to_ns(std::chrono::seconds{15});
     settings.is_concurrent = promised.has(promises::concurrent);
     return std::make_unique<isolating_publisher>(std::move(leaf), settings, parts.box, parts.clock);
 }
@@ -327,7 +324,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_inpu
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
     auto link =
-        std::make_unique<reconnecting_consumer>(std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval));
+        std::make_unique<reconnecting_consumer>(std::move(*leaf), parts.box, parts.clock, to_ns(parts.definition.reconnect_interval));
     link->set_name(e.path + '.' + e.type);
     co_return link;
 }
@@ -355,7 +352,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
         if (const auto max_age_ms = declared_duration_ms(parts.definition.input, parts.endpoints, &component_description::max_age_option))
             *leaf = std::make_unique<message_expiry>(std::move(*leaf), *max_age_ms, parts.clock);
     auto link = std::make_unique<reconnecting_publisher>(
-        std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));
+        std::move(*leaf), parts.box, parts.clock, to_ns(parts.definition.reconnect_interval), promised->has(promises::ordered_retry));
     link->set_name(e.path + '.' + e.type);
     if (parts.positions) parts.positions->add_output(parts.definition.output, e, *link, promised->has(commits_stamps));
     if (parts.links && promised->has(promises::responds)) link->forward_departures(parts.links->departed);
@@ -367,8 +364,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_l
     auto making = n.store->make(context_for(parts, e.path, e.type, e.nested), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
-    auto link =
-        std::make_unique<reconnecting_store>(std::move(*leaf), parts.box, parts.clock, nanoseconds(parts.definition.reconnect_interval));
+    auto link = std::make_unique<reconnecting_store>(std::move(*leaf), parts.box, parts.clock, to_ns(parts.definition.reconnect_interval));
     link->set_name(e.path + '.' + e.type);
     co_return link;
 }

@@ -28,7 +28,7 @@ bool route_reader::may_read() const noexcept {
     return (has_middlewares_ && queue_.is_empty()) || ledger_.has_room_for_bytes();
 }
 
-bool route_reader::is_stalled() const noexcept {
+bool route_reader::expects_no_batch() const noexcept {
     if (!ledger_.has_room_for_bytes() && byte_share() != 0) return true;
     if (state_ != input_state::open || context_.shutdown.is_stopping() || health_.is_paused()) return true;
     return ledger_.leaf_is_at_end() && context_.links.batches_read_ahead == 0;

@@ -37,7 +37,7 @@ public:
     [[nodiscard]] bool is_waiting() const noexcept { return receive_.is_pending || delay_.is_pending(); }
     [[nodiscard]] bool has_ended() const noexcept { return state_ == input_state::ended; }
     // No batch is expected soon, so an output should not wait for more messages.
-    [[nodiscard]] bool is_stalled() const noexcept;
+    [[nodiscard]] bool expects_no_batch() const noexcept;
 
 private:
     enum class input_state : std::uint8_t { open, provisional, ended };

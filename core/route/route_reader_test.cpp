@@ -34,9 +34,9 @@ TEST_CASE("a drain ends only when the input has ended again with nothing unsettl
     reader_rig rig{route};
     rig.source.script = {"a", "!end", "!end"};
     rig.reader.read();
-    CHECK_FALSE(rig.reader.is_stalled());
+    CHECK_FALSE(rig.reader.expects_no_batch());
     rig.reader.read();
-    CHECK(rig.reader.is_stalled());
+    CHECK(rig.reader.expects_no_batch());
     CHECK_FALSE(rig.reader.has_ended());
     CHECK_FALSE(rig.reader.may_read());
     rig.queue.release(*rig.queue.take(rig.queue.slots().front()));

@@ -176,7 +176,7 @@ bool running_route::send_ready() {
     message_path& path = *path_;
     const bool has_sent = path.sender.send_ready();
     const bool may_flush = path.plan.may_flush_early && !context_->shutdown.has_failed() && !context_->shutdown.is_late();
-    if (may_flush && path.queue.taken() != 0 && path.reader.is_stalled()) {
+    if (may_flush && path.queue.taken() != 0 && path.reader.expects_no_batch()) {
         for (const route_slot& slot : path.queue.slots())
             if (slot.busy != 0) path.flushes.flush_new(slot.number);
     }

@@ -27,7 +27,8 @@ enum class route_wait : std::uint8_t;
 // Invariants:
 //   - Nothing is closed before everything is at rest, which means that no call or timer is pending.
 //   - If a call never returns, the route is left behind: it reports its end, but is never destroyed.
-//   - Each part refers only to the members above it, so they are destroyed in a safe order.
+//   - Each part refers only to the members above it, so they are destroyed in a safe order. Only the tasks also refer to the links,
+//     which are destroyed before them, so a task's destructor must not use one.
 //
 // Threads: the public functions may be called from any thread. Everything else runs in the coroutine.
 class running_route final : public std::enable_shared_from_this<running_route>, private failure_listener {
