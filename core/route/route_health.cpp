@@ -97,8 +97,11 @@ void route_health::end_trouble() {
     const std::string output = route_.output.path + '.' + route_.output.type;
     if (seconds >= min_reported_seconds)
         context_.log.write_recovery(route_.name, output + " accepts messages again after " + std::to_string(seconds) + " s");
-    trouble_began_ns_.reset();
-    context_.status.set_trouble({});
+    forget_trouble();
+}
+
+void route_health::forget_trouble() {
+    if (std::exchange(trouble_began_ns_, std::nullopt)) context_.status.set_trouble({});
 }
 
 // Rate-limited, because reasons often differ by record and the logger only collapses identical lines.

@@ -47,6 +47,8 @@ public:
     void note_send_succeeded() {
         if (is_in_trouble()) end_trouble();
     }
+    // Logs no recovery. For a send that has ended without the output accepting anything.
+    void forget_trouble();
     [[nodiscard]] bool is_in_trouble() const noexcept { return trouble_began_ns_.has_value(); }
 
     void note_dead_letters(std::size_t count, const failure_note& last);

@@ -55,6 +55,8 @@ void send_review::review(flight& sent, status answer) {
     const bool is_undone = has_nack || !left.index.empty();
     if (answer == status::bad_config || (is_undone && (answer == status::rejected || answer == status::unsupported)))
         context_.fail_call(route_.output.path, sent.send, "cannot be written", answer);
+    const auto is_discarded = [](const outcome& result) { return became(result.number) == became::discarded; };
+    if (!is_undone && std::ranges::all_of(sent.outcomes, is_discarded)) health_.forget_trouble();
     if (!is_undone) health_.note_send_succeeded();
     if (!left.index.empty()) {
         if (is_worth_reporting(sent, answer, reason))

@@ -171,6 +171,12 @@ class Buffer(Case):
         self.wait_for_status(running, "r_buffer", delivered=5, counts={"buffer_expired": 5})
         self.assertEqual(self.lines(), readings(5))
 
+    def test_an_expiry_is_not_logged_as_a_recovery_of_the_output(self):
+        running = self.host(r=route(self.append(readings(5)), buffered(self.refusing_destination(), max_age="6s")))
+        self.wait_for_status(running, "r_buffer", discarded=5)
+        self.stop(running)
+        self.assertNotIn("accepts messages again", running.text)
+
     def test_messages_that_wait_for_a_connection_expire_and_are_counted_once(self):
         nats = self.enterContext(servers.Nats())
         source, target = self.prepare(server=nats)
