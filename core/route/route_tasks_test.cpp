@@ -36,10 +36,12 @@ struct tasks_rig : parts_rig {
 TEST_CASE_FIXTURE(tasks_rig, "an input that returns failures to its senders hears of each change of the route's state once") {
     awaited_call<call> connecting;
     REQUIRE(input_link.connect(connecting) == status::ok);
+    REQUIRE(output_link.connect(connecting) == status::ok);
     spawn(tasks.start(input_link, promising(promises::returns_failures), output_link));
     CHECK(has_ended);
-    tasks.update(false);
     health.note_link_state("output.sink", link_state::down, "refused");
+    tasks.update(/*has_flights=*/false);
+    CHECK(controls.empty());  // only a send can find out that the output is back
     tasks.update(true);
     tasks.update(true);
     health.note_link_state("output.sink", link_state::up, "");
