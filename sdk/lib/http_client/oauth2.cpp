@@ -21,12 +21,16 @@ bool is_printable(std::string_view text) {
 
 }  // namespace
 
-token_source::token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, callback on_token)
+token_source::token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, result_callback on_token)
     : settings_(settings), on_token_(std::move(on_token)) {
     request.method = "POST";
     request.timeout = timeout;
     request.max_response_bytes = 1 << 20;
 }
+
+token_source::token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, callback on_token)
+    : token_source(settings, timeout,
+                   [on_token = std::move(on_token)](const token_result& result) { on_token(result.authorization, result.error); }) {}
 
 void token_source::get(client& through) {
     if (!authorization_.empty() && clock::now() < renew_at_) return on_token_({.authorization = authorization_});

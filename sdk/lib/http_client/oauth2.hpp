@@ -39,9 +39,12 @@ struct token_result {
 // Fetches a token when one is needed and caches it until shortly before it expires. Threads: that of the client.
 class token_source final : private transfer {
 public:
-    using callback = std::function<void(const token_result&)>;
+    using result_callback = std::function<void(const token_result&)>;
+    // Gets only the result's `authorization` and `error`.
+    using callback = std::function<void(const std::string& authorization, const std::string& error)>;
 
     // The settings are read for each token request, so they must outlive this object.
+    token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, result_callback on_token);
     token_source(const oauth2_settings& settings, std::chrono::milliseconds timeout, callback on_token);
 
     // Calls back before it returns if a token is cached. Calls during one token request share a callback.
@@ -58,7 +61,7 @@ private:
     const oauth2_settings& settings_;
     std::string form_, authorization_;
     clock::time_point renew_at_;
-    const callback on_token_;
+    const result_callback on_token_;
 };
 
 }  // namespace mqb::http_client
