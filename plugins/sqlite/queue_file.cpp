@@ -1,6 +1,7 @@
 #include "queue_file.hpp"
 
 #include "disk_space.hpp"
+#include "page_scanner.hpp"
 #include "rebuild.hpp"
 
 #include <mqb/base/files.hpp>
@@ -179,6 +180,9 @@ void queue_file::read_after(std::uint64_t number, const std::function<bool(const
     for (auto rows = query(select_messages_sql)(settings_.tree, number); rows; rows.next()) {
         const stored_message message = message_of_row(rows);
         if (message.number <= number || !message.is_intact()) database_->fail_as_damaged("a message has changed");
+        // A rebuild by another endpoint frees overflow pages, which then read as zeros. Only a checksum would show that.
+        const bool may_overflow = message.payload.size() + message.metadata.size() > queue_page_size / 2;
+        if (!message.stored_checksum && may_overflow) refuse_abandoned_file();
         refuse_hidden_message(number, message.number);
         if (!take(message)) return;
         number = message.number;
@@ -186,10 +190,14 @@ void queue_file::read_after(std::uint64_t number, const std::function<bool(const
     if (written > last_progress_.settled) refuse_hidden_message(number, written + 1);
 }
 
-std::unique_lock<progress_file> queue_file::lock() {
-    std::unique_lock locked(progress_);
+void queue_file::refuse_abandoned_file() const {
     if (was_replaced()) throw sdk::disconnected(name(), " was removed or replaced");
     if (file_exists(paths_.damage_mark)) throw sdk::disconnected(name(), " is damaged (", marked_cause(paths_), ")");
+}
+
+std::unique_lock<progress_file> queue_file::lock() {
+    std::unique_lock locked(progress_);
+    refuse_abandoned_file();
     return locked;
 }
 

@@ -65,6 +65,7 @@ private:
     void mark_as_damaged(std::string_view cause) const;
     [[nodiscard]] queue_progress progress_in_database();
     void refuse_hidden_message(std::uint64_t after, std::uint64_t before);
+    void refuse_abandoned_file() const;
 
     const queue_config settings_;
     const queue_paths paths_;
