@@ -13,6 +13,9 @@ namespace {
 // Damage shows at the first touch of a page; what follows keeps the file for whoever wants to save something of it.
 constexpr const char* corrupt =
     "is damaged or is not a database: move it away and a new one will be created; `sqlite3 FILE .recover` shows what can be recovered";
+constexpr const char* corrupt_letters =
+    "is damaged or is not a database: start `mqbridge run`, which recovers the readable dead letters; if it does not, move the file away "
+    "and a new one will be created";
 constexpr const char* read_only_disk = "cannot be written: the file system is read-only";
 
 // SQLite says "no such file" of the journal that it could not make there.
@@ -25,7 +28,7 @@ std::string words(const std::filesystem::path& file, int code, int system_error,
     const std::string system = system_error != 0 ? std::generic_category().message(system_error) : library_text;
     switch (code & 0xff) {
         case SQLITE_CORRUPT:
-        case SQLITE_NOTADB: return corrupt;
+        case SQLITE_NOTADB: return file.filename() == "letters.db" ? corrupt_letters : corrupt;
         case SQLITE_FULL: return "the file system is full: free some space or purge dead letters";
         case SQLITE_READONLY: return is_on_read_only_disk(file) ? read_only_disk : "cannot be written: it is read-only";
         case SQLITE_PERM:

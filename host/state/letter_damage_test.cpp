@@ -28,6 +28,6 @@ TEST_CASE("a store with a damaged page is told when it is opened, wherever the p
         CAPTURE(page);
         const auto store = sqlite_dead_letters::open(file);
         REQUIRE(!store.has_value());
-        CHECK(store.error().text.starts_with(file.string() + ": is damaged or is not a database: move it away"));
+        CHECK(store.error().text.starts_with(file.string() + ": is damaged or is not a database: start `mqbridge run`"));
     }
 }

@@ -36,7 +36,8 @@ void make_filled(const fs::path& file, std::uint64_t count) {
 }
 
 constexpr const char* damaged =
-    ": is damaged or is not a database: move it away and a new one will be created; `sqlite3 FILE .recover` shows what can be recovered";
+    ": is damaged or is not a database: start `mqbridge run`, which recovers the readable dead letters; if it does not, move the file away "
+    "and a new one will be created";
 
 }  // namespace
 

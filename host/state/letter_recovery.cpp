@@ -57,6 +57,7 @@ bool needs_recovery(const std::filesystem::path& file, std::int64_t recorded_id)
 bool copy_readable_letters(database& store, const std::string& damaged, std::int64_t last_id) {
     constexpr std::int64_t max_tried_ids = 10'000'000;  // the damage can have changed last_id
     store.keep_log();
+    std::ignore = store.run("PRAGMA writable_schema = ON");  // otherwise SQLite reads nothing of a file that has lost its end
     // SQLite deletes the log of an empty file.
     if (size_of(damaged) != 0 && statement(store, "ATTACH ?1 AS damaged").bind_text(1, damaged).run()) {
         last_id = std::max(last_id, store.number("SELECT seq FROM damaged.sqlite_sequence WHERE name = 'letters'").value_or(0));
@@ -114,6 +115,7 @@ core::result<std::string> install_rebuilt(const std::string& file) {
 std::string postpone(const std::filesystem::path& file, const core::failure& obstacle) {
     std::string text = file.string() + " is damaged and takes no dead letters: " + obstacle.text + "; restart the host to try again";
     verdicts()[file] = core::failure{core::status::retry, text};
+    std::ofstream{sibling(file, ".postponed")};  // for other processes; an empty file fits on a full disk
     return text;
 }
 
@@ -125,6 +127,7 @@ void record_last_letter(database& store) {
 }
 
 std::string recover_letters(const std::filesystem::path& file) {
+    ::unlink(sibling(file, ".postponed").c_str());
     if (!is_present(sibling(file, ".rebuilt"))) {
         const std::string unfinished = sibling(file, ".rebuilding");
         remove_database(unfinished);
@@ -139,9 +142,11 @@ std::string recover_letters(const std::filesystem::path& file) {
     return warning ? *warning : postpone(file, warning.error());
 }
 
-const core::result<void>* verdict_of_recovery(const std::filesystem::path& file) {
-    const auto found = verdicts().find(file);
-    return found == verdicts().end() ? nullptr : &found->second;
+std::optional<core::result<void>> verdict_of_recovery(const std::filesystem::path& file) {
+    if (const auto found = verdicts().find(file); found != verdicts().end()) return found->second;
+    if (!is_present(sibling(file, ".postponed")) && !is_present(sibling(file, ".rebuilt"))) return std::nullopt;
+    const std::string text = file.string() + " is damaged and takes no dead letters until a start of `mqbridge run` has recovered it";
+    return core::result<void>{core::failure{core::status::retry, text}};
 }
 
 }  // namespace mqb::state

@@ -14,7 +14,8 @@ void record_last_letter(database& store);
 // The damaged store stays in place until its copy is complete, so the next call repeats or finishes an interrupted one.
 [[nodiscard]] std::string recover_letters(const std::filesystem::path& file);
 
-// What recover_letters has found in this process: success for a sound store, a failure for one that it had to leave damaged, or null.
-[[nodiscard]] const core::result<void>* verdict_of_recovery(const std::filesystem::path& file);
+// Success if recover_letters has found the store sound in this process. A failure if any process has left its recovery unfinished, because a
+// write would destroy what remains, or be replaced by the copy.
+[[nodiscard]] std::optional<core::result<void>> verdict_of_recovery(const std::filesystem::path& file);
 
 }  // namespace mqb::state

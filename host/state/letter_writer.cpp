@@ -71,10 +71,10 @@ std::optional<bool> is_stored(database& store, const std::string& route, const c
 }
 
 core::result<std::unique_ptr<database>> make_checked_letters(const std::filesystem::path& file, std::chrono::milliseconds patience) {
-    const core::result<void>* const verdict = verdict_of_recovery(file);
-    if (verdict != nullptr && !*verdict) return verdict->error();
+    const auto verdict = verdict_of_recovery(file);
+    if (verdict && verdict->has_error()) return verdict->error();
     auto opened = make_letters(file, patience);
-    if (!opened || verdict != nullptr) return opened;
+    if (!opened || verdict) return opened;
     // Letters that go into a damaged file may never come out again.
     std::error_code ignored;
     if (std::filesystem::file_size(file, ignored) <= max_checked_letters_size) {
@@ -89,8 +89,8 @@ core::result<std::unique_ptr<database>> make_checked_letters(const std::filesyst
 
 core::result<std::unique_ptr<letter_writer>> letter_writer::open(std::filesystem::path file, letter_limits limits) {
     auto opened = make_checked_letters(file, limits.patience);
-    const core::result<void>* const verdict = verdict_of_recovery(file);
-    const bool awaits_recovery = verdict != nullptr && !*verdict;
+    const auto verdict = verdict_of_recovery(file);
+    const bool awaits_recovery = verdict && verdict->has_error();
     if (!opened && !awaits_recovery && !is_disk_full(file.parent_path())) return opened.error();
     if (!opened) return std::unique_ptr<letter_writer>{new letter_writer{std::move(file), std::move(limits), std::unique_ptr<database>{}}};
     return std::unique_ptr<letter_writer>{new letter_writer{std::move(file), std::move(limits), std::move(*opened)}};

@@ -238,8 +238,9 @@ TEST_CASE("a damaged store is named by each command") {
     state_with_letters in{1};
     std::ofstream{in.host->letters_file()} << std::string(5000, 'x');
     const std::string text = "mqbridge dlq: " + in.host->letters_file().string() +
-                             ": is damaged or is not a database: move it away and a new one will be created; `sqlite3 FILE .recover` shows "
-                             "what can be recovered\n";
+                             ": is damaged or is not a database: start `mqbridge run`, which recovers the readable dead letters; if it "
+                             "does not, move the file away "
+                             "and a new one will be created\n";
     const said results[] = {said{[&] {
                                 return dlq_list({in.place, {}, false});
                             }},

@@ -220,6 +220,20 @@ class DeadLetters(local_queues.LetterCase):
         self.database.rename(self.database.with_suffix(".rebuilt"))
         self.assert_recovers(300, 300)
 
+    def test_another_command_starts_no_new_store_during_a_recovery(self):
+        self.reject_300()
+        self.database.rename(self.database.with_suffix(".rebuilt"))
+        self.write("lines.txt", "one\n")
+        done = self.bridge("copy", "lines.txt", "copied.txt", "--state-dir", "state")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertFalse(self.database.exists())
+        self.assert_recovers(300, 300)
+
+    def test_a_file_that_has_lost_its_end_keeps_the_others(self):
+        self.reject_300(size=1000)
+        self.database.write_bytes(self.database.read_bytes()[:-4096])
+        self.assert_recovers(270, 299)
+
     def test_the_warning_names_no_kept_file_if_there_was_none(self):
         self.reject_300()
         for path in self.database.parent.glob("letters.db*"):

@@ -162,6 +162,9 @@ class DeadLetters(SmallDisk, local_queues.LetterCase):
         self.assertTrue(running.wait_for(r"paused: .*recovery needs \d+ MiB"), running.text)
         self.assertGreater(self.free(), 3 << 20)
         running.close()
+        self.write("lines.txt", "one\n")
+        copied = self.bridge("copy", "lines.txt", "copied.txt", "--state-dir", "state")  # another process knows of the damage too
+        self.assertEqual(copied.returncode, 0, copied.stderr)
         (self.disk / "other").unlink()
         self.assertIn("299 were recovered", self.reject([]))
         self.assertEqual(self.ids()[-2:], [300, 301])
