@@ -1,5 +1,7 @@
 #include "access.hpp"
 
+#include "sql/mirror_direction.hpp"
+
 namespace mqb::sqlx {
 
 std::string origin_of(connection& database) {
@@ -25,6 +27,19 @@ std::string read_obstacle(connection& database, const table_id& table, const cap
         if (row[1] != "true") return "the source's user may not read it; grant SELECT on the table and USAGE on its schema";
     }
     return {};
+}
+
+// Unlike information_schema, pg_class also lists the tables that the user may not read.
+std::string unchecked_direction_warning(connection& database) {
+    statement query = database.sql("SELECT nspname FROM pg_class c JOIN pg_namespace s ON s.oid = relnamespace WHERE relname = ");
+    query << value{type::text, mirror_table_name}
+          << " AND NOT (has_schema_privilege(s.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')) ORDER BY nspname";
+    std::vector<std::string> hidden;
+    for (const auto& row : database.optional_rows(query)) hidden.push_back(sdk::join(row[0], '.', mirror_table_name));
+    if (hidden.empty()) return {};
+    return sdk::join("cannot check the direction of the mirror: the source is or was itself the target of one, and its user may not read ",
+                     joined(hidden),
+                     "; make sure that the two URLs are not swapped, and grant SELECT on that table and USAGE on its schema");
 }
 
 }  // namespace mqb::sqlx

@@ -12,5 +12,7 @@ std::string server_start_of(connection& database);
 
 // Why the user cannot read all published rows and columns, and the fix; empty if it can. Takes no table locks.
 std::string read_obstacle(connection& database, const table_id& table, const capture_config& settings);
+// Empty unless the database has the positions of a mirror, and hides them from the user.
+std::string unchecked_direction_warning(connection& database);
 
 }  // namespace mqb::sqlx

@@ -1,5 +1,6 @@
 #include "change_source.hpp"
 
+#include "access.hpp"
 #include "catalog_report.hpp"
 #include "events/catalog_facts.hpp"
 #include "session.hpp"
@@ -21,6 +22,11 @@ void log_slot_start(sdk::host_ref host, const std::string& name, const replicati
         host.info("starts with the existing rows, and with the changes from the new ", place);
     else
         host.info("starts with the changes from the new ", place, "; set start: earliest to read the existing rows too");
+}
+
+void warn_of_unchecked_direction(sdk::host_ref host, connection& database) {
+    const std::string warning = unchecked_direction_warning(database);
+    if (!warning.empty()) host.warning(warning);
 }
 
 }  // namespace
@@ -60,6 +66,7 @@ void change_source::open() {
     backlog_.reset();
     settled_end_ = backlog_.end();
     must_rewind_ = false;
+    if (config_.repair && !was_open_) warn_of_unchecked_direction(host_, *database_);
     const replication_slot::state slot = is_finite() ? replication_slot::state{} : open_slot();
     if (!loss_.empty()) return;
     check_tables(is_finite() || slot.needs_snapshot);
@@ -266,7 +273,7 @@ bool change_source::read_stream(const sdk::receive_call& call) {
         if (!has_sqlstate(error, "42704")) throw;
         throw sdk::bad_config(error.what(),
                               "; the slot cannot pass changes that were made while its publication was missing. Drop the slot, and accept "
-                              "the loss of all changes since its position with on_slot_lost: recreate");
+                              "the loss of all changes since its position with on_slot_lost: recreate (edition 2: `on_gap: recreate`)");
     }
 }
 

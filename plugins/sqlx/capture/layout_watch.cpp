@@ -114,10 +114,12 @@ void layout_watch::note_catalog(const published_table& table, const table_shape&
     if (mirrored.oid != table.oid || mirrored.root != table.root || mirrored.is_removed) {
         leave_root(mirrored, engine);
         engine.repair(table.id, mirror::pass_cause::missed_changes, "it was replaced or moved");
+        skip_to(mirrored, layout);
+        // Another table may be a restored dump, so the mirror may have the only values of the columns that it lacks.
+        if (mirrored.oid != table.oid) mirrored.leftovers.clear();
         mirrored.oid = table.oid;
         mirrored.root = table.root;
         mirrored.is_removed = false;
-        skip_to(mirrored, layout);
     }
     if (mirrored.layout == layout && mirrored.leftovers.empty())
         readings_.erase(name);
@@ -156,7 +158,8 @@ void layout_watch::follow(const relation& table, snapshots::engine& engine) {
         edit_columns(mirrored, *layout, engine);
         return save();
     }
-    for (const relation_column& column : table.columns) add_leftover(mirrored, column.name);
+    if (mirrored.oid == table.oid)
+        for (const relation_column& column : table.columns) add_leftover(mirrored, column.name);
     is_changed_ = true;
     if (present) {
         engine.repair(mirrored.id, mirror::pass_cause::replaced_table, unplaced_columns);

@@ -19,6 +19,7 @@ table_map select_tables(std::vector<snapshots::listed_table> listed, std::span<c
     table_map all;
     for (snapshots::listed_table& part : listed) {
         const table_id id = part.root.name.empty() ? part.id : part.root;
+        if (id.name.starts_with("mqb_")) continue;  // a mirror leaves out the tables in which a bridge keeps its state
         compared_table& table = all[id.text()];
         table.id = id;
         table.definition = {id.schema, id.name};

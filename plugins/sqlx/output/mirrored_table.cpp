@@ -12,6 +12,16 @@ schema::schema_follower schema_follower_on(connection& database, const output_co
     return {output.host, output.options, database};
 }
 
+repair::work_table new_work_table(connection& database, const table_id& id, const table_description& target,
+                                  std::span<const std::string> key) try {
+    return repair::work_table::create(database, id, target, key);
+} catch (const sql_error& error) {
+    if (error.answer != sdk::status::bad_config) throw;
+    throw sdk::bad_config("cannot create a work table beside ", target.sql_name, ": ", error.what(),
+                          "; a repair needs one even if it saves no rows, so give the target's user the CREATE privilege there, then run ",
+                          mirror::repair_command);
+}
+
 }  // namespace
 
 // The interrupter would keep the socket open.
@@ -65,7 +75,7 @@ void mirrored_table::create_work_table(const mirror::marker& /*begin*/) {
     const config& options = context_.output.options;
     const table_description table = database().require_table(name_);
     const schema::source_table source = schema::source_table::parse(item_.metadata("cdc.columns"));
-    repair::work_table work = repair::work_table::create(database(), work_id(table), table, repair::work_key(options, table, source.key));
+    repair::work_table work = new_work_table(database(), work_id(table), table, repair::work_key(options, table, source.key));
     if (!source.foreign_keys.empty()) work.copy_cascades(database(), table);
     work.fit(database(), table, {}, options.extra_column);
 }

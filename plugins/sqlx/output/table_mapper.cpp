@@ -42,10 +42,14 @@ void table_mapper::adopt(table_description description) {
     has_cascading_key_.reset();
 }
 
-std::string table_mapper::prepare_saving(const target_table& table) const {
+std::string table_mapper::prepare_saving(const target_table& table) const try {
     const repair::saved_rows saved(output_.writer.drain(), table, table.key_columns(), saving_time_ms_);
     if (saved.create()) output_.host.warning(mirror::change_saving_text(table.sql_name, saved.report()));
     return saved.insertion();
+} catch (const sql_error& error) {
+    if (error.answer != sdk::status::bad_config || output_.writer.has_failed()) throw;
+    throw sdk::bad_config("cannot save the rows that the changes of ", table.sql_name, " replace: ", error.what(),
+                          "; give the target's user the CREATE privilege in that table's schema");
 }
 
 void table_mapper::save_replaced_rows(std::uint64_t time_ms) {

@@ -97,6 +97,12 @@ class Restores(Mirror):
             self.await_states(a="in_step", b="in_step")
         self.assertEqual((self.rows(), self.saved_rows()), (LATEST, []))
 
+    def test_a_first_snapshot_saves_the_rows_that_it_overwrites(self):
+        self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT)", "INSERT INTO a VALUES (1, 1), (2, 0), (11, 1)")
+        self.assertIn("has saved 1 rows", self.catch_up())
+        self.assertEqual((self.rows(), self.saved_rows()), ([*BACKED_UP, (11, 1)], [(1, 1)]))
+        self.assertEqual(restored_sources.saved_tables(self.target, "b"), [])
+
     def test_a_gap_without_a_restore_is_repaired_and_can_be_undone(self):
         self.catch_up()
         self.source.sql("DELETE FROM a WHERE id = 1", "UPDATE a SET n = 1 WHERE id = 2")
@@ -134,6 +140,7 @@ class RestoresIntoSqlite(Mirror):
     target_type = databases.Sqlite
     assert_waits_for_operator = Restores.assert_waits_for_operator
     test_a_repair_can_be_undone = Restores.test_a_restored_dump_deletes_and_overwrites_nothing_until_an_operator_asks
+    test_a_first_snapshot_saves_rows = Restores.test_a_first_snapshot_saves_the_rows_that_it_overwrites
     test_changes_save_rows = Restores.test_changes_with_reused_keys_save_the_rows_that_they_replace
 
 
@@ -164,6 +171,24 @@ class Saving(Mirror):
 
     def test_without_the_space_to_save_rows_a_repair_changes_nothing(self):
         self.assert_needs_the_flag("53100")
+
+    def test_a_user_who_may_not_create_tables_is_told_the_privilege_that_a_repair_needs(self):
+        self.catch_up()
+        self.target.sql("DELETE FROM a WHERE id = 1", "REVOKE CREATE ON SCHEMA public FROM PUBLIC, pg_database_owner")
+        self.assertIn("the CREATE privilege", self.command(3, "verify", "--repair", "--no-save-rows"))
+        self.target.sql("GRANT CREATE ON SCHEMA public TO bob")
+        self.command(0, "verify", "--repair")
+        self.assertEqual(self.ids(), TEN)
+
+    def test_drop_columns_keeps_a_column_that_a_restored_table_lacks(self):
+        self.options = {"drop_columns": True}
+        self.source.sql("ALTER TABLE a ADD note INT", "ALTER TABLE b ADD note INT", "UPDATE a SET note = 1")
+        self.catch_up()
+        self.source.sql("UPDATE a SET note = 2 WHERE id = 1", "DROP TABLE a", "CREATE TABLE a (id INT PRIMARY KEY, n INT)")
+        self.source.sql("INSERT INTO a SELECT id, n FROM b", "ALTER TABLE b DROP note", "INSERT INTO b VALUES (11, 0)")
+        self.catch_up()
+        self.assertEqual(self.ids("a WHERE note > 0"), TEN)
+        self.assertEqual(self.target.sql("SELECT * FROM b WHERE id = 11"), [(11, 0)])
 
     def test_saving_can_be_turned_off(self):
         self.options = {"save_rows": False}
@@ -314,6 +339,8 @@ class Direction(Mirror):
         self.source.sql("UPDATE a SET n = 1")
         self.catch_up()
         self.assertEqual(self.ids("a WHERE n = 1"), TEN)
+        self.assertNotIn("mqb_mirror_positions", self.command(0, "verify"))
+        self.command(0, "verify", "--cut-over")
 
     def test_a_mirror_may_feed_a_third_database(self):
         self.catch_up()
@@ -328,6 +355,21 @@ class Direction(Mirror):
         self.target.sql("DELETE FROM a WHERE id = 1", "UPDATE a SET n = 1 WHERE id = 2", "INSERT INTO a VALUES (11, 1)")
         self.command(0, "verify", "--repair")
         self.assertEqual((self.rows(), self.saved_rows()), (BACKED_UP, [(2, 1), (11, 1)]))
+
+
+class UncheckedDirection(Mirror):
+    def test_positions_that_the_capture_may_not_read_are_reported_once_and_no_row_is_lost(self):
+        self.target = Database(self.source_type, f"{self.name}_mirror", is_target=False)
+        self.catch_up()
+        self.source.sql("UPDATE a SET n = 1 WHERE id <= 2")
+        self.source, self.target = self.target, self.source
+        self.lose_position()
+        self.source.sql("ALTER ROLE bob REPLICATION", "GRANT SELECT ON a, b TO bob", "CREATE PUBLICATION p FOR TABLE a, b")
+        self.source.address = self.source.server.url(user="bob:hunter2")
+        self.capture_options = {"publication": "p"}
+        self.assertIn("cannot check the direction", self.command(0, "check", "--connect"))
+        self.assertEqual(self.catch_up().count("cannot check the direction"), 1)
+        self.assertEqual(self.saved_rows(), [(1, 1), (2, 1)])
 
 
 class DirectionOfMySql(Direction):

@@ -632,8 +632,9 @@ void follower::begin_copy(table& subject, const marker& notice, target_table& ta
     record.may_lack_deletes = true;
     if (!record.refusal.empty()) return add_doubt(subject, record.refusal, false);
     if (has_other_key) record.is_replaced = true;
-    // Only a first copy overwrites rows as they arrive. A later one is a repair, which the guards must see.
-    const bool is_repair = policy_.repairs && (!awaits_first_copy(record, survey) || !survey.has_key);
+    // Only a first copy that saves nothing overwrites rows as they arrive. Any other is a repair, which the guards must see.
+    const bool may_overwrite = !policy_.saves_rows && awaits_first_copy(record, survey) && survey.has_key;
+    const bool is_repair = policy_.repairs && !may_overwrite;
     const bool needs_work_table = record.is_replaced || !record.obstacle.empty() || is_repair;
     if (needs_work_table) {
         target.create_work_table(as_repair(notice));

@@ -267,6 +267,24 @@ TEST_CASE_FIXTURE(follower_fixture, "a second copy does not empty a table withou
     CHECK(send(marker_kind::end) == "delete");
 }
 
+TEST_CASE_FIXTURE(follower_fixture, "a first copy is written directly only if it has no rows to save") {
+    bool is_direct = true;
+    target.counts.different = 2;
+    SUBCASE("an empty table") {}
+    SUBCASE("saving is turned off") {
+        target.facts.has_rows = true;
+        policy.saves_rows = false;
+    }
+    SUBCASE("a table with rows") {
+        target.facts.has_rows = true;
+        is_direct = false;
+    }
+    begin(pass_cause::schedule, pass_purpose::copy);
+    CHECK(route->route(table(), {row_message::kind::snapshot_row}).table == is_direct);
+    CHECK(send(marker_kind::end) == (is_direct ? "" : "upsert"));
+    CHECK(target.last_plan.saves_different == !is_direct);
+}
+
 TEST_CASE_FIXTURE(follower_fixture, "a redelivered migration does not undo later changes") {
     copy();
     notice.edits = {{column_edit::kind::drop, "note"}};
