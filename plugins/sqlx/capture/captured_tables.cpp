@@ -18,7 +18,7 @@ std::unique_ptr<connection> captured_tables::connect_for_snapshot(support::inter
 }
 
 std::unique_ptr<snapshots::read_view> captured_tables::make_view(std::unique_ptr<connection> session, const std::string& exported) {
-    return snapshots::make_postgres_view(std::move(session), exported);
+    return snapshots::make_postgres_view(std::move(session), database_, exported);
 }
 
 // A table is listed after its shape is recorded, so that either the listing or the next check shows an ALTER TABLE.

@@ -226,6 +226,7 @@ void change_source::undo_creation() {
     is_reading_ = false;
     encoder_.reset();
     engine_.reset();
+    database_->set_parameter("lock_timeout", "0");  // the engine's view may have limited it
     slot_.undo_creation(*database_);
     if (std::exchange(has_created_publication_, false))
         database_->execute("DROP PUBLICATION " + postgres_dialect().quote(config_.publication));

@@ -11,9 +11,13 @@ namespace {
 // The log has only the lower half of a transaction id.
 std::uint32_t logged_xid(std::string_view text) { return static_cast<std::uint32_t>(broker::number_in<std::uint64_t>(text).value_or(0)); }
 
+// An open view keeps a lock on each catalog that it has read. If VACUUM FULL waits for one, the companion queues behind it, and the view
+// waits for the companion. The server cannot see that cycle, so the companion's wait is limited while a view is open. Its error closes
+// the capture, which frees all locks. After a view that ends with its session, the limit stays until the next one is closed.
 class postgres_view final : public read_view {
 public:
-    postgres_view(std::unique_ptr<connection> session, const std::string& exported) : read_view(std::move(session)) {
+    postgres_view(std::unique_ptr<connection> session, connection& companion, const std::string& exported)
+        : read_view(std::move(session)), companion_(companion) {
         if (!exported.empty()) begin(exported);
     }
 
@@ -39,6 +43,11 @@ public:
         if (awaited_->empty()) return {};
         close();
         return sdk::join("the transaction ", *awaited_->begin(), " has not ended");
+    }
+
+    void close() override {
+        read_view::close();
+        companion_.set_parameter("lock_timeout", "0");
     }
 
     bool sees(const events::log_position& change) override {
@@ -106,6 +115,7 @@ public:
 private:
     // With row_security off, a policy that would hide rows is an error.
     void begin(const std::string& exported) {
+        companion_.set_parameter("lock_timeout", "1s");
         database().execute("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
         if (!exported.empty()) database().execute(sdk::join("SET TRANSACTION SNAPSHOT '", exported, '\''));
         database().execute(
@@ -135,6 +145,7 @@ private:
         return writers;
     }
 
+    connection& companion_;
     std::string tables_ = "[]";                       // JSON
     std::optional<std::set<std::uint32_t>> awaited_;  // the transactions that the next view must show, if they are known
     std::set<std::uint32_t> running_;
@@ -146,8 +157,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<read_view> make_postgres_view(std::unique_ptr<connection> session, const std::string& exported) {
-    return std::make_unique<postgres_view>(std::move(session), exported);
+std::unique_ptr<read_view> make_postgres_view(std::unique_ptr<connection> session, connection& companion, const std::string& exported) {
+    return std::make_unique<postgres_view>(std::move(session), companion, exported);
 }
 
 }  // namespace mqb::sqlx::snapshots

@@ -5,7 +5,7 @@
 
 namespace mqb::sqlx::snapshots {
 
-// As capture::make_view.
-std::unique_ptr<read_view> make_postgres_view(std::unique_ptr<connection> session, const std::string& exported);
+// As capture::make_view. `companion` is the session that the capture queries beside the view, and must outlive it.
+std::unique_ptr<read_view> make_postgres_view(std::unique_ptr<connection> session, connection& companion, const std::string& exported);
 
 }  // namespace mqb::sqlx::snapshots

@@ -5,6 +5,7 @@
 #include <mqb/base/url.hpp>
 
 #include <openssl/x509.h>
+#include <sys/socket.h>
 #include <unordered_set>
 
 namespace mqb::sqlx {
@@ -205,8 +206,11 @@ void postgres::configure_money(bool is_portable, std::vector<std::string>& setti
 void postgres::set_parameter(std::string_view name, std::string_view setting) {
     const std::string assignment = sdk::join(name, " = ", postgres_constant(setting), "; ");
     if (!is_pooled_) return execute("SET " + assignment);
-    execute("SET LOCAL " + assignment);
-    local_settings_ += "SET LOCAL " + assignment;
+    const std::string command = "SET LOCAL " + assignment;
+    execute(command);
+    if (const std::size_t earlier = local_settings_.find(command); earlier != std::string::npos)
+        local_settings_.erase(earlier, command.size());
+    local_settings_ += command;
 }
 
 void postgres::in_one_session(const std::function<void()>& work) {
@@ -253,8 +257,10 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
     return error;
 }
 
+// The socket is shut down, so that a later statement fails at once and cannot get the results of this one.
 sql_error postgres::timed_out() const {
     terminate_session();
+    ::shutdown(PQsocket(raw()), SHUT_RDWR);
     sql_error error(sdk::status::disconnected, sdk::join("the server did not respond within query_timeout_ms (", timeout_.count(), ')'));
     error.is_excessive = true;
     return error;

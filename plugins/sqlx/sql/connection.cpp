@@ -20,7 +20,10 @@ text_rows connection::rows(const statement& what) {
 text_rows connection::optional_rows(const statement& what) {
     try {
         return rows(what);
-    } catch (const sql_error&) {
+    } catch (const sql_error& error) {
+        // Neither a lock timeout nor a silent server is a refusal.
+        const bool is_unanswered = error.is_excessive && error.sqlstate.empty() && error.number == 0;
+        if (is_unanswered || has_sqlstate(error, "55P03")) throw;
         rows(sql("SELECT 1"));  // throws if the connection is lost
         return {};
     }

@@ -118,6 +118,19 @@ class Capture(Faults, Case):
         self.until(lambda: self.delivered() == [1])
         self.stop(running)
 
+    def test_a_diagnostic_query_that_times_out_is_reported_as_a_timeout(self):
+        self.resume(self.source())
+        self.sql("CREATE TABLE mqb_mirror_positions (id INT)")
+        self.addCleanup(self.sql, "DROP TABLE mqb_mirror_positions")
+        with contextlib.closing(self.server.session()) as other:
+            other.cursor().execute("BEGIN; LOCK mqb_mirror_positions")
+            running = self.host(r=route(self.source(query_timeout_ms=2000), file("out"), reconnect_interval_ms=100))
+            self.assertTrue(running.wait_for(r"r\.input\.postgres_cdc: .*\n"))
+            self.assertIn("did not respond within query_timeout_ms", running.text)
+        self.sql("INSERT INTO {t} VALUES (1)")
+        self.until(lambda: self.delivered() == [1])
+        self.stop(running)
+
     def test_a_table_that_a_migration_replaces_is_one_gap(self):
         running = self.capture_first_row(create_publication=True, publication_tables=[self.name])
         self.sql("CREATE TABLE {t}_new (LIKE {t} INCLUDING ALL)", "DROP TABLE {t}", "ALTER TABLE {t}_new RENAME TO {t}")

@@ -242,6 +242,17 @@ class Postgres(Snapshots, routes.Case):
         self.finish(self.source(""), rate=700)
         self.assertEqual(self.ids(), list(range(5000)))
 
+    def test_a_snapshot_gives_way_to_a_vacuum_of_the_catalog(self):
+        self.create("", 300, "id INT, v TEXT", "({0}, repeat('x', 100000))")  # more than the input reads ahead
+        running = self.run_route(self.source(""), rate=1)
+        scanning = "SELECT 1 FROM pg_stat_activity WHERE state = 'idle in transaction' AND query ~ ' mqb_snapshot$'"
+        self.until(lambda: self.sql(scanning))
+        self.sql("SET lock_timeout = '30s'", "VACUUM FULL pg_class", "RESET lock_timeout")
+        self.assertTrue(running.wait_for("lock timeout"))
+        running.close()
+        self.finish(self.source(""))
+        self.assert_replays_without_a_key()
+
     def commit_invisibly_during_the_snapshot(self, source, change):
         """The commit is streamed while it waits for a standby. `change` ends with a delete."""
         running = self.run_route(source, rate=1000)
