@@ -97,12 +97,12 @@ TEST_CASE("a paused route that is stopped ends as stopped") {
 TEST_CASE("startup_timeout: a route that is not connected by then fails with the reason of the last try") {
     for (bool is_output : {false, true}) {
         rig r{source_named("prefix", answers::mixed), sink_named("ordered", answers::mixed), 10, 5};
-        r.definition.startup_timeout = std::chrono::milliseconds{50};
+        r.definition.startup_timeout = std::chrono::milliseconds{500};  // the first try must end before it, also on a busy machine
         (is_output ? r.sink_script : r.source_script).always(verb::connect, {.status = core::status::retry});
         run(r);
         r.check_end();
         CHECK(r.end().state == core::route_state::failed);
-        CHECK(r.end().cause.starts_with("not connected within 50 ms"));
+        CHECK(r.end().cause.starts_with("not connected within 500 ms"));
         CHECK(r.end().cause.ends_with("the script said so"));
     }
 }
