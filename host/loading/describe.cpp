@@ -17,6 +17,7 @@
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
+#include <mqb/base/files.hpp>
 
 #include <cerrno>
 #include <cstdio>
@@ -31,16 +32,6 @@ constexpr std::size_t longest_answer = 1u << 20;
 
 core::failure fault(const std::filesystem::path& file, std::string why) {
     return {core::status::bad_config, file.string() + ": " + std::move(why)};
-}
-
-bool write_all(int fd, std::string_view text) {
-    while (!text.empty()) {
-        const ssize_t n = ::write(fd, text.data(), text.size());
-        if (n < 0 && errno == EINTR) continue;
-        if (n <= 0) return false;
-        text.remove_prefix(static_cast<std::size_t>(n));
-    }
-    return true;
 }
 
 // Never returns.
@@ -151,7 +142,7 @@ void describe_main(const char* file) {
     ::dup2(STDERR_FILENO, STDOUT_FILENO);
     const core::result<description> opened = open_and_describe(file);
     const std::string text = opened ? to_json(*opened) : boost::json::serialize(boost::json::value{{"why", opened.error().text}});
-    const bool is_written = write_all(answer, text + "\n");
+    const bool is_written = base::write_all(answer, text + "\n") == 0;
     std::fflush(stdout);
     ::_exit(opened && is_written ? 0 : 1);  // no destructor of the library runs
 }

@@ -2,6 +2,7 @@
 
 #include "core/ledger/branch_receipts.hpp"
 #include "core/route/dead_letter_expiry.hpp"
+#include "core/wall_time.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/replay_claim.hpp"
 
@@ -35,11 +36,6 @@ struct letter_owner : core::buffer_owner {
 
 core::buffer view(const std::string& bytes, letter_owner& in) {
     return {reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size(), &in};
-}
-
-std::uint64_t now_ns() {
-    return static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count());
 }
 
 }  // namespace
@@ -96,11 +92,11 @@ void dead_letter_source::prepare(const letter& head, letter_content& content) co
     const core::buffer metadata{reinterpret_cast<const std::uint8_t*>(content.metadata.data()), content.metadata.size(), nullptr};
     const core::counted_block recorded = core::with_expiry_recorded(metadata, rules_.expiry_keys, core::marked_headers::kept);
     if (!recorded.get().is_null()) content.metadata = recorded.get().text();
-    if (gives_stamps_) stamp_for_replay(head, content, !admits_, rules_.is_redirected, now_ns());
+    if (gives_stamps_) stamp_for_replay(head, content, !admits_, rules_.is_redirected, core::wall_time_ns());
 }
 
 letter_archive::attempt dead_letter_source::attempt_of(const batch& from, std::size_t index, std::string error) const {
-    letter_archive::attempt failed{from.ids.at(index), std::move(error), now_ns()};
+    letter_archive::attempt failed{from.ids.at(index), std::move(error), core::wall_time_ns()};
     std::string receipts = receipts_ ? receipts_->saved(from.messages.at(index).id) : std::string{};
     if (!receipts.empty()) failed.receipts = std::move(receipts);
     return failed;

@@ -47,7 +47,7 @@ function(mqb_add_tool name)
 endfunction()
 
 mqb_add_tool(authoring USES describe SOURCES new_route.cpp schema.cpp)
-mqb_add_tool(common SOURCES check_report.cpp command_tree.cpp state_place.cpp terminal.cpp)
+mqb_add_tool(common SOURCES check_report.cpp command_tree.cpp files.cpp state_place.cpp terminal.cpp)
 mqb_add_tool(completion SOURCES bash.cpp completion.cpp fish.cpp man_page.cpp markdown.cpp zsh.cpp)
 mqb_add_tool(control USES dlq SOURCES deployment.cpp pause.cpp reload.cpp snapshot.cpp status.cpp)
 mqb_add_tool(copy SOURCES

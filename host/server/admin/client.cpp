@@ -2,6 +2,7 @@
 
 #include "host/server/admin/address.hpp"
 #include "host/state/file_fault.hpp"
+#include "host/unique_fd.hpp"
 
 #include <poll.h>
 #include <sys/socket.h>
@@ -18,20 +19,6 @@ using core::failure;
 using core::status;
 
 constexpr std::size_t most_answer_bytes = 64 << 20;
-
-class connected_socket {
-public:
-    connected_socket() : fd_(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)) {}
-    connected_socket(const connected_socket&) = delete;
-    connected_socket& operator=(const connected_socket&) = delete;
-    ~connected_socket() {
-        if (fd_ >= 0) ::close(fd_);
-    }
-    [[nodiscard]] int get() const noexcept { return fd_; }
-
-private:
-    int fd_;
-};
 
 class deadline {
 public:
@@ -84,7 +71,7 @@ core::result<std::optional<std::string>> ask(const std::filesystem::path& socket
                                              std::optional<std::chrono::milliseconds> patience) {
     const auto where = address::of(socket_file);
     if (!where) return where.error();
-    const connected_socket socket;
+    const unique_fd socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
     const deadline until{patience};
     until.limit_sending(socket.get());
     if (socket.get() < 0 || ::connect(socket.get(), where->get(), where->size()) != 0) {

@@ -3,6 +3,7 @@
 #include "host/config/scalar.hpp"
 #include "host/server/admin/credential_mask.hpp"
 #include "host/server/admin/message_preview.hpp"
+#include "host/server/timers.hpp"
 #include "host/server/tracing/trace_report.hpp"
 #include "host/state/letter_json.hpp"
 
@@ -46,10 +47,7 @@ void letter_queries::read_usage(std::function<void(const usage*)> then) {
     usage_waiters_.push_back(std::move(then));
     if (usage_waiters_.size() > 1) return;
     if (location_.server) {
-        usage_timer_.expires_after(std::chrono::seconds{2});
-        usage_timer_.async_wait([this](const boost::system::error_code& cancelled) {
-            if (!cancelled) report_usage(nullptr);
-        });
+        call_after(usage_timer_, std::chrono::seconds{2}, [this] { report_usage(nullptr); });
     }
     if (std::exchange(is_reading_usage_, true)) return;
     thread_.post([this] {

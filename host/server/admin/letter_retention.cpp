@@ -1,5 +1,7 @@
 #include "host/server/admin/letter_retention.hpp"
 
+#include "host/server/timers.hpp"
+
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
 
@@ -45,10 +47,7 @@ void letter_retention::sweep_next() {
     if (routes_.is_stopping()) return;
     const deployed_route* const route = due_route();
     if (route == nullptr) {
-        timer_.expires_after(std::chrono::seconds{1});
-        timer_.async_wait([this](const boost::system::error_code& cancelled) {
-            if (!cancelled) sweep_next();
-        });
+        call_after(timer_, std::chrono::seconds{1}, [this] { sweep_next(); });
         return;
     }
     if (!thread_) thread_.emplace();

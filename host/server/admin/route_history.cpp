@@ -1,5 +1,7 @@
 #include "host/server/admin/route_history.hpp"
 
+#include "host/server/timers.hpp"
+
 #include <boost/json/array.hpp>
 
 #include <numeric>
@@ -45,9 +47,7 @@ boost::json::value known_or_null(float number) {
 
 void route_history::start() {
     sampled_at_ = clock_seconds();
-    timer_.expires_after(history_interval);
-    timer_.async_wait([this](const boost::system::error_code& cancelled) {
-        if (cancelled) return;
+    call_after(timer_, history_interval, [this] {
         sample_routes();
         start();
     });

@@ -1,6 +1,7 @@
 #include "host/server/admin/server.hpp"
 
 #include "host/server/admin/address.hpp"
+#include "host/server/timers.hpp"
 #include "host/state/file_fault.hpp"
 
 #include <mqb/base/descriptor_reserve.hpp>
@@ -61,10 +62,7 @@ private:
     enum class stage { reading, working, answering };
 
     void limit_time() {
-        timer_.expires_after(limits_.patience);
-        timer_.async_wait([self = shared_from_this()](const error_code& failed) {
-            if (!failed) self->close();
-        });
+        call_after(timer_, limits_.patience, [self = shared_from_this()] { self->close(); });
     }
 
     void read() {
@@ -159,10 +157,7 @@ void server::accept() {
     acceptor_.async_accept([this](const error_code& failed, stream_protocol::socket socket) {
         if (failed == boost::asio::error::operation_aborted) return;
         if (failed && !accept_with_reserve(acceptor_.native_handle(), socket)) {
-            pause_.expires_after(pause_after_failure);
-            pause_.async_wait([this](const error_code& stopped) {
-                if (!stopped) accept();
-            });
+            call_after(pause_, pause_after_failure, [this] { accept(); });
             return;
         }
         if (*clients_ < limits_.clients && is_friend(socket.native_handle()))

@@ -3,6 +3,7 @@
 #include "host/config/near_match.hpp"
 #include "host/server/admin/message_preview.hpp"
 #include "host/server/admin/tap_condition.hpp"
+#include "host/server/timers.hpp"
 #include "host/state/utf8.hpp"
 
 #include <fmt/format.h>
@@ -188,9 +189,7 @@ core::result<tap_sessions::session*> tap_sessions::open(const std::shared_ptr<ro
 void tap_sessions::schedule_poll() {
     is_polling_ = !sessions_.empty();
     if (!is_polling_) return;
-    timer_.expires_after(tap_poll_interval);
-    timer_.async_wait([this](const boost::system::error_code& cancelled) {
-        if (cancelled) return;
+    call_after(timer_, tap_poll_interval, [this] {
         for (const auto& entry : sessions_) entry.second->poll(clean_);
         std::erase_if(sessions_, [](const auto& entry) { return entry.second->has_expired(); });
         schedule_poll();

@@ -1,5 +1,7 @@
 #include "host/server/fleet/balancer.hpp"
 
+#include "host/server/timers.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -38,10 +40,7 @@ bool route_balancer::finish_io() {
 }
 
 void route_balancer::schedule(std::chrono::milliseconds delay) {
-    timer_.expires_after(delay);
-    timer_.async_wait([this](const boost::system::error_code& cancelled) {
-        if (!cancelled) begin_round();
-    });
+    call_after(timer_, delay, [this] { begin_round(); });
 }
 
 // A host without contenders lets its note expire.

@@ -1,6 +1,7 @@
 #include "host/server/fleet/member.hpp"
 
 #include "host/server/state/state_record.hpp"
+#include "host/server/timers.hpp"
 
 #include <fmt/format.h>
 
@@ -59,9 +60,8 @@ std::string deployment_member::start_obstacle(const deployed_route& route, const
 }
 
 void deployment_member::schedule(std::chrono::milliseconds delay) {
-    timer_.expires_after(delay);
-    timer_.async_wait([this](const boost::system::error_code& cancelled) {
-        if (!cancelled && !is_in_round_) begin_round();
+    call_after(timer_, delay, [this] {
+        if (!is_in_round_) begin_round();
     });
 }
 

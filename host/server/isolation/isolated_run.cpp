@@ -3,6 +3,7 @@
 #include "core/middlewares/telemetry/metric_registry.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/server/services/plugin_state_server.hpp"
+#include "host/server/timers.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -91,9 +92,8 @@ void isolated_run::spawn() {
 }
 
 void isolated_run::schedule(clock::duration after) {
-    timer_.expires_after(after);
-    timer_.async_wait([this, alive = std::weak_ptr{alive_}](const boost::system::error_code& cancelled) {
-        if (!cancelled && !alive.expired() && on_ended_) current_ ? tick() : spawn();
+    call_after(timer_, after, [this, alive = std::weak_ptr{alive_}] {
+        if (!alive.expired() && on_ended_) current_ ? tick() : spawn();
     });
 }
 

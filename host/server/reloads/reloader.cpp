@@ -3,6 +3,7 @@
 #include "host/config/env_file.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/reloads/route_exchange.hpp"
+#include "host/server/timers.hpp"
 
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
@@ -342,10 +343,7 @@ void reloader::advance(attempt& one, std::function<void()> then) {
     if (routes_.is_stopping()) return;
     route_exchange& exchange = one.partial_rollback ? *one.partial_rollback : *one.exchange;
     if (exchange.advance()) return then();
-    poll_timer_.expires_after(std::chrono::milliseconds{10});
-    poll_timer_.async_wait([this, &one, then = std::move(then)](const boost::system::error_code& cancelled) {
-        if (!cancelled) advance(one, then);
-    });
+    call_after(poll_timer_, std::chrono::milliseconds{10}, [this, &one, then = std::move(then)] { advance(one, then); });
 }
 
 void reloader::finish(reload_result result) {
@@ -380,9 +378,7 @@ void reloader::finish(reload_result result) {
 
 // Polling, unlike inotify, works through any chain of symbolic links and on network file systems.
 void reloader::watch() {
-    watch_timer_.expires_after(std::chrono::milliseconds{500});
-    watch_timer_.async_wait([this](const boost::system::error_code& cancelled) {
-        if (cancelled) return;
+    call_after(watch_timer_, std::chrono::milliseconds{500}, [this] {
         thread_.post([this, tried = last_tried_] {
             route_files seen = source_.examine();
             const bool is_being_written = !seen.has_same_contents(tried) && seen.is_being_written();

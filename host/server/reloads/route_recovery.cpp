@@ -3,6 +3,7 @@
 #include "host/config/rotated_secrets.hpp"
 #include "host/server/state/letter_space.hpp"
 #include "host/server/supervisor/descriptor_limit.hpp"
+#include "host/server/timers.hpp"
 
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
@@ -56,9 +57,7 @@ route_recovery::route_recovery(supervisor& routes, const reloader& reloads, fail
 }
 
 void route_recovery::schedule_review(std::chrono::milliseconds delay) {
-    timer_.expires_after(delay);
-    timer_.async_wait([this](const boost::system::error_code& cancelled) {
-        if (cancelled) return;
+    call_after(timer_, delay, [this] {
         log_.flush_expired();
         config::rotated_secrets::of_process().refresh();
         if (!reloads_.is_reloading()) review();

@@ -2,6 +2,7 @@
 
 #include "host/loading/disposable_thread.hpp"
 #include "host/server/routes/file_uploader.hpp"
+#include "host/server/routes/passing_factory.hpp"
 
 #include <boost/asio/use_awaitable.hpp>
 
@@ -43,17 +44,12 @@ boost::asio::awaitable<core::result<void>> download_files(std::shared_ptr<files_
 }
 
 // Stands in for the factories of a route's input and output. A route creates its output before everything else.
-class file_sharing_factory final : public core::endpoint_factory {
+class file_sharing_factory final : public passing_factory {
 public:
     file_sharing_factory(std::shared_ptr<core::endpoint_factory> inner, std::shared_ptr<files_of_run> files)
-        : inner_(std::move(inner)), files_(std::move(files)) {}
+        : passing_factory(std::move(inner)), files_(std::move(files)) {}
 
-    [[nodiscard]] std::uint32_t sides() const noexcept override { return inner_->sides(); }
-    [[nodiscard]] std::string_view schema() const noexcept override { return inner_->schema(); }
     [[nodiscard]] bool only_responds() const noexcept override { return inner_->only_responds(); }
-    [[nodiscard]] core::result<core::promises> promise(std::string_view options, core::side which) const override {
-        return inner_->promise(options, which);
-    }
     [[nodiscard]] core::result<core::promises> promise_over(std::string_view options, core::side which,
                                                             const core::nested_promises& nested) const override {
         return inner_->promise_over(options, which, nested);
@@ -83,7 +79,6 @@ public:
     }
 
 private:
-    const std::shared_ptr<core::endpoint_factory> inner_;
     const std::shared_ptr<files_of_run> files_;
 };
 

@@ -1,5 +1,6 @@
 #include "host/server/services/systemd.hpp"
 
+#include "host/server/timers.hpp"
 #include "host/unique_fd.hpp"
 
 #include <mqb/base/descriptor_reserve.hpp>
@@ -42,9 +43,8 @@ void systemd_notifier::stopping() {
 
 void systemd_notifier::report_status(std::function<std::string()> describe_routes) {
     if (socket_.empty()) return;
-    status_timer_.expires_after(std::chrono::seconds{1});
-    status_timer_.async_wait([this, describe_routes = std::move(describe_routes)](const boost::system::error_code& cancelled) {
-        if (cancelled || is_stopping_) return;
+    call_after(status_timer_, std::chrono::seconds{1}, [this, describe_routes = std::move(describe_routes)] {
+        if (is_stopping_) return;
         const std::string line = describe_routes();
         if (line != status_) {
             const bool is_sent = send("STATUS=" + line);
@@ -65,9 +65,7 @@ bool systemd_notifier::send(std::string_view state) const {
 }
 
 void systemd_notifier::feed_watchdog(std::chrono::microseconds interval) {
-    timer_.expires_after(interval);
-    timer_.async_wait([this, interval](const boost::system::error_code& cancelled) {
-        if (cancelled) return;
+    call_after(timer_, interval, [this, interval] {
         send("WATCHDOG=1");
         feed_watchdog(interval);
     });

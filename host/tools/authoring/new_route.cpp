@@ -6,7 +6,7 @@
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/tools/authoring/commands.hpp"
-#include "host/tools/common/terminal.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/describe/examples.hpp"
 
 #include <fmt/format.h>

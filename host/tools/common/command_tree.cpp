@@ -1,6 +1,7 @@
 #include "host/tools/common/command_tree.hpp"
 
 #include <CLI/CLI.hpp>
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -88,9 +89,12 @@ std::vector<const command_node*> all_commands(const command_node& root) {
     return out;
 }
 
+std::string joined_words(const std::vector<std::string>& words, const char* between) {
+    return fmt::to_string(fmt::join(words, between));
+}
+
 std::string shown_names(const command_argument& of) {
-    std::string out;
-    for (const std::string& name : of.names) out += (out.empty() ? "" : ", ") + name;
+    const std::string out = joined_words(of.names, ", ");
     return of.value.empty() ? out : out + ' ' + of.value;
 }
 

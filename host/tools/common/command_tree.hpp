@@ -39,6 +39,7 @@ struct command_node {
 [[nodiscard]] command_node read_command_tree(const CLI::App& app);
 // The root, then every command under it, depth first.
 [[nodiscard]] std::vector<const command_node*> all_commands(const command_node& root);
+[[nodiscard]] std::string joined_words(const std::vector<std::string>& words, const char* between);
 // "--summary FILE", "-h, --help"
 [[nodiscard]] std::string shown_names(const command_argument& of);
 

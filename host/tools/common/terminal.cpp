@@ -9,8 +9,6 @@
 #include <array>
 #include <cstdio>
 #include <cstdlib>
-#include <fstream>
-#include <iostream>
 
 namespace mqb::host {
 
@@ -75,14 +73,6 @@ std::string tapped_line(const boost::json::object& message) {
         line = harmless({text->data(), text->size()});
     if (message.at("truncated").as_bool()) line += "… (" + size_in_words(message.at("size").to_number<std::uint64_t>()) + ')';
     return line;
-}
-
-bool write_text(const std::string& file, std::string_view text) {
-    std::ofstream own;
-    if (file != "-") own.open(file, std::ios::binary);
-    if ((file == "-" ? std::cout : own) << text << std::flush) return true;
-    std::cerr << file << ": cannot be written: " << std::generic_category().message(errno) << '\n';
-    return false;
 }
 
 }  // namespace mqb::host

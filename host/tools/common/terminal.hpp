@@ -35,7 +35,4 @@ struct text_style {
 // The payload of a message in the form of admin::preview_of, on one line.
 [[nodiscard]] std::string tapped_line(const boost::json::object& message);
 
-// file: "-" for standard output. False: it cannot be written, which has been told.
-[[nodiscard]] bool write_text(const std::string& file, std::string_view text);
-
 }  // namespace mqb::host

@@ -7,16 +7,10 @@ namespace mqb::host {
 
 namespace {
 
-std::string joined(const std::vector<std::string>& words, const char* between) {
-    std::string out;
-    for (const std::string& word : words) out += (out.empty() ? "" : between) + word;
-    return out;
-}
-
 // Fills COMPREPLY.
 std::string offer(const command_argument& of) {
     switch (of.kind) {
-        case argument_kind::choice: return "COMPREPLY=($(compgen -W '" + joined(of.choices, " ") + "' -- \"$word\"))";
+        case argument_kind::choice: return "COMPREPLY=($(compgen -W '" + joined_words(of.choices, " ") + "' -- \"$word\"))";
         case argument_kind::file: return "compopt -o filenames; COMPREPLY=($(compgen -f -- \"$word\"))";
         case argument_kind::directory: return "compopt -o filenames; COMPREPLY=($(compgen -d -- \"$word\"))";
         case argument_kind::text: break;
@@ -28,8 +22,8 @@ std::string offer(const command_argument& of) {
 std::string one_command(const command_node& c) {
     std::string values, options, words;
     for (const command_argument& o : c.options) {
-        options += (options.empty() ? "" : " ") + joined(o.names, " ");
-        if (!o.value.empty()) values += "                " + joined(o.names, "|") + ") " + offer(o) + "; return ;;\n";
+        options += (options.empty() ? "" : " ") + joined_words(o.names, " ");
+        if (!o.value.empty()) values += "                " + joined_words(o.names, "|") + ") " + offer(o) + "; return ;;\n";
     }
     for (const command_node& sub : c.commands) words += (words.empty() ? "" : " ") + sub.name;
     std::string out = "        '" + c.path + "')\n";

@@ -31,11 +31,7 @@ std::string condition(const command_node& c) {
 
 std::string value_of(const command_argument& of) {
     switch (of.kind) {
-        case argument_kind::choice: {
-            std::string all;
-            for (const std::string& choice : of.choices) all += (all.empty() ? "" : " ") + choice;
-            return " -x -a " + in_quotes(all);
-        }
+        case argument_kind::choice: return " -x -a " + in_quotes(joined_words(of.choices, " "));
         case argument_kind::file: return " -r -F";
         case argument_kind::directory: return " -x -a '(__fish_complete_directories)'";
         case argument_kind::text: break;

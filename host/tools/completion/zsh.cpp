@@ -26,11 +26,7 @@ std::string escaped(const std::string& text) {
 
 std::string action(const command_argument& of) {
     switch (of.kind) {
-        case argument_kind::choice: {
-            std::string out;
-            for (const std::string& choice : of.choices) out += (out.empty() ? "" : " ") + choice;
-            return '(' + out + ')';
-        }
+        case argument_kind::choice: return '(' + joined_words(of.choices, " ") + ')';
         case argument_kind::file: return "_files";
         case argument_kind::directory: return "_files -/";
         case argument_kind::text: break;

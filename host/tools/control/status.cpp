@@ -1,5 +1,6 @@
 #include "host/tools/control/status.hpp"
 
+#include "core/wall_time.hpp"
 #include "host/config/near_match.hpp"
 #include "host/server/admin/host_requests.hpp"
 #include "host/server/exit_code.hpp"
@@ -38,8 +39,8 @@ std::string text_at(const json::object& in, const char* key) {
 
 // For how long.
 std::string age_at(const json::object& in, const char* key) {
-    const auto since = read_moment(text_at(in, key), wall_ns());
-    return since ? age(*since, wall_ns()) : "-";
+    const auto since = read_moment(text_at(in, key), core::wall_time_ns());
+    return since ? age(*since, core::wall_time_ns()) : "-";
 }
 
 // These, and whatever else is not zero somewhere.
@@ -70,7 +71,7 @@ std::string warning_lines(const std::string& name, const json::object& route) {
     for (std::size_t i = 0; i < warnings->get_array().size(); ++i) {
         lines += name + ": warning: " + text_of(warnings->at(i));
         if (times != nullptr) {
-            if (const auto time = read_moment(text_of(times->at(i)), wall_ns())) lines += " (" + age(*time, wall_ns()) + " ago)";
+            if (const auto time = read_moment(text_of(times->at(i)), core::wall_time_ns())) lines += " (" + age(*time, core::wall_time_ns()) + " ago)";
         }
         lines += '\n';
     }

@@ -4,6 +4,7 @@
 #include "host/server/exit_code.hpp"
 #include "host/server/logs/json_stderr.hpp"
 #include "host/server/supervisor/run_plan.hpp"
+#include "host/server/timers.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/copy/copy_meter.hpp"
 #include "host/tools/copy/copy_plan.hpp"
@@ -35,10 +36,7 @@ public:
 
 private:
     void look_again() {
-        timer_.expires_after(pace);
-        timer_.async_wait([this](const boost::system::error_code& failed) {
-            if (!failed) look();
-        });
+        call_after(timer_, pace, [this] { look(); });
     }
     void look() {
         const clock::time_point now = clock::now();

@@ -1,5 +1,6 @@
 #include "host/tools/copy/copy_progress.hpp"
 
+#include <mqb/base/files.hpp>
 #include <unistd.h>
 
 #include <array>
@@ -56,14 +57,7 @@ std::string copy_rate::line(std::uint64_t messages, std::uint64_t bytes, std::ch
            with_separators(static_cast<std::uint64_t>(message_rate_)) + " messages/s, " + bytes_text(byte_rate_) + "/s";
 }
 
-void progress_line::put(std::string_view text) const noexcept {
-    while (!text.empty()) {
-        const ssize_t size = ::write(descriptor_, text.data(), text.size());
-        if (size < 0 && errno == EINTR) continue;
-        if (size <= 0) return;
-        text.remove_prefix(static_cast<std::size_t>(size));
-    }
-}
+void progress_line::put(std::string_view text) const noexcept { (void)base::write_all(descriptor_, text); }
 
 void progress_line::show(std::string text) {
     if (!is_shown_) return;

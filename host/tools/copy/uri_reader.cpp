@@ -1,6 +1,7 @@
 #include "host/tools/copy/uri_reader.hpp"
 
 #include "host/config/document.hpp"
+#include "host/config/editions/option_tree.hpp"
 #include "host/config/editions/shown_options.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
@@ -115,13 +116,7 @@ node_ptr uri_reader::read(std::string_view text, const std::string& name, core::
 
 void uri_reader::complain(std::string text) const { to_.error(at_, "", std::move(text)); }
 
-node_ptr uri_reader::text(std::string value) const {
-    auto out = std::make_shared<node>();
-    out->what = shape::scalar;
-    out->at = at_;
-    out->text = std::move(value);
-    return out;
-}
+node_ptr uri_reader::text(std::string value) const { return config::scalar_node(std::move(value), at_); }
 
 node_ptr uri_reader::standard_stream() const { return text(side_ == core::consumer_side ? "/dev/stdin" : "/dev/stdout"); }
 

@@ -1,5 +1,6 @@
 #include "host/tools/dlq/dlq.hpp"
 
+#include "core/wall_time.hpp"
 #include "host/server/admin/credential_mask.hpp"
 #include "host/server/admin/letter_search.hpp"
 #include "host/server/exit_code.hpp"
@@ -76,7 +77,7 @@ std::optional<dlq_place> find_dlq_place(const place_options& options) {
 
 int dlq_list(const dlq_list_options& options) {
     const state::text_filter clean = cleaner(options.place);
-    const auto filter = read_selection(options.which, wall_ns());
+    const auto filter = read_selection(options.which, core::wall_time_ns());
     if (!filter) return failed(filter.error(), clean, exit_bad_input);
     auto archive = open_archive(options.place);
     if (!archive) return failed(archive.error(), clean);
@@ -85,7 +86,7 @@ int dlq_list(const dlq_list_options& options) {
     if (options.json) {
         count = list_json(**archive, *filter, options, clean);
     } else {
-        letter_table table{std::cout, style_of_output(), clean, wall_ns()};
+        letter_table table{std::cout, style_of_output(), clean, core::wall_time_ns()};
         count = each_listed_page(**archive, *filter, options, [&](const std::vector<state::letter>& page) { table.add(page); });
         if (count && *count == 0) std::cout << "no dead letters\n";
     }
@@ -117,13 +118,13 @@ int dlq_show(const dlq_show_options& options) {
     if (options.json)
         std::cout << state::to_json(**head, **content, clean) << '\n';
     else
-        print_letter(std::cout, **head, **content, clean, wall_ns());
+        print_letter(std::cout, **head, **content, clean, core::wall_time_ns());
     return std::cout.flush() ? exit_done : exit_failed;
 }
 
 int dlq_purge(const dlq_purge_options& options) {
     const state::text_filter clean = cleaner(options.place);
-    const auto filter = read_selection(options.which, wall_ns());
+    const auto filter = read_selection(options.which, core::wall_time_ns());
     if (!filter) return failed(filter.error(), clean, exit_bad_input);
     if (filter->is_open() && !options.all)
         return failed({core::status::bad_config, "purge: select dead letters with a filter, or use --all"}, clean, exit_bad_input);

@@ -2,6 +2,7 @@
 
 #include "host/server/exit_code.hpp"
 #include "host/state/utf8.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
 
@@ -31,13 +32,8 @@ core::result<std::string> read_new_payload(const std::string& path) {
     std::ifstream file;
     if (path != "-") file.open(path, std::ios::binary);
     std::istream& input = path == "-" ? std::cin : file;
-    std::string payload;
-    std::array<char, 16384> block{};
-    while (input) {
-        input.read(block.data(), block.size());
-        payload.append(block.data(), static_cast<std::size_t>(input.gcount()));
-        if (payload.size() > max_bytes) return bad_edit(path + ": an edited payload may be at most 256 MiB");
-    }
+    std::string payload = read_stream(input, max_bytes);
+    if (payload.size() > max_bytes) return bad_edit(path + ": an edited payload may be at most 256 MiB");
     if (!input.eof()) return edit_io_error(path, "read");
     if (payload.empty()) return bad_edit("the new payload is empty, so nothing was changed; use --payload '' to store an empty payload");
     return payload;

@@ -1,3 +1,4 @@
+#include "core/wall_time.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/admin/client.hpp"
@@ -199,7 +200,7 @@ int dlq_replay(const dlq_replay_options& options) {
         std::cerr << "mqbridge dlq: " << clean(why.text) << '\n';
         return code;
     };
-    const auto which = read_selection(options.which, wall_ns());
+    const auto which = read_selection(options.which, core::wall_time_ns());
     if (!which) return failed(which.error(), exit_bad_input);
     const auto path = find_state_directory(place.state_dir, place.state_dir_of_file);
     if (!path) return failed(path.error(), exit_bad_input);

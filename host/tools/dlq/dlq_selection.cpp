@@ -87,11 +87,6 @@ state::text_filter cleaner(const dlq_place& place) {
     return [clean = scrubber{place.secrets}](std::string_view text) { return clean.clean(text); };
 }
 
-std::uint64_t wall_ns() {
-    return static_cast<std::uint64_t>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count());
-}
-
 bool take_ids(std::vector<std::string>& arguments, letter_selection& into) {
     for (const std::string& word : take_plain_words(arguments)) {
         std::int64_t id = 0;

@@ -39,6 +39,5 @@ core::result<std::uint64_t> each_page(state::letter_archive& in, const state::le
 }
 
 [[nodiscard]] state::text_filter cleaner(const dlq_place& place);
-[[nodiscard]] std::uint64_t wall_ns();
 
 }  // namespace mqb::host

@@ -1,5 +1,6 @@
 #include "host/tools/dlq/dlq.hpp"
 
+#include "core/wall_time.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/sqlite_dead_letters.hpp"
@@ -95,7 +96,7 @@ TEST_CASE("dlq list prints a table for people, harmless to a terminal") {
     state_with_letters in{2};
     in.letters.notes[1].error = "h\xc3\xa9llo \x1b[2J\nthere";
     in.letters.letters[1].why = mqb::core::death::max_deliveries;
-    in.letters.notes[0].last_at = in.letters.notes[1].last_at = wall_ns() - 3 * 86'400'000'000'000ull - 1'000'000'000;
+    in.letters.notes[0].last_at = in.letters.notes[1].last_at = mqb::core::wall_time_ns() - 3 * 86'400'000'000'000ull - 1'000'000'000;
     in.bury();
     const said all{[&] { return dlq_list({in.place, {}, false}); }};
     CHECK(all.code == 0);

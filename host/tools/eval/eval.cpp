@@ -8,6 +8,7 @@
 #include "core/text/readable.hpp"
 #include "core/wall_time.hpp"
 #include "host/server/exit_code.hpp"
+#include "host/tools/common/files.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
@@ -28,11 +29,8 @@ constexpr std::size_t largest_payload = 100u << 20;
 constexpr std::size_t longest_key = 0xffff;
 
 std::optional<std::string> read_all(std::istream& from, const std::string& name) {
-    std::string out;
-    char part[1 << 16];
-    while (from.read(part, sizeof part), from.gcount() > 0) {
-        out.append(part, static_cast<std::size_t>(from.gcount()));
-        if (out.size() <= largest_payload) continue;
+    std::string out = read_stream(from, largest_payload);
+    if (out.size() > largest_payload) {
         std::cerr << name << ": longer than " << (largest_payload >> 20) << " MiB\n";
         return std::nullopt;
     }

@@ -3,7 +3,7 @@
 #include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
 #include "host/tools/common/file_extension.hpp"
-#include "host/tools/common/terminal.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/explain/commands.hpp"
 #include "host/tools/explain/drawing.hpp"
 #include "host/tools/explain/explanation.hpp"

@@ -2,12 +2,12 @@
 
 #include "host/loading/offer.hpp"
 #include "host/server/exit_code.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/common/starter_files.hpp"
 
 #include <sys/stat.h>
 
 #include <filesystem>
-#include <fstream>
 #include <iostream>
 
 namespace mqb::host {
@@ -25,10 +25,7 @@ std::string filled(std::string_view text, const std::string& name) {
 }
 
 void write(const fs::path& path, const std::string& text, bool is_executable) {
-    fs::create_directories(path.parent_path());
-    std::ofstream out{path, std::ios::binary};
-    out << text << std::flush;
-    if (!out) throw std::runtime_error(path.string() + ": cannot be written");
+    create_file(path, text);
     if (is_executable) fs::permissions(path, fs::perms::owner_exec | fs::perms::group_exec | fs::perms::others_exec, fs::perm_options::add);
 }
 

@@ -5,6 +5,7 @@
 #include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/supervisor/run_plan.hpp"
+#include "host/server/timers.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/copy/copy_meter.hpp"
 #include "host/tools/copy/copy_plan.hpp"
@@ -163,9 +164,7 @@ private:
     }
 
     void watch(supervisor& routes, boost::asio::steady_timer& timer) {
-        timer.expires_after(tick);
-        timer.async_wait([this, &routes, &timer](const boost::system::error_code& cancelled) {
-            if (cancelled) return;
+        call_after(timer, tick, [this, &routes, &timer] {
             const std::vector<route_report> reports = routes.reports();
             if (!reports.empty()) count_tick(reports.front().snapshot.state);
             stop_reason_ = reason_to_stop();

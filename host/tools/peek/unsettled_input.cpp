@@ -1,6 +1,7 @@
 #include "host/tools/peek/unsettled_input.hpp"
 
 #include "core/passing.hpp"
+#include "host/server/routes/passing_factory.hpp"
 
 #include <utility>
 
@@ -44,15 +45,10 @@ private:
     std::vector<void*> batches_;
 };
 
-class unsettled_factory final : public core::endpoint_factory {
+class unsettled_factory final : public passing_factory {
 public:
-    explicit unsettled_factory(std::shared_ptr<core::endpoint_factory> inner) : inner_(std::move(inner)) {}
+    using passing_factory::passing_factory;
 
-    [[nodiscard]] std::uint32_t sides() const noexcept override { return inner_->sides(); }
-    [[nodiscard]] std::string_view schema() const noexcept override { return inner_->schema(); }
-    [[nodiscard]] core::result<core::promises> promise(std::string_view config, core::side which) const override {
-        return inner_->promise(config, which);
-    }
     boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> make_consumer(core::instance_context context,
                                                                                         std::string config) override {
         const auto promises = inner_->promise(config, core::consumer_side);
@@ -63,13 +59,6 @@ public:
         co_return std::unique_ptr<core::consumer>{
             std::make_unique<unsettled_consumer>(std::move(*source), promises->max_unsettled_batches)};
     }
-    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make_publisher(core::instance_context context,
-                                                                                          std::string config) override {
-        return inner_->make_publisher(std::move(context), std::move(config));
-    }
-
-private:
-    std::shared_ptr<core::endpoint_factory> inner_;
 };
 
 }  // namespace

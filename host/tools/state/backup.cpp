@@ -1,4 +1,5 @@
 // `state backup` and `state restore`.
+#include "core/wall_time.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
 #include "host/state/letter_transaction.hpp"
@@ -22,11 +23,6 @@ bool is_transient_table(std::string_view table) {
     return table == state::fence_table || table == host_table || table == state::letter_layout::claims;
 }
 
-std::uint64_t backup_clock_ns() {
-    const std::chrono::nanoseconds time = std::chrono::system_clock::now().time_since_epoch();
-    return static_cast<std::uint64_t>(time.count());
-}
-
 // The keys of the `path` sections that these routes can have.
 std::set<std::string> section_paths(const workspace& site) {
     std::set<std::string> paths{std::string{}};
@@ -48,7 +44,7 @@ std::vector<std::filesystem::path> section_files(const workspace& site, const st
 }
 
 void back_up_entry(backup_writer& backup, const state::server_entry& entry) {
-    const std::uint64_t now = backup_clock_ns();
+    const std::uint64_t now = core::wall_time_ns();
     const std::uint64_t expiry = entry.expires_in_ns == 0 ? 0 : now + std::min<std::uint64_t>(entry.expires_in_ns, UINT64_MAX - now);
     backup.add(record_kind::entry, entry.key, entry.value, expiry);
 }
@@ -149,7 +145,7 @@ std::optional<backup_record> restore_entries(backup_reader& backup, entry_table&
     std::size_t bytes = 0;
     std::optional<backup_record> record = backup.next();
     for (; record && record->kind == record_kind::entry; record = backup.next()) {
-        const std::uint64_t now = backup_clock_ns();
+        const std::uint64_t now = core::wall_time_ns();
         if (record->number != 0 && record->number <= now) continue;
         const std::uint64_t lifetime = record->number == 0 ? 0 : record->number - now;
         bytes += record->value.size();

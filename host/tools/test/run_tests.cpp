@@ -6,6 +6,7 @@
 #include "host/runtime/scrubber.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/loaded_routes.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/common/xml_text.hpp"
 #include "host/tools/test/clock_inputs.hpp"

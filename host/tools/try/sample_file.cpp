@@ -5,6 +5,7 @@
 #include "core/text/lenient_json.hpp"
 #include "host/config/text_decoding.hpp"
 #include "host/tools/common/file_extension.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/test/passive_observer.hpp"
 #include "host/tools/test/trial.hpp"
 #include "host/tools/try/message_forms.hpp"
@@ -34,12 +35,7 @@ std::string sample_bytes(const std::string& path) {
     if (path != "-") file.open(path, std::ios::binary);
     std::istream& source = path == "-" ? std::cin : file;
     if (!source) throw std::invalid_argument(std::generic_category().message(errno));
-    std::string bytes;
-    std::array<char, 1U << 16> block{};
-    while (source && bytes.size() <= max_sample_bytes) {
-        source.read(block.data(), block.size());
-        bytes.append(block.data(), static_cast<std::size_t>(source.gcount()));
-    }
+    std::string bytes = read_stream(source, max_sample_bytes);
     if (source.bad()) throw std::invalid_argument("cannot be read");
     return bytes;
 }

@@ -3,7 +3,7 @@
 #include "host/config/scalar.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
-#include "host/tools/common/terminal.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/upgrade/commands.hpp"
 #include "host/tools/upgrade/resolved_options.hpp"
 

@@ -1,7 +1,7 @@
 // The command `upgrade`: prints or writes the upgraded files.
 #include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
-#include "host/tools/common/terminal.hpp"
+#include "host/tools/common/files.hpp"
 #include "host/tools/upgrade/commands.hpp"
 #include "host/tools/upgrade/unified_diff.hpp"
 #include "host/tools/upgrade/upgrader.hpp"
