@@ -13,15 +13,15 @@ namespace mqb::host {
 
 namespace {
 
-using action = std::function<int()>;
+using command_function = std::function<int()>;
 // Gives a command its options, and returns what runs it, if anything.
-using definition = std::function<action(CLI::App&)>;
+using command_definition = std::function<command_function(CLI::App&)>;
 
 struct table_entry {
     std::string name;  // "GROUP NAME" for a subcommand, which follows its group
     std::string summary;
     std::string example;  // empty for a hidden command
-    definition define;
+    command_definition define;
 };
 
 template <class Options>
@@ -32,21 +32,21 @@ int run_if_built(int (*function)(const Options&), const Options& options) {
 }
 
 template <class Options>
-definition runs(void (*add_options)(CLI::App&, Options&), int (*function)(const Options&)) {
-    return [add_options, function](CLI::App& command) -> action {
+command_definition bind_command(void (*add_options)(CLI::App&, Options&), int (*function)(const Options&)) {
+    return [add_options, function](CLI::App& command) -> command_function {
         const auto options = std::make_shared<Options>();
         add_options(command, *options);
         return [function, options] { return run_if_built(function, *options); };
     };
 }
 
-action has_subcommands(CLI::App& command) {
+command_function has_subcommands(CLI::App& command) {
     command.require_subcommand(1);
     return {};
 }
 
 // It is listed only for the help: run_command_line starts it before the parsing.
-action is_another_program(CLI::App& /*command*/) { return {}; }
+command_function is_another_program(CLI::App& /*command*/) { return {}; }
 
 int explain_or_resolve(const outline_options& options) {
     return run_if_built(options.is_resolved ? in_tool("upgrade", explain_resolved) : in_tool("explain", explain), options);
@@ -56,90 +56,90 @@ int explain_or_resolve(const outline_options& options) {
 std::vector<table_entry> command_table() {
     return {
         {"run", "Run the routes in one or more route files", "mqbridge run orders.yaml --drain --summary summary.json",
-         runs(add_run_options, run)},
+         bind_command(add_run_options, run)},
         {"check", "Validate route files and show each route's delivery guarantee", "mqbridge check routes/ --connect",
-         runs(add_check_options, check)},
+         bind_command(add_check_options, check)},
         {"plugins", "List the built-in and installed components", "mqbridge plugins --verify",
-         runs(add_plugins_options, in_tool("describe", list_plugins))},
+         bind_command(add_plugins_options, in_tool("describe", list_plugins))},
         {"describe", "Show an example and the options of a component, or of a route", "mqbridge describe file",
-         runs(add_describe_options, in_tool("describe", describe))},
+         bind_command(add_describe_options, in_tool("describe", describe))},
         {"status", "Show the state and counters of the routes of a running host", "mqbridge status orders --json",
-         runs(add_status_options, in_tool("control", status))},
-        {"pause", "Pause a route of a running host", "mqbridge pause orders", runs(add_pause_options, in_tool("control", pause))},
+         bind_command(add_status_options, in_tool("control", status))},
+        {"pause", "Pause a route of a running host", "mqbridge pause orders", bind_command(add_pause_options, in_tool("control", pause))},
         {"resume", "Resume a paused route, or restart a failed one", "mqbridge resume orders",
-         runs(add_pause_options, in_tool("control", resume))},
+         bind_command(add_pause_options, in_tool("control", resume))},
         {"reload", "Apply the changes in the route files of a running host", "mqbridge reload",
-         runs(add_reload_options, in_tool("control", reload))},
+         bind_command(add_reload_options, in_tool("control", reload))},
         {"snapshot", "Make a running change capture read the rows of its tables again", "mqbridge snapshot mirror --table orders",
-         runs(add_snapshot_options, in_tool("control", request_snapshot))},
+         bind_command(add_snapshot_options, in_tool("control", request_snapshot))},
         {"top", "Show the rates, lag and latency of the routes of a running host", "mqbridge top --interval 2",
-         runs(add_top_options, in_tool("watch", top))},
+         bind_command(add_top_options, in_tool("watch", top))},
         {"tap", "Print a sample of the messages that pass through a route", "mqbridge tap orders --limit 5 --json",
-         runs(add_tap_options, in_tool("watch", tap))},
+         bind_command(add_tap_options, in_tool("watch", tap))},
         {"trace", "Show what happened to a message, from the journal", "mqbridge trace order-4711",
-         runs(add_trace_options, in_tool("watch", trace_message))},
+         bind_command(add_trace_options, in_tool("watch", trace_message))},
         {"dlq", "List, show, edit, replay or delete dead letters", "mqbridge dlq list --route orders --since 2h", has_subcommands},
         {"dlq list", "List dead letters, oldest first", "mqbridge dlq list --class refused --json",
-         runs(add_dlq_list_options, in_tool("dlq", run_dlq<dlq_list_options, dlq_list>))},
+         bind_command(add_dlq_list_options, in_tool("dlq", run_dlq<dlq_list_options, dlq_list>))},
         {"dlq show", "Show one dead letter with its metadata and payload", "mqbridge dlq show 17",
-         runs(add_dlq_show_options, in_tool("dlq", run_dlq<dlq_show_options, dlq_show>))},
+         bind_command(add_dlq_show_options, in_tool("dlq", run_dlq<dlq_show_options, dlq_show>))},
         {"dlq edit", "Correct the payload of a dead letter, by default in $EDITOR; the original is kept",
          "mqbridge dlq edit 17 --payload-file corrected.json",
-         runs(add_dlq_edit_options, in_tool("dlq", run_dlq<dlq_edit_options, dlq_edit>))},
+         bind_command(add_dlq_edit_options, in_tool("dlq", run_dlq<dlq_edit_options, dlq_edit>))},
         {"dlq replay", "Send dead letters through their routes again",
          "mqbridge dlq replay --route orders --error \"no such column\" orders.yaml",
-         runs(add_dlq_replay_options, in_tool("dlq", run_dlq<dlq_replay_options, dlq_replay>))},
+         bind_command(add_dlq_replay_options, in_tool("dlq", run_dlq<dlq_replay_options, dlq_replay>))},
         {"dlq purge", "Delete dead letters permanently", "mqbridge dlq purge --route orders --until 30d",
-         runs(add_dlq_purge_options, in_tool("dlq", run_dlq<dlq_purge_options, dlq_purge>))},
+         bind_command(add_dlq_purge_options, in_tool("dlq", run_dlq<dlq_purge_options, dlq_purge>))},
         {"checkpoint", "Show, set or reset the positions that mqbridge saves for inputs", "mqbridge checkpoint show routes.yaml",
          has_subcommands},
         {"checkpoint show", "Show the saved positions", "mqbridge checkpoint show orders routes.yaml --json",
-         runs(add_checkpoint_show_options, in_tool("state", run_checkpoint_command))},
+         bind_command(add_checkpoint_show_options, in_tool("state", run_checkpoint_command))},
         {"checkpoint set", "Replace the saved position of a route that is not running",
          "mqbridge checkpoint set orders routes.yaml --to 1500",
-         runs(add_checkpoint_set_options, in_tool("state", run_checkpoint_command))},
+         bind_command(add_checkpoint_set_options, in_tool("state", run_checkpoint_command))},
         {"checkpoint reset", "Remove the saved positions of a route that is not running", "mqbridge checkpoint reset orders routes.yaml",
-         runs(add_checkpoint_reset_options, in_tool("state", run_checkpoint_command))},
+         bind_command(add_checkpoint_reset_options, in_tool("state", run_checkpoint_command))},
         {"new", "Create a route file or a plugin project", "mqbridge new plugin pulsar", has_subcommands},
         {"new plugin", "Create a plugin project that is ready to build", "mqbridge new plugin pulsar ~/src/mqb-pulsar",
-         runs(add_new_plugin_options, in_tool("new-plugin", new_plugin))},
+         bind_command(add_new_plugin_options, in_tool("new-plugin", new_plugin))},
         {"new route", "Create a route file with a test", "mqbridge new route orders --from dir_spool --to file",
-         runs(add_new_route_options, in_tool("authoring", new_route))},
+         bind_command(add_new_route_options, in_tool("authoring", new_route))},
         {"conformance", "Run the conformance suite against a plugin", "mqbridge conformance ./libmqb_pulsar.so", is_another_program},
         {"state", "List, back up, restore or move the state of routes", "mqbridge state list routes.yaml", has_subcommands},
         {"state list", "Show where the state is, and what has vanished or has no route", "mqbridge state list routes.yaml --json",
-         runs(add_state_list_options, in_tool("state", run_state_tool))},
+         bind_command(add_state_list_options, in_tool("state", run_state_tool))},
         {"state backup", "Write the state to one file", "mqbridge state backup routes.yaml --to state.backup",
-         runs(add_state_backup_options, in_tool("state", run_state_tool))},
+         bind_command(add_state_backup_options, in_tool("state", run_state_tool))},
         {"state restore", "Restore a backup while no host runs", "mqbridge state restore routes.yaml --from state.backup",
-         runs(add_state_restore_options, in_tool("state", run_state_tool))},
+         bind_command(add_state_restore_options, in_tool("state", run_state_tool))},
         {"state move", "Move the state to or from the state server, or to a renamed route", "mqbridge state move routes.yaml --to server",
-         runs(add_state_move_options, in_tool("state", run_state_tool))},
+         bind_command(add_state_move_options, in_tool("state", run_state_tool))},
         {"verify", "Compare the tables of a mirror with their source, and repair them",
-         "mqbridge verify mirror.yaml --table orders --repair", runs(add_verify_options, in_tool("verify", verify_mirrors))},
+         "mqbridge verify mirror.yaml --table orders --repair", bind_command(add_verify_options, in_tool("verify", verify_mirrors))},
         {"copy", "Copy messages between files or endpoints without a route file",
          "mqbridge copy orders.csv orders.jsonl\n  mqbridge copy orders.jsonl 'SCHEME://HOST:PORT?topic=orders'",
-         runs(add_copy_options, in_tool("copy", copy))},
+         bind_command(add_copy_options, in_tool("copy", copy))},
         {"peek", "Print the messages of a source without consuming them",
-         "mqbridge peek 'SCHEME://HOST:PORT?topic=orders' --when 'id == 4711'", runs(add_peek_options, in_tool("peek", peek))},
+         "mqbridge peek 'SCHEME://HOST:PORT?topic=orders' --when 'id == 4711'", bind_command(add_peek_options, in_tool("peek", peek))},
         {"test", "Run route tests against mock endpoints", "mqbridge test routes.yaml --junit report.xml",
-         runs(add_test_options, in_tool("test", run_tests))},
+         bind_command(add_test_options, in_tool("test", run_tests))},
         {"try", "Show what each step of a route does to sample messages, without connecting", "mqbridge try routes.yaml orders.jsonl",
-         runs(add_try_options, in_tool("try", try_route))},
+         bind_command(add_try_options, in_tool("try", try_route))},
         {"explain", "Show each route's guarantee, pipeline, memory limit and behaviour after a crash", "mqbridge explain routes.yaml",
-         runs(add_explain_options, explain_or_resolve)},
+         bind_command(add_explain_options, explain_or_resolve)},
         {"graph", "Draw routes as DOT, Mermaid or SVG", "mqbridge graph routes.yaml --output routes.svg",
-         runs(add_graph_options, in_tool("explain", graph))},
+         bind_command(add_graph_options, in_tool("explain", graph))},
         {"upgrade", "Rewrite route files in edition 2 without changing their behaviour", "mqbridge upgrade routes.yaml --write",
-         runs(add_upgrade_options, in_tool("upgrade", upgrade_files))},
+         bind_command(add_upgrade_options, in_tool("upgrade", upgrade_files))},
         {"eval", "Evaluate an expression against a message and print the result as JSON",
-         "mqbridge eval 'round(price * 1.19, 2)' '{\"price\": 9.99}'", runs(add_eval_options, in_tool("eval", evaluate))},
+         "mqbridge eval 'round(price * 1.19, 2)' '{\"price\": 9.99}'", bind_command(add_eval_options, in_tool("eval", evaluate))},
         {"schema", "Print the JSON Schema for route files, including all installed plugins",
-         "mqbridge schema --output mqbridge.schema.json", runs(add_schema_options, in_tool("authoring", print_schema))},
+         "mqbridge schema --output mqbridge.schema.json", bind_command(add_schema_options, in_tool("authoring", print_schema))},
         {"completion", "Print a shell completion script", "source <(mqbridge completion bash)",
-         runs(add_completion_options, in_tool("completion", print_completion))},
+         bind_command(add_completion_options, in_tool("completion", print_completion))},
         {"manual", "Write man pages and completion scripts, or print the command reference", "",
-         runs(add_manual_options, in_tool("completion", write_manual))},
+         bind_command(add_manual_options, in_tool("completion", write_manual))},
     };
 }
 
@@ -153,7 +153,7 @@ std::vector<command_action> add_commands(CLI::App& program) {
         CLI::App* const parent = is_subcommand ? program.get_subcommand(entry.name.substr(0, space)) : &program;
         CLI::App* const command = parent->add_subcommand(is_subcommand ? entry.name.substr(space + 1) : entry.name, entry.summary);
         if (!entry.example.empty()) command->footer("Example:\n  " + entry.example);
-        if (action function = entry.define(*command)) actions.push_back({command, std::move(function)});
+        if (command_function function = entry.define(*command)) actions.push_back({command, std::move(function)});
     }
     return actions;
 }

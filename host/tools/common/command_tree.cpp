@@ -1,7 +1,7 @@
 #include "host/tools/common/command_tree.hpp"
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <CLI/CLI.hpp>
 
 #include <algorithm>
 
@@ -89,9 +89,7 @@ std::vector<const command_node*> all_commands(const command_node& root) {
     return out;
 }
 
-std::string joined_words(const std::vector<std::string>& words, const char* between) {
-    return fmt::to_string(fmt::join(words, between));
-}
+std::string joined_words(const std::vector<std::string>& words, const char* between) { return fmt::to_string(fmt::join(words, between)); }
 
 std::string shown_names(const command_argument& of) {
     const std::string out = joined_words(of.names, ", ");

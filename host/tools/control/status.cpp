@@ -71,7 +71,8 @@ std::string warning_lines(const std::string& name, const json::object& route) {
     for (std::size_t i = 0; i < warnings->get_array().size(); ++i) {
         lines += name + ": warning: " + text_of(warnings->at(i));
         if (times != nullptr) {
-            if (const auto time = read_moment(text_of(times->at(i)), core::wall_time_ns())) lines += " (" + age(*time, core::wall_time_ns()) + " ago)";
+            if (const auto time = read_moment(text_of(times->at(i)), core::wall_time_ns()))
+                lines += " (" + age(*time, core::wall_time_ns()) + " ago)";
         }
         lines += '\n';
     }

@@ -13,7 +13,8 @@ namespace {
 // Sits on the leaf, below the ledger: what is presented again counts once.
 class metered_consumer final : public core::passing_consumer {
 public:
-    metered_consumer(std::unique_ptr<core::consumer> inner, copy_meter& meter) : passing_consumer(*inner), source_(std::move(inner)), meter_(meter) {
+    metered_consumer(std::unique_ptr<core::consumer> inner, copy_meter& meter)
+        : passing_consumer(*inner), source_(std::move(inner)), meter_(meter) {
         asked_.self = this;
         asked_.done = [](core::call& c, core::status answer) noexcept { static_cast<asking&>(c).self->received(answer); };
     }

@@ -1,7 +1,7 @@
 #include "host/tools/copy/copy_progress.hpp"
 
-#include <mqb/base/files.hpp>
 #include <unistd.h>
+#include <mqb/base/files.hpp>
 
 #include <array>
 #include <cerrno>
