@@ -64,7 +64,7 @@ std::vector<table_entry> command_table() {
         {"describe", "Show an example and the options of a component, or of a route", "mqbridge describe file",
          bind_command(add_describe_options, in_tool("describe", describe))},
         {"status", "Show the state and counters of the routes of a running host", "mqbridge status orders --json",
-         bind_command(add_status_options, in_tool("control", status))},
+         bind_command(add_status_options, in_tool("control", show_status))},
         {"pause", "Pause a route of a running host", "mqbridge pause orders", bind_command(add_pause_options, in_tool("control", pause))},
         {"resume", "Resume a paused route, or restart a failed one", "mqbridge resume orders",
          bind_command(add_pause_options, in_tool("control", resume))},

@@ -19,12 +19,19 @@ add_library(mqb_embedded_files STATIC
     "${CMAKE_CURRENT_BINARY_DIR}/starter_files.cpp")
 target_include_directories(mqb_embedded_files PRIVATE "${PROJECT_SOURCE_DIR}")
 
-set(mqb_tool_dependencies mqb_server mqb_embedded_files CLI11::CLI11 fmt::fmt simdjson::simdjson Boost::json)
+set(mqb_tool_dependencies mqb_running mqb_embedded_files CLI11::CLI11 fmt::fmt simdjson::simdjson Boost::json)
 add_library(mqb_tools INTERFACE)
 target_link_libraries(mqb_tools INTERFACE ${mqb_tool_dependencies})
 
+# The quick start compiles the sources of the server and of its tools together with host/cli, because each further unit takes seconds.
+if(MQB_QUICK_START)
+    get_target_property(server_sources mqb_server SOURCES)
+    list(TRANSFORM server_sources PREPEND ../server/)
+    set_property(TARGET mqb_tools PROPERTY MQB_UNBUILT_SOURCES ${server_sources})
+    set_property(TARGET mqb_server PROPERTY EXCLUDE_FROM_ALL ON)
+endif()
+
 # Builds the directory `name` as mqb_tool_NAME, which may use `common` and the tools in USES, and adds it to mqb_tools.
-# The quick start compiles the sources of its tools together with host/cli instead, because each further unit takes seconds.
 function(mqb_add_tool name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "USES;SOURCES")
     if(MQB_QUICK_START AND NOT name IN_LIST mqb_quick_start_tools)

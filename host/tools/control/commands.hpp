@@ -13,7 +13,7 @@ struct status_options {
     std::vector<std::string> routes;  // empty: all
 };
 // The exit code is also 1 if one of the routes does not exist.
-[[nodiscard]] int status(const status_options& options);
+[[nodiscard]] int show_status(const status_options& options);
 
 struct pause_options {
     place_options place;

@@ -214,7 +214,7 @@ bool select_routes(json::object& routes, const std::vector<std::string>& names, 
     return true;
 }
 
-int status(const status_options& options) {
+int show_status(const status_options& options) {
     const host_client client{options.place, "status"};
     const auto on_host = [&] { return status_of_host(client, options); };
     return client.dispatch(on_host, [&](state::state_server& server) -> core::result<void> {
