@@ -23,7 +23,7 @@ function(mqb_unite_target target folder)
     endif()
     # Renaming shows in symbols, so it is kept to where a further unit costs most: the libraries of core and the host, and the quick start.
     set(conflicts keep)
-    if(MQB_QUICK_START OR target MATCHES "^mqb_(engine|expressions|builtins|loading|state|config|server|host|tool_.*)$")
+    if(MQB_QUICK_START OR target MATCHES "^mqb_(engine|expressions|builtins|loading|state|config|server|host)$")
         set(conflicts rename)
     endif()
     execute_process(COMMAND "${mqb_python}" -IS "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/unity.py" ${mqb_unit_lines} ${conflicts}
