@@ -4,6 +4,7 @@
 #include "host/config/editions/option_tree.hpp"
 
 #include <fmt/format.h>
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
