@@ -115,7 +115,6 @@ core::result<std::string> install_rebuilt(const std::string& file) {
 std::string postpone(const std::filesystem::path& file, const core::failure& obstacle) {
     std::string text = file.string() + " is damaged and takes no dead letters: " + obstacle.text + "; restart the host to try again";
     verdicts()[file] = core::failure{core::status::retry, text};
-    std::ofstream{sibling(file, ".postponed")};  // for other processes; an empty file fits on a full disk
     return text;
 }
 
@@ -127,24 +126,29 @@ void record_last_letter(database& store) {
 }
 
 std::string recover_letters(const std::filesystem::path& file) {
-    ::unlink(sibling(file, ".postponed").c_str());
+    const std::string mark = sibling(file, ".recovering");  // for other processes; an empty file fits on a full disk
     if (!is_present(sibling(file, ".rebuilt"))) {
         const std::string unfinished = sibling(file, ".rebuilding");
         remove_database(unfinished);
         std::int64_t recorded_id = 0;
         std::ifstream{sibling(file, ".last")} >> recorded_id;
-        if (!needs_recovery(file, recorded_id)) return {};
+        if (!needs_recovery(file, recorded_id)) {
+            ::unlink(mark.c_str());
+            return {};
+        }
+        std::ofstream{mark}.close();
         const core::result<void> rebuilt = rebuild(file, unfinished, recorded_id);
         remove_database(unfinished);
         if (!rebuilt) return postpone(file, rebuilt.error());
     }
+    ::unlink(mark.c_str());
     const core::result<std::string> warning = install_rebuilt(file);
     return warning ? *warning : postpone(file, warning.error());
 }
 
 std::optional<core::result<void>> verdict_of_recovery(const std::filesystem::path& file) {
     if (const auto found = verdicts().find(file); found != verdicts().end()) return found->second;
-    if (!is_present(sibling(file, ".postponed")) && !is_present(sibling(file, ".rebuilt"))) return std::nullopt;
+    if (!is_present(sibling(file, ".recovering")) && !is_present(sibling(file, ".rebuilt"))) return std::nullopt;
     const std::string text = file.string() + " is damaged and takes no dead letters until a start of `mqbridge run` has recovered it";
     return core::result<void>{core::failure{core::status::retry, text}};
 }

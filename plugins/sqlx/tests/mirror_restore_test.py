@@ -99,8 +99,8 @@ class Restores(Mirror):
 
     def test_a_first_snapshot_saves_the_rows_that_it_overwrites(self):
         self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT)", "INSERT INTO a VALUES (1, 1), (2, 0), (11, 1)")
-        self.assertIn("has saved 1 rows", self.catch_up())
-        self.assertEqual((self.rows(), self.saved_rows()), ([*BACKED_UP, (11, 1)], [(1, 1)]))
+        self.assertIn("are saved in", self.catch_up())
+        self.assertEqual((self.rows(), self.saved_rows()), ([*BACKED_UP, (11, 1)], [(1, 1), (2, 0)]))
         self.assertEqual(restored_sources.saved_tables(self.target, "b"), [])
 
     def test_a_gap_without_a_restore_is_repaired_and_can_be_undone(self):
@@ -369,7 +369,7 @@ class UncheckedDirection(Mirror):
         self.capture_options = {"publication": "p"}
         self.assertIn("cannot check the direction", self.command(0, "check", "--connect"))
         self.assertEqual(self.catch_up().count("cannot check the direction"), 1)
-        self.assertEqual(self.saved_rows(), [(1, 1), (2, 1)])
+        self.assertEqual(self.saved_rows(), [(1, 1), (2, 1), *BACKED_UP[2:]])
 
 
 class DirectionOfMySql(Direction):

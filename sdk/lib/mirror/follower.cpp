@@ -267,7 +267,14 @@ void follower::note_own_rows(table_record& record) const {
     note_other_writer(record);
 }
 
-std::uint64_t follower::saving_time(const table& subject) const noexcept { return policy_.saves_rows ? subject.record.rewound_ms : 0; }
+std::uint64_t follower::saving_time(const table& subject) const noexcept {
+    const table_record& record = subject.record;
+    if (!policy_.saves_rows) return 0;
+    if (record.rewound_ms != 0) return record.rewound_ms;
+    const bool is_copied_directly = !record.pass.empty() && record.purpose == pass_purpose::copy && !record.has_work_table;
+    const bool overwrites_other_rows = is_copied_directly && !record.is_fresh && policy_.repairs && record.refusal.empty();
+    return overwrites_other_rows ? record.pass_ms : 0;
+}
 
 destinations follower::destinations_of(const table& subject, const row_message& message) noexcept {
     const table_record& record = subject.record;
@@ -632,9 +639,8 @@ void follower::begin_copy(table& subject, const marker& notice, target_table& ta
     record.may_lack_deletes = true;
     if (!record.refusal.empty()) return add_doubt(subject, record.refusal, false);
     if (has_other_key) record.is_replaced = true;
-    // Only a first copy that saves nothing overwrites rows as they arrive. Any other is a repair, which the guards must see.
-    const bool may_overwrite = !policy_.saves_rows && awaits_first_copy(record, survey) && survey.has_key;
-    const bool is_repair = policy_.repairs && !may_overwrite;
+    // Only a first copy overwrites rows as they arrive; see saving_time(). A later one is a repair, which the guards must see.
+    const bool is_repair = policy_.repairs && (!awaits_first_copy(record, survey) || !survey.has_key);
     const bool needs_work_table = record.is_replaced || !record.obstacle.empty() || is_repair;
     if (needs_work_table) {
         target.create_work_table(as_repair(notice));

@@ -267,9 +267,8 @@ TEST_CASE_FIXTURE(follower_fixture, "a second copy does not empty a table withou
     CHECK(send(marker_kind::end) == "delete");
 }
 
-TEST_CASE_FIXTURE(follower_fixture, "a first copy is written directly only if it has no rows to save") {
-    bool is_direct = true;
-    target.counts.different = 2;
+TEST_CASE_FIXTURE(follower_fixture, "a first copy is written directly, and saves the rows that it replaces until it ends") {
+    bool saves = false;
     SUBCASE("an empty table") {}
     SUBCASE("saving is turned off") {
         target.facts.has_rows = true;
@@ -277,12 +276,13 @@ TEST_CASE_FIXTURE(follower_fixture, "a first copy is written directly only if it
     }
     SUBCASE("a table with rows") {
         target.facts.has_rows = true;
-        is_direct = false;
+        saves = true;
     }
     begin(pass_cause::schedule, pass_purpose::copy);
-    CHECK(route->route(table(), {row_message::kind::snapshot_row}).table == is_direct);
-    CHECK(send(marker_kind::end) == (is_direct ? "" : "upsert"));
-    CHECK(target.last_plan.saves_different == !is_direct);
+    CHECK(route->route(table(), {row_message::kind::snapshot_row}).table);
+    CHECK((route->saving_time(table()) != 0) == saves);
+    CHECK(send(marker_kind::end).empty());
+    CHECK(route->saving_time(table()) == 0);
 }
 
 TEST_CASE_FIXTURE(follower_fixture, "a redelivered migration does not undo later changes") {
