@@ -17,10 +17,16 @@ struct component_traits {
     // Of a step.
     std::string sides_differ;  // how; empty if it does the same on an input and on an output
     std::string warning;
+    std::optional<std::string> enriches;  // the option that contains `into`; empty if that is at the top level
+    std::string replay_options;           // a JSON object, or empty
+    std::string id_option;
+    std::string lease_option;
+    std::string process_scope_option;
+    std::string refuses_when, refuses_on_error;  // why; empty if it takes the key
+    std::string in_comparison;                   // "apply", "omit" or empty
     bool keeps_payload = false;
     bool filters = false;
     bool transforms = false;
-    std::optional<std::string> enriches;  // the option that contains `into`; empty if that is at the top level
     bool writes_metadata = false;
     bool splits = false;
     bool retries = false;
@@ -28,26 +34,20 @@ struct component_traits {
     bool counts = false;
     bool single_writer = false;
     bool holds_windows = false;
-    std::string replay_options;  // a JSON object, or empty
-    std::string id_option;
-    std::string lease_option;
-    std::string process_scope_option;
     bool holds_messages = false;
-    std::string refuses_when, refuses_on_error;  // why; empty if it takes the key
     bool takes_span_attributes = false;
     bool connects = false;
-    std::string in_comparison;  // "apply", "omit" or empty
 
     // Of a step or a store.
     bool in_memory = false;
 
     // Of an endpoint.
+    bool broadcasts = false;
+    bool uses_state_directory = false;
     std::string channel_option;
     std::string channel_scheme;
-    bool broadcasts = false;
     std::string pair_option;
     std::optional<std::vector<std::string>> forwards;
-    bool uses_state_directory = false;
 };
 
 // Evaluates the conditions in the value of the keyword for these options.
