@@ -199,11 +199,11 @@ class RealJobs(bridge.Case):
         self.build_seconds = {name: int(fields["Build-Seconds"]) for name, fields in manifests.items()}
         self.jobs = self.plan.read_jobs(manifests)
 
-    def test_any_changed_plugin_fits_after_a_cold_quick_tier(self):
+    def test_any_changed_plugin_fits_after_the_job_host(self):
         for job in filter(lambda job: job.is_plugin, self.jobs):
             history = self.plan.History(1, (job.paths[0] + "plugin.cpp",))
             ordered = self.plan.by_priority(self.jobs, {other.name: history for other in self.jobs}, "")
-            self.assertEqual(self.plan.next_batch(ordered, set(), self.build_seconds, 30 * MINUTE)[0], job)
+            self.assertEqual(self.plan.next_batch(ordered, {"host"}, self.build_seconds, 30 * MINUTE)[0], job)
 
     def test_dev_and_the_workflow_know_every_job(self):
         listed = json.loads(subprocess.check_output([TREE / "dev", "list-jobs"], text=True).removeprefix("jobs="))
