@@ -79,7 +79,7 @@ std::string man_page(const command_node& of, const command_node& root, const std
     }
     if (!of.options.empty()) out += ".SH OPTIONS\n";
     for (const command_argument& o : of.options) out += entry(shown_names(o), o);
-    out += std::string{".SH EXIT STATUS\n"} + exit_codes;
+    out.append(".SH EXIT STATUS\n").append(exit_codes);
     if (!of.example.empty()) out += ".SH EXAMPLE\n.EX\n" + escaped(of.example) + "\n.EE\n";
     add_see_also(of, root, out);
     return out;
