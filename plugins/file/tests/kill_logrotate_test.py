@@ -1,8 +1,10 @@
 """The real logrotate rotates a log in each of its usual modes, under a writer and kills of the reader."""
 
+import contextlib
 import fcntl
 import gzip
 import json
+import os
 import random
 import shutil
 import subprocess
@@ -29,6 +31,16 @@ MODES = {
 }
 
 
+def open_once_created(path: str, flags: int) -> int:
+    """Leaves it to logrotate to create the file. It would move a file of the writer to a name that is no rotation."""
+    deadline = time.monotonic() + bridge.PATIENCE
+    while time.monotonic() < deadline:
+        with contextlib.suppress(FileNotFoundError):
+            return os.open(path, flags & ~os.O_CREAT)
+        time.sleep(0.001)
+    raise TimeoutError(f"logrotate has not created {path}")
+
+
 @unittest.skipUnless(LOGROTATE, "needs logrotate")
 class Logrotate(Case):
     def prepare_logs(self, modes: list[str]) -> None:
@@ -47,7 +59,7 @@ class Logrotate(Case):
         with open(self.folder / "writer", "w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             for mode in self.modes:
-                with open(self.folder / mode / "app.log", "a") as log:
+                with open(self.folder / mode / "app.log", "a", opener=open_once_created) as log:
                     log.write(text)
         self.count += count
 
