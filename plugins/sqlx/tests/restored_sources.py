@@ -1,6 +1,7 @@
 """Backups of a mirror's source that can be restored, and a checker that finds rows in a table or among its saved rows."""
 
 import collections
+import os
 import re
 import shutil
 import subprocess
@@ -29,7 +30,11 @@ class Dump:
         self.database = database
         self.login = ["--no-defaults", "-h127.0.0.1", f"-P{database.server.port}", "-uroot", database.name]
         self.second = int(time.time())
-        self.text = run(["pg_dump", database.url()] if database.is_postgres else ["mariadb-dump", *self.login])
+        if database.is_postgres:
+            program = os.path.join(database.server.programs, "pg_dump")  # an older one refuses the server
+            self.text = run([program, database.url()])
+        else:
+            self.text = run(["mariadb-dump", *self.login])
 
     def restore(self, recreates_database=True):
         """A replication slot must be dropped first."""
