@@ -246,7 +246,9 @@ void consumer::release_excess() {
 std::optional<std::uint64_t> consumer::lag() {
     const auto waiting = source_.waiting_messages();
     if (!waiting) return {};
-    return *waiting + backlog_.size();
+    if (is_lag_probe_) return waiting;
+    const int unread = pn_link_queued(source_.input().raw());  // the server no longer counts what it has sent before its answer
+    return *waiting + static_cast<std::uint64_t>(unread) + backlog_.size();
 }
 
 }  // namespace mqb::amqp1

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import statistics
 import time
 import uuid
 
@@ -335,6 +336,25 @@ class DistantRabbit(AnyDistantBroker, Case):
     def waiting_messages(self):
         with self.server.channel() as channel:
             return channel.queue_declare(self.name, passive=True).method.message_count
+
+    def test_the_lag_includes_the_messages_that_arrive_during_its_request(self):
+        link = self.enterContext(proxy.Proxy())
+        link.target, link.round_trip = self.server.port, 0.05
+        total = 25_000
+        self.declare_plain_queue()
+        self.send(numbers(total), self.server.output(self.name))
+        running = self.resume(self.server.input(self.name, url=self.server.url(port=link.port)))
+        omitted = []
+
+        def is_sampled_to_the_end():
+            status = self.status(running)
+            if not status.get("lag"):
+                return False
+            omitted.append(total - status["lag"]["messages"] - status["received"])
+            return status["received"] >= total
+
+        self.until(is_sampled_to_the_end)
+        self.assertLessEqual(statistics.median_low(omitted), 0, omitted)  # a status does not read its two numbers at the same moment
 
 
 class DistantArtemis(AnyDistantBroker, Case):
