@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import statistics
 import unittest
 import uuid
 from unittest import mock
@@ -97,6 +98,20 @@ class Case(bridge.Case):
         self.until(lambda: (lag := self.status(running).get("lag")) and is_expected(lag))
         self.assertEqual(self.status(running)["received"], 0)
         self.stop(running)
+
+    def assert_lag_omits_nothing(self, running, total):
+        """While the route reads a backlog, each message counts as received or as lag."""
+        omitted = []
+
+        def is_sampled_to_the_end():
+            status = self.status(running)
+            if not status.get("lag"):
+                return False
+            omitted.append(total - status["lag"]["messages"] - status["received"])
+            return status["received"] >= total
+
+        self.until(is_sampled_to_the_end)
+        self.assertLessEqual(statistics.median_low(omitted), 0, omitted)  # a status does not read its two numbers at the same moment
 
     def memory_of(self, running):
         """KiB."""

@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import statistics
 import time
 import uuid
 
@@ -344,17 +343,7 @@ class DistantRabbit(AnyDistantBroker, Case):
         self.declare_plain_queue()
         self.send(numbers(total), self.server.output(self.name))
         running = self.resume(self.server.input(self.name, url=self.server.url(port=link.port)))
-        omitted = []
-
-        def is_sampled_to_the_end():
-            status = self.status(running)
-            if not status.get("lag"):
-                return False
-            omitted.append(total - status["lag"]["messages"] - status["received"])
-            return status["received"] >= total
-
-        self.until(is_sampled_to_the_end)
-        self.assertLessEqual(statistics.median_low(omitted), 0, omitted)  # a status does not read its two numbers at the same moment
+        self.assert_lag_omits_nothing(running, total)
 
 
 class DistantArtemis(AnyDistantBroker, Case):

@@ -68,6 +68,10 @@ class Distance(broker_faults.Case):
         self.assert_copies(self.backlog(numbers(1000)), numbers(1000), send_window=1)
         self.assertLessEqual(self.max_pending, 4 * BATCH)  # a full route still fetches one batch, which it has not sent
 
+    def test_the_lag_includes_the_messages_that_arrive_during_its_request(self):
+        running = self.resume(self.backlog(numbers(6000)), batch_size=BATCH)
+        self.assert_lag_omits_nothing(running, 6000)
+
     def test_prefetch_count_limits_the_window(self):
         self.assert_copies(self.backlog(numbers(300), prefetch_count=BATCH), numbers(300))
         self.assertEqual(self.pulls_at_once, 1)
