@@ -14,7 +14,7 @@ add_library(file_parts OBJECT
     whole/output.cpp whole/part_series.cpp whole/progress_command.cpp whole/progress_table.cpp whole/single_file.cpp
     whole/timed_series.cpp checkpoint/incarnation.cpp checkpoint/incarnation_table.cpp input/record_stamps.cpp
     input/gap_finder.cpp input/change_watcher.cpp input/idle_wait.cpp whole/arrivals.cpp whole/message_output.cpp whole/removal.cpp
-    whole/late_writes.cpp checkpoint/content_epochs.cpp input/read_history.cpp)
+    whole/late_writes.cpp checkpoint/content_epochs.cpp input/read_history.cpp input/unmatched_rotations.cpp)
 target_link_libraries(file_parts PUBLIC mqb::files mqb::formats Boost::json ZLIB::ZLIB)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_parts PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
@@ -31,7 +31,8 @@ if(COMMAND mqb_add_test)
         output/part_directory_test.cpp output/periodic_sync_test.cpp output/publisher_csv_test.cpp output/publisher_parts_test.cpp
         output/publisher_rolling_test.cpp output/publisher_sync_test.cpp output/publisher_test.cpp output/rolled_files_test.cpp
         output/target_test.cpp packed/batch_packer_test.cpp packed/packed_input_test.cpp packed/packing_test.cpp
-        packed/sealed_blocks_test.cpp testing/pread_under_test.cpp testing/sync_under_test.cpp whole/removal_test.cpp)
+        packed/sealed_blocks_test.cpp testing/pread_under_test.cpp testing/sync_under_test.cpp whole/removal_test.cpp
+        input/rotation_backup_test.cpp input/unmatched_rotations_test.cpp)
 endif()
 # By themselves: a case that one subject of a file skips is skipped for all of its endpoint.
 if(TARGET mqbridge AND MQB_BUILD_TESTS)

@@ -34,6 +34,7 @@ followed_path::file followed_path::open_seen(rotated_file seen) {
     for (int attempt = 0; attempt < most_attempts; ++attempt) {
         file opened = make(seen.path);
         opened->beside = seen.changed;
+        opened->is_backup = seen.is_backup;
         std::string refusal;
         try {
             opened->bytes.open(false);
@@ -82,7 +83,10 @@ followed_path::sight followed_path::look(std::uint64_t unread) {
     if (now != naming::other || !(drains_ || is_quiet(read))) {
         if (!drains_ && host_.now() - listed_ < pause_between_lists) return sight::nothing;
         listed_ = host_.now();
-        if (since(read.device(), read.inode()).files.empty()) return sight::nothing;
+        const std::vector<rotated_file> between = since(read).files;
+        if (between.empty()) return sight::nothing;
+        const bool is_one_rotation = std::ranges::all_of(between, &rotated_file::is_backup);
+        if (is_one_rotation && !drains_ && !is_quiet(read)) return sight::nothing;
     }
     if (read.size() > read.position()) return sight::again;
     follow_after(read);
@@ -99,14 +103,15 @@ bool followed_path::is_quiet(const input_file& read) {
 void followed_path::watch_late(const input_file& left) {
     auto late = std::make_unique<input_file>(left.path());
     late->take_over(left.descriptor(), left.position(), left.mark());
-    late_ = std::move(late);
+    late_.push_back(std::move(late));
 }
 
 void followed_path::warn_of_late_bytes() {
-    if (!late_ || late_->size() <= late_->position()) return;
-    report_gap("was rotated; ", late_->size() - late_->position(),
+    const auto grown = std::ranges::find_if(late_, [](const auto& left) { return left->size() > left->position(); });
+    if (grown == late_.end()) return;
+    report_gap("was rotated; ", (*grown)->size() - (*grown)->position(),
                " bytes appended after the input switched to the next file will not be read");
-    late_.reset();
+    late_.erase(grown);
 }
 
 // The rest of what was cut may stand in a copy that was made before.
@@ -159,10 +164,19 @@ rotations followed_path::since(std::uint64_t device, std::uint64_t inode) const 
     return first == all.end() ? rotations{{}, true} : rotated_since(*first, all, config_.path);
 }
 
+// The backup that followed it remains, also if the file itself was compressed or moved away.
+rotations followed_path::since(const input_file& read) const {
+    rotations found = since(read.device(), read.inode());
+    if (!found.has_gap || !found.files.empty()) return found;
+    if (const std::optional<file_look> gone = look_at_open(read.descriptor()))
+        found.files = backups_since({{}, gone->device, gone->inode, gone->changed, gone->born}, rotated_files(config_.path));
+    return found;
+}
+
 // Opens all that had the path after this file, and the one that has it.
 void followed_path::follow_after(const input_file& read) {
     const std::size_t known = files_.size();
-    rotations now = since(read.device(), read.inode());
+    rotations now = since(read);
     for (int attempt = 0; attempt < most_attempts; ++attempt) {
         files_.resize(known);
         const std::size_t most = std::min(now.files.size(), most_ahead);
@@ -170,7 +184,7 @@ void followed_path::follow_after(const input_file& read) {
         const std::size_t opened = files_.size() - known;
         if (most == now.files.size()) add_at_path();  // else the last of these is followed by more
         // Renamed meanwhile? Then there is one more between.
-        rotations later = since(read.device(), read.inode());
+        rotations later = since(read);
         const bool is_whole = opened == most && std::ranges::equal(now.files, later.files, {}, &rotated_file::inode, &rotated_file::inode);
         now = std::move(later);
         if (is_whole) break;
@@ -238,7 +252,7 @@ std::vector<rotated_file> followed_path::before_current() {
 void followed_path::proceed() {
     if (config_.remove) share_front(*files_[reading_ + 1]);
     left_.reset();
-    late_.reset();
+    if (!current().is_backup) late_.clear();
     if (!current().lost) {
         watch_late(current().bytes);
         left_.emplace(current().bytes.device(), current().bytes.inode());

@@ -59,6 +59,7 @@ private:
     file open_seen(rotated_file seen);
     bool open_all(const std::vector<rotated_file>& seen, std::deque<file>& to);
     rotations since(std::uint64_t device, std::uint64_t inode) const;
+    rotations since(const input_file& read) const;
     bool comes_after(std::uint64_t device, std::uint64_t inode, const lost_records& later) const;
     void follow_after(const input_file& read);
     bool follow_copy(std::uint64_t unread);
@@ -94,7 +95,7 @@ private:
     std::uint64_t last_number_ = 0;
     std::optional<std::pair<std::uint64_t, std::uint64_t>> left_;  // device and inode of the file before the one that is read
     std::uint64_t quiet_size_ = 0, quiet_since_ = 0;               // of a file that was renamed, when something is in the next one
-    std::unique_ptr<input_file> late_;                             // the one before, as it was left
+    std::vector<std::unique_ptr<input_file>> late_;                // as they were left: the one before, and any backup after it
     std::uint64_t listed_ = 0;                                     // when the folder was looked at last
     std::uint64_t told_truncated_ = 0;                             // the number of the last file that was reported
     bool told_removed_ = false;

@@ -29,12 +29,6 @@ constexpr std::uint64_t least_pause = 100'000'000;  // ns, between two lists
 
 constexpr auto identity_of = [](const input_file& file) { return file_identity{file.device(), file.inode()}; };
 
-bool is_readable_at(const std::string& path, const saved_place& place) try {
-    input_file bytes(path);
-    bytes.open(true);
-    return is_in(place, bytes);
-} catch (const sdk::failure&) { return false; }
-
 // Whether the file itself is still at its path, but without the text that was read.
 bool was_truncated(const file_reading& reading) try {
     input_file bytes(reading.print.path);
@@ -59,7 +53,7 @@ std::string first_text(const config& settings, read_file& packed) try {
 }  // namespace
 
 matched_files::matched_files(const config& chosen, sdk::host_ref host, bool drains, files::skipped_files& skipped)
-    : config_(chosen), host_(host), drains_(drains), skipped_(skipped) {
+    : config_(chosen), host_(host), drains_(drains), skipped_(skipped), rotations_(chosen) {
     if (chosen.is_group()) table_.emplace(chosen.position_file(true), chosen.is_array());
     if (chosen.is_group() && chosen.record_start) unfinished_.emplace(chosen.position_file(true) + ".waiting");
 }
@@ -132,6 +126,7 @@ void matched_files::list() {
     const bool is_first = !std::exchange(has_listed_, true);
     listed_ = host_.now();
     outdated_path_.clear();
+    rotations_.forget_listing();
     const unread_folder warn = [this](const std::string& folder, const std::string& why) {
         skipped_.report(sdk::join(subject_of(config_.path), ": '", folder, "' is not read: ", why));
     };
@@ -178,12 +173,19 @@ void matched_files::list() {
             const auto at = all_.find(of);
             return at == all_.end() || is_another(at->second.born, place.born) ? std::string() : at->second.path;
         });
-    if (table_ && is_first)
-        for (const auto& [identity, place] : table_->places())
-            if (!place.is_packed()) history_.add({identity, place});
+    if (table_ && is_first) load_history();
     if (table_ && table_->size() > 2 * there.size() + places_to_spare) table_->keep_only(there);
     if (unfinished_ && is_first) report_missing_records();
     if (unfinished_) forget_departed_records();
+}
+
+// Oldest first, because several of the files can have had the same path.
+void matched_files::load_history() {
+    std::vector<file_reading> readings;
+    for (const auto& [identity, place] : table_->places())
+        if (!place.is_packed()) readings.push_back({identity, place});
+    std::ranges::stable_sort(readings, {}, [](const file_reading& reading) { return reading.print.born; });
+    for (file_reading& reading : readings) history_.add(std::move(reading));
 }
 
 // The file may have been renamed within the pattern, or restored under its name.
@@ -339,6 +341,17 @@ void matched_files::report_repeat(const input_file& bytes) {
                   " bytes already read, so those records are delivered again; append to the file, or give each new file its own name");
 }
 
+// A new file has data, so its writer has left the file that had the path before.
+void matched_files::report_unread_rotation(const input_file& bytes) {
+    const file_reading* const last = history_.last_at(bytes.path());
+    if (last == nullptr || held_.contains(last->identity)) return;
+    if (last->identity == identity_of(bytes) && is_as_old(last->print, bytes)) return;
+    const std::optional<std::string> rotation = rotations_.find_unread(last->print);
+    if (!rotation) return;
+    sdk::broker::report_gap(host_, sdk::join(subject_of(bytes.path()), " was rotated to '", *rotation, "', whose last records may be ",
+                                             "unread; let `path` match rotated names, as '*.log*' does"));
+}
+
 void matched_files::pass_over(const std::string& path, std::string_view why) {
     if (passed_over_.size() < most_files && passed_over_.insert(checksum(path)).second)
         host_.warning("file source '", config_.path, "': '", path, "' is not read: ", why);
@@ -400,6 +413,7 @@ matched_files::file matched_files::open_next() {
     const bool is_read = is_there && is_in(one.print, bytes);
     // Of a copy, and of the end at which a group begins.
     if (is_read && one.is_new && table_ && one.print.place > 0 && table_->take_over(bytes, one.print)) forget_original(*opened);
+    if (one.is_new && one.print.place == 0) report_unread_rotation(bytes);
     opened->is_first_of_path = is_new_path(one.path) && one.is_new;
     one.is_new = false;
     if (!is_read) {

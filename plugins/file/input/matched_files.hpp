@@ -16,6 +16,7 @@
 #include "checkpoint/place_table.hpp"
 #include "file_order.hpp"
 #include "read_history.hpp"
+#include "unmatched_rotations.hpp"
 
 namespace mqb::file {
 
@@ -75,6 +76,8 @@ private:
     bool save(read_file& source, std::uint64_t end, bool is_finished);
     void save_finished();
     void report_repeat(const input_file& bytes);
+    void report_unread_rotation(const input_file& bytes);
+    void load_history();
     // Says so, once for each path.
     void pass_over(const std::string& path, std::string_view why);
     void begin_at_ends();
@@ -103,6 +106,7 @@ private:
     // Files whose last multi-line record waits. Each stays in all_, and is read after every list, whether it matches or not.
     std::map<file_identity, sdk::unique_fd> held_;
     read_history history_;
+    unmatched_rotations rotations_;
     std::size_t reading_ = 0;
     std::uint64_t last_number_ = 0;
     std::unordered_set<std::uint64_t> read_paths_, passed_over_;  // their checksums

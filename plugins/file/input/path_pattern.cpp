@@ -12,6 +12,15 @@
 #include "files/errors.hpp"
 
 namespace mqb::file {
+namespace {
+
+bool is_recursive(const config& settings) { return settings.format.is_plugin() || settings.recursive.value_or(false); }
+
+const files::pattern_policy& policy_of(const config& settings) {
+    return is_recursive(settings) ? files::file_tree_policy : files::file_policy;
+}
+
+}  // namespace
 
 bool is_pattern(std::string_view path) noexcept {
     const std::size_t bracket = path.find('[');
@@ -41,16 +50,18 @@ std::vector<std::string> matching_paths(const std::string& path, bool missing_is
     });
 }
 
+bool is_outside_pattern(const config& settings, const std::string& path) {
+    return !files::pattern(settings.path, policy_of(settings)).matches(path) && !settings.is_excluded(path);
+}
+
 std::vector<std::string> selected_paths(const config& settings, bool missing_is_final, const unread_folder& report) {
-    const bool is_recursive = settings.format.is_plugin() || settings.recursive.value_or(false);
     const unread_folder report_included = [&](const std::string& folder, const std::string& reason) {
         if (report && !settings.is_excluded(folder + '/')) report(folder, reason);
     };
-    const files::pattern_policy& policy = is_recursive ? files::file_tree_policy : files::file_policy;
-    std::vector<std::string> paths = matching_paths(settings.path, missing_is_final, report_included, policy);
+    std::vector<std::string> paths = matching_paths(settings.path, missing_is_final, report_included, policy_of(settings));
     std::error_code ignored;
     std::erase_if(paths, [&](const std::string& path) {
-        return settings.is_excluded(path) || (is_recursive && std::filesystem::is_directory(path, ignored));
+        return settings.is_excluded(path) || (is_recursive(settings) && std::filesystem::is_directory(path, ignored));
     });
     return paths;
 }

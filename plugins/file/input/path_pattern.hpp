@@ -25,6 +25,9 @@ using unread_folder = std::function<void(const std::string&, const std::string&)
 std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report = {},
                                         const files::pattern_policy& policy = files::file_policy);
 
+// Whether the pattern of an input neither matches this path nor excludes it.
+bool is_outside_pattern(const config& settings, const std::string& path);
+
 // The paths that the pattern of an input selects.
 std::vector<std::string> selected_paths(const config& settings, bool missing_is_final, const unread_folder& report = {});
 

@@ -33,6 +33,7 @@ struct read_file {
     std::int64_t beside = 0;              // when what stood beside it had changed last, when reading of it was begun
     bool was_empty = false;               // when it was opened, and what it began with then is not looked at yet
     bool is_copy = false;                 // of the file before, which was cut
+    bool is_backup = false;               // as in rotated_file
     bool is_first_of_path = false;        // of many: no other was read under its path before, nor this one
 
     // Of a pattern's file. If it is packed, its places count its text.

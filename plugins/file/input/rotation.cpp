@@ -4,9 +4,11 @@
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
+#include <iterator>
 #include <optional>
 #include <system_error>
 #include <tuple>
+#include <utility>
 
 #include <mqb/sdk/status.hpp>
 
@@ -47,6 +49,21 @@ addition added_to(std::string_view name, std::string_view of) {
     return {};
 }
 
+bool is_backup_name(std::string_view name, std::string_view of) {
+    constexpr std::string_view ending = ".backup";
+    constexpr std::size_t hour_size = std::string_view("-YYYYMMDDHH").size();
+    if (name.size() != of.size() + hour_size + ending.size() || !name.starts_with(of) || !name.ends_with(ending)) return false;
+    return is_addition(name.substr(of.size(), hour_size));
+}
+
+// A backup is created within the same clock tick as the next file, and the old file can still be written after it.
+// A copy that kept its time of change was created later than that, and its creation says nothing.
+bool is_before_backup(const rotated_file& file, const rotated_file& backup) {
+    const auto has_birth = [](const rotated_file& one) { return one.born != 0 && std::cmp_less_equal(one.born, one.changed); };
+    if (has_birth(file) && has_birth(backup)) return file.born < backup.born;
+    return file.changed <= backup.changed;
+}
+
 // Of `.3` or `-3`; a longer one is a date.
 std::optional<unsigned> number_of(std::string_view text) {
     unsigned number = 0;
@@ -71,7 +88,8 @@ std::vector<rotated_file> list(const std::string& path, bool& has_vanished_name)
         std::string where = (folder / other).string();
         const std::optional<file_look> is = look_at_entry(where);
         if (!is && errno == ENOENT) has_vanished_name = true;
-        if (is && is->is_regular) all.push_back({std::move(where), is->device, is->inode, is->changed, is->born});
+        if (is && is->is_regular)
+            all.push_back({std::move(where), is->device, is->inode, is->changed, is->born, is_backup_name(other, name)});
     }
     // One that may not be looked at has nothing for us; of one that cannot be for now nothing is known.
     if (failed && files::is_shortage(failed.value()))
@@ -87,11 +105,32 @@ void sort_by_age(std::vector<rotated_file>& files, const std::string& of) {
         const std::optional<unsigned> number = number_of(added_to(name, of).text);
         return std::tuple(one.changed, -static_cast<std::int64_t>(number.value_or(0)), name);
     });
+    std::vector<rotated_file> backups;
+    std::ranges::copy_if(files, std::back_inserter(backups), &rotated_file::is_backup);
+    std::erase_if(files, [](const rotated_file& one) { return one.is_backup; });
+    for (const rotated_file& backup : backups) {
+        const auto next = std::ranges::find_if(files, [&](const rotated_file& one) { return !is_before_backup(one, backup); });
+        files.insert(next, backup);
+    }
+}
+
+// A backup has no place in a scheme of names. The rotated file before it tells the scheme, and whether a number is missing.
+rotations rotated_since_backup(const rotated_file& backup, std::vector<rotated_file> all, const std::string& path) {
+    const std::string of = name_of(path);
+    sort_by_age(all, of);
+    const auto is_predecessor = [&](const rotated_file& one) {
+        return !one.is_backup && name_of(one.path).starts_with(of) && is_before_backup(one, backup);
+    };
+    const auto predecessor = std::find_if(all.rbegin(), all.rend(), is_predecessor);
+    rotations found = predecessor == all.rend() ? rotations{all, true} : rotated_since(*predecessor, all, path);
+    const auto itself = std::ranges::find(found.files, backup);
+    if (itself != found.files.end()) found.files.erase(found.files.begin(), itself + 1);
+    return found;
 }
 
 }  // namespace
 
-bool is_rotated_name(std::string_view name, std::string_view of) { return !added_to(name, of).text.empty(); }
+bool is_rotated_name(std::string_view name, std::string_view of) { return !added_to(name, of).text.empty() || is_backup_name(name, of); }
 
 std::vector<rotated_file> rotated_files(const std::string& path) {
     // A folder that is read while files in it are renamed may show one of them twice or not at all. To rename dozens of numbered files takes
@@ -134,12 +173,14 @@ std::vector<rotated_file> rotated_after(std::int64_t changed, const std::vector<
 
 // Of one scheme of names: a number becomes larger with each rotation, or it is a new one each time, as a date is.
 rotations rotated_since(const rotated_file& first, const std::vector<rotated_file>& all, const std::string& path) {
+    if (first.is_backup) return rotated_since_backup(first, all, path);
     const std::string of = name_of(path), first_name = name_of(first.path);
     const addition mine = added_to(first_name, of);
     const std::optional<unsigned> number = number_of(mine.text);
-    rotations found;
+    rotations found{backups_since(first, all)};
     std::vector<bool> is_there(number.value_or(0) + 1);
     for (const rotated_file& one : all) {
+        if (one.is_backup) continue;
         const std::string name = name_of(one.path);
         const addition its = added_to(name, of);
         const std::optional<unsigned> its_number = number_of(its.text);
@@ -152,6 +193,13 @@ rotations rotated_since(const rotated_file& first, const std::vector<rotated_fil
     }
     for (unsigned earlier = 1; number && earlier < *number; ++earlier) found.has_gap = found.has_gap || !is_there[earlier];
     sort_by_age(found.files, of);
+    return found;
+}
+
+std::vector<rotated_file> backups_since(const rotated_file& first, const std::vector<rotated_file>& all) {
+    std::vector<rotated_file> found;
+    for (const rotated_file& one : all)
+        if (one.is_backup && is_before_backup(first, one)) found.push_back(one);
     return found;
 }
 

@@ -1,4 +1,5 @@
 // Rotation: the files beside a path that once had its name: app.log.1, app.log-20260102, app-2026-01-02.log.
+// A writer can create the log between logrotate's rename and its `create`. Logrotate then moves that file to app.log-2026010203.backup.
 #pragma once
 
 #include <cstdint>
@@ -13,11 +14,12 @@ struct rotated_file {
     std::uint64_t device = 0, inode = 0;
     std::int64_t changed = 0;  // ns since 1970
     std::uint64_t born = 0;    // as in file_look
+    bool is_backup = false;
 
     bool operator==(const rotated_file&) const = default;
 };
 
-// `name` is `of` with a number or a date behind it or before its extension.
+// `name` is `of` with a number or a date behind it or before its extension, or the name of its backup.
 bool is_rotated_name(std::string_view name, std::string_view of);
 
 // All that are there now, by name. Throws sdk::failure (disconnected) when the process has no more files to open.
@@ -36,5 +38,7 @@ struct rotations {
     bool has_gap = false;  // one of them is not there any more
 };
 rotations rotated_since(const rotated_file& first, const std::vector<rotated_file>& all, const std::string& path);
+// The backups among them, if `first` itself is gone.
+std::vector<rotated_file> backups_since(const rotated_file& first, const std::vector<rotated_file>& all);
 
 }  // namespace mqb::file

@@ -32,7 +32,7 @@ MODES = {
 
 
 def open_once_created(path: str, flags: int) -> int:
-    """Leaves it to logrotate to create the file. It would move a file of the writer to a name that is no rotation."""
+    """Leaves it to logrotate to create the file. It keeps only the last of the files that a writer creates within one hour."""
     deadline = time.monotonic() + bridge.PATIENCE
     while time.monotonic() < deadline:
         with contextlib.suppress(FileNotFoundError):
@@ -110,6 +110,48 @@ class Logrotate(Case):
         self.rotate()
         self.write_lines(20)
         self.assertIn("only a pattern such as 'compress/app.log*' reads", self.bridge("run", "--drain", "routes.json").stderr)
+
+    def test_a_writer_that_creates_the_log_during_a_rotation_loses_no_line(self) -> None:
+        self.prepare_logs(["create"])
+        self.write_routes({"r": "create/app.log"})
+        self.write_lines(1)
+        self.assertEqual(self.bridge("run", "--drain", "routes.json").returncode, 0)
+        is_done = threading.Event()
+
+        def reopen_for_each_line() -> None:
+            while not is_done.is_set():
+                with open(self.folder / "create/app.log", "a") as log:
+                    log.write(f"{self.count:08} \n")
+                self.count += 1
+
+        writer = threading.Thread(target=reopen_for_each_line)
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(is_done.set)
+        for _ in range(50):
+            time.sleep(0.02)  # each file needs its own time
+            with contextlib.suppress(subprocess.CalledProcessError):  # the writer can win twice, and logrotate then gives up
+                self.rotate()
+            if list(self.folder.glob("create/*.backup")):
+                break
+        is_done.set()
+        writer.join()
+        drained = self.bridge("run", "--drain", "routes.json")
+        self.assertEqual(drained.returncode, 0, drained.stderr)
+        self.assertEqual(self.lines("r.txt"), sorted(self.stored_lines("create")))
+
+    def test_a_pattern_that_misses_the_rotated_names_reports_only_unread_lines(self) -> None:
+        modes = ["create", "compress", "delaycompress"]
+        self.prepare_logs(modes)
+        self.write_routes({mode: f"{mode}/*.log" for mode in modes})
+        self.write_lines(10)
+        self.assertEqual(self.bridge("run", "--drain", "routes.json").returncode, 0)
+        for unread in (0, 3, 0):
+            self.write_lines(unread)
+            self.rotate()
+            self.write_lines(10)
+            log = self.bridge("run", "--drain", "routes.json").stderr
+            self.assertEqual(log.count("let `path` match rotated names"), len(modes) if unread else 0, log)
 
     def test_no_line_is_missing_after_rotations_and_kills(self) -> None:
         self.prepare_logs(list(MODES))

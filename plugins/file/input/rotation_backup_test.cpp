@@ -1,0 +1,147 @@
+// A writer has created the log between logrotate's rename and its `create`, and logrotate has moved that file to a backup name.
+#include <optional>
+
+#include "file_look.hpp"
+#include "rotation.hpp"
+#include "testing/file_times.hpp"
+
+using namespace mqb::file;
+using namespace mqb::file::testing;
+using texts = std::vector<std::string>;
+namespace fs = std::filesystem;
+
+namespace {
+
+const std::string backup_name = "app.log-2026010203.backup";
+
+struct reader : consumer_under_test {
+    explicit reader(const scratch& dir, bool drain = false)
+        : consumer_under_test(R"({"path":")" + (dir / "app.log") + R"(","format":"raw","mode":"group_subscribe","group_id":"g"})", drain) {
+        REQUIRE(connect() == "");
+    }
+    texts rest() {
+        texts records;
+        for (int round = 0; round < 4; ++round) {
+            for (std::string& record : all()) records.push_back(std::move(record));
+            host.time += 1'000'000'000;
+        }
+        return records;
+    }
+};
+
+void rotate(const scratch& dir, const std::string& rotated_name, const std::string& backup_text = "") {
+    await_next_file_time(dir);
+    if (fs::exists(dir / "app.log.1")) fs::rename(dir / "app.log.1", dir / "app.log.2");
+    fs::rename(dir / "app.log", dir / rotated_name.c_str());
+    if (!backup_text.empty()) write_file(dir / backup_name.c_str(), backup_text);
+    write_file(dir / "app.log", "");
+    await_next_file_time(dir);
+}
+
+texts names_of(const std::vector<rotated_file>& files) {
+    texts names;
+    for (const rotated_file& file : files) names.push_back(file.path);
+    return names;
+}
+
+}  // namespace
+
+TEST_CASE("logrotate's backup is read once, between the rotated file and the new one") {
+    for (const texts& names : {texts{"app.log.1", "app.log.1"}, texts{"app.log-20260102", "app.log-20260103"}})
+        for (const bool restarts : {false, true}) {
+            const scratch dir;
+            write_file(dir / "app.log", "1\n");
+            std::optional<reader> input(std::in_place, dir);
+            CHECK(input->rest() == texts{"1"});
+            if (restarts) input.reset();
+            write_file(dir / "app.log", "2\n", true);
+            rotate(dir, names[0], "3\n");
+            write_file(dir / "app.log", "4\n", true);
+            if (restarts) input.emplace(dir);
+            CHECK(input->rest() == texts{"2", "3", "4"});
+            if (restarts) input.reset();
+            rotate(dir, names[1]);
+            write_file(dir / "app.log", "5\n", true);
+            if (restarts) input.emplace(dir);
+            CHECK(input->rest() == texts{"5"});
+            CHECK(input->host.warnings.empty());
+        }
+}
+
+TEST_CASE("a position in logrotate's backup leads to the later rotations, or to a gap if they are compressed") {
+    const scratch dir;
+    write_file(dir / "app.log", "1\n");
+    CHECK(reader(dir, true).all() == texts{"1"});
+    rotate(dir, "app.log.1", "2\n");
+    CHECK(reader(dir, true).all() == texts{"2"});
+    write_file(dir / "app.log", "3\n", true);
+    rotate(dir, "app.log.1");
+    write_file(dir / "app.log", "4\n", true);
+    texts expected{"3", "4"};
+    std::int64_t gaps = 0;
+    SUBCASE("plain") {}
+    SUBCASE("compressed") {
+        fs::rename(dir / "app.log.1", dir / "app.log.1.gz");
+        fs::rename(dir / "app.log.2", dir / "app.log.2.gz");
+        expected = {"4"};
+        gaps = 1;
+    }
+    reader input(dir, true);
+    CHECK(input.all() == expected);
+    CHECK(input.host.counts["source_gaps"] == gaps);
+}
+
+TEST_CASE("logrotate's backup is read although the rotated file is gone") {
+    const scratch dir;
+    write_file(dir / "app.log", "1\n");
+    reader input(dir);
+    CHECK(input.rest() == texts{"1"});
+    rotate(dir, "app.log.1", "2\n");
+    fs::remove(dir / "app.log.1");
+    write_file(dir / "app.log", "3\n", true);
+    CHECK(input.rest() == texts{"2", "3"});
+}
+
+TEST_CASE("logrotate's backup does not end the wait for another writer of the rotated file") {
+    const scratch dir;
+    write_file(dir / "app.log", "1\n");
+    reader input(dir);
+    CHECK(input.rest() == texts{"1"});
+    rotate(dir, "app.log.1", "3\n");
+    CHECK(input.all().empty());
+    write_file(dir / "app.log.1", "2\n", true);
+    if (look_at_path(dir / "app.log.1").value().born == 0) return;  // then nothing tells which file came first
+    CHECK(input.rest() == texts{"2", "3"});
+    write_file(dir / "app.log.1", "late\n", true);
+    CHECK(input.rest().empty());
+    CHECK(input.host.counts["source_gaps"] == 1);
+}
+
+TEST_CASE("a backup is placed by the times of creation, and without them by the times of change") {
+    rotated_file old_file{.path = "app.log.2", .changed = 25, .born = 10};
+    rotated_file backup{.path = backup_name, .changed = 20, .born = 20, .is_backup = true};
+    rotated_file new_file{.path = "app.log.1", .changed = 30, .born = 20};
+    SUBCASE("the old file was written after the backup") {}
+    SUBCASE("the file system has no times of creation") {
+        old_file.changed = 20;
+        old_file.born = backup.born = new_file.born = 0;
+    }
+    SUBCASE("the files were copied with their times of change") {
+        old_file.changed = 20;
+        new_file.born = 100;
+        backup.born = 101;
+        old_file.born = 102;
+    }
+    const std::vector<rotated_file> all{backup, new_file, old_file};
+    CHECK(names_of(rotated_after(0, all, "app.log")) == texts{"app.log.2", backup_name, "app.log.1"});
+    CHECK(names_of(rotated_since(old_file, all, "app.log").files) == texts{backup_name, "app.log.1"});
+    CHECK(names_of(rotated_since(backup, all, "app.log").files) == texts{"app.log.1"});
+    CHECK(rotated_since(new_file, all, "app.log").files.empty());
+}
+
+TEST_CASE("only logrotate's form of a backup name is a rotation") {
+    CHECK(is_rotated_name(backup_name, "app.log"));
+    for (const char* name : {"app.log.backup", "app.log-20260102.backup", "app.log.1-2026010203.backup", "app.log-beforefixs.backup",
+                             "web.log-2026010203.backup"})
+        CHECK_FALSE_MESSAGE(is_rotated_name(name, "app.log"), name);
+}
