@@ -6,6 +6,7 @@
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
+#include <functional>
 
 namespace mqb::mirror {
 
