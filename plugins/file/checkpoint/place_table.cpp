@@ -93,12 +93,6 @@ bool is_in(const saved_place& place, const input_file& file) {
            is_there(place.place - place.tail_size, place.tail_size, place.tail);
 }
 
-bool is_readable_at(const std::string& path, const saved_place& place) try {
-    input_file bytes(path);
-    bytes.open(true);
-    return is_in(place, bytes);
-} catch (const sdk::failure&) { return false; }
-
 bool is_as_old(const saved_place& place, const input_file& file) { return !is_another(place.born, file.born()); }
 
 place_table::place_table(const std::string& file, bool has_trailer) : path_(file), lock_(file + ".lock"), has_trailer_(has_trailer) {}

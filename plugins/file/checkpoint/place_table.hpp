@@ -55,7 +55,6 @@ struct file_reading {
 // `has_trailer`: as for group_position.
 saved_place print_of(const input_file& file, std::uint64_t place, bool has_trailer = false);
 bool is_in(const saved_place& place, const input_file& file);
-bool is_readable_at(const std::string& path, const saved_place& place);
 // It may be the file itself, as far as it was made then.
 bool is_as_old(const saved_place& place, const input_file& file);
 

@@ -86,7 +86,7 @@ followed_path::sight followed_path::look(std::uint64_t unread) {
         const std::vector<rotated_file> between = since(read).files;
         if (between.empty()) return sight::nothing;
         const bool is_one_rotation = std::ranges::all_of(between, &rotated_file::is_backup);
-        if (is_one_rotation && !drains_ && !is_quiet(read)) return sight::nothing;
+        if (is_one_rotation && !drains_) return sight::nothing;
     }
     if (read.size() > read.position()) return sight::again;
     follow_after(read);
@@ -158,20 +158,16 @@ bool followed_path::open_all(const std::vector<rotated_file>& seen, std::deque<f
     return is_whole;
 }
 
-rotations followed_path::since(std::uint64_t device, std::uint64_t inode) const {
+// `gone` describes the file, in case it is no longer among the rotated ones.
+rotations followed_path::since(std::uint64_t device, std::uint64_t inode, const std::optional<file_look>& gone) const {
     const std::vector<rotated_file> all = rotated_files(config_.path);
     const auto first = std::ranges::find_if(all, [&](const rotated_file& one) { return one.inode == inode && one.device == device; });
-    return first == all.end() ? rotations{{}, true} : rotated_since(*first, all, config_.path);
+    if (first != all.end()) return rotated_since(*first, all, config_.path);
+    if (!gone) return {{}, true};
+    return rotated_since_gone({{}, device, inode, gone->changed, gone->born}, all, config_.path);
 }
 
-// The backup that followed it remains, also if the file itself was compressed or moved away.
-rotations followed_path::since(const input_file& read) const {
-    rotations found = since(read.device(), read.inode());
-    if (!found.has_gap || !found.files.empty()) return found;
-    if (const std::optional<file_look> gone = look_at_open(read.descriptor()))
-        found.files = backups_since({{}, gone->device, gone->inode, gone->changed, gone->born}, rotated_files(config_.path));
-    return found;
-}
+rotations followed_path::since(const input_file& read) const { return since(read.device(), read.inode(), look_at_open(read.descriptor())); }
 
 // Opens all that had the path after this file, and the one that has it.
 void followed_path::follow_after(const input_file& read) {

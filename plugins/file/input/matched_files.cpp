@@ -29,6 +29,12 @@ constexpr std::uint64_t least_pause = 100'000'000;  // ns, between two lists
 
 constexpr auto identity_of = [](const input_file& file) { return file_identity{file.device(), file.inode()}; };
 
+bool is_readable_at(const std::string& path, const saved_place& place) try {
+    input_file bytes(path);
+    bytes.open(true);
+    return is_in(place, bytes);
+} catch (const sdk::failure&) { return false; }
+
 // Whether the file itself is still at its path, but without the text that was read.
 bool was_truncated(const file_reading& reading) try {
     input_file bytes(reading.print.path);
@@ -346,7 +352,7 @@ void matched_files::report_unread_rotation(const input_file& bytes) {
     const file_reading* const last = history_.last_at(bytes.path());
     if (last == nullptr || held_.contains(last->identity)) return;
     if (last->identity == identity_of(bytes) && is_as_old(last->print, bytes)) return;
-    const std::optional<std::string> rotation = rotations_.find_unread(last->print);
+    const std::optional<std::string> rotation = rotations_.find_unread(history_.places_at(bytes.path()));
     if (!rotation) return;
     sdk::broker::report_gap(host_, sdk::join(subject_of(bytes.path()), " was rotated to '", *rotation, "', whose last records may be ",
                                              "unread; let `path` match rotated names, as '*.log*' does"));
@@ -413,7 +419,7 @@ matched_files::file matched_files::open_next() {
     const bool is_read = is_there && is_in(one.print, bytes);
     // Of a copy, and of the end at which a group begins.
     if (is_read && one.is_new && table_ && one.print.place > 0 && table_->take_over(bytes, one.print)) forget_original(*opened);
-    if (one.is_new && one.print.place == 0) report_unread_rotation(bytes);
+    if (one.is_new) report_unread_rotation(bytes);
     opened->is_first_of_path = is_new_path(one.path) && one.is_new;
     one.is_new = false;
     if (!is_read) {

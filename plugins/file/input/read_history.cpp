@@ -47,6 +47,15 @@ const file_reading* read_history::last_at(const std::string& path) const {
     return last == entry->second.rend() ? nullptr : &*last;
 }
 
+std::vector<saved_place> read_history::places_at(const std::string& path) const {
+    std::vector<saved_place> places;
+    const auto entry = readings_.find(std::string(without_addition(path)));
+    if (entry == readings_.end()) return places;
+    for (const file_reading& reading : entry->second)
+        if (reading.print.path == path) places.push_back(reading.print);
+    return places;
+}
+
 // Both app.log.2 and app-2026-01-02.log are rotations of app.log.
 std::optional<file_reading> read_history::take_original(std::string_view path, const filter& accepts) {
     const std::string_view extension = split(path.substr(path.rfind('/') + 1)).extension;

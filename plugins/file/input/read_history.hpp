@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <unordered_map>
+#include <vector>
 
 #include "checkpoint/place_table.hpp"
 
@@ -18,6 +19,8 @@ public:
     void forget(const std::string& path, const file_identity& identity);
     // The latest entry with this path, or null.
     const file_reading* last_at(const std::string& path) const;
+    // Of all entries with this path, oldest first.
+    std::vector<saved_place> places_at(const std::string& path) const;
     // Removes and returns the longest reading that the filter accepts, among those of which `path` is a rotated name.
     std::optional<file_reading> take_original(std::string_view path, const filter& accepts);
 

@@ -56,12 +56,12 @@ bool is_backup_name(std::string_view name, std::string_view of) {
     return is_addition(name.substr(of.size(), hour_size));
 }
 
-// A backup is created within the same clock tick as the next file, and the old file can still be written after it.
+// Times of change cannot place a backup: the old file can still be written after it, and the next one is created in the same tick.
 // A copy that kept its time of change was created later than that, and its creation says nothing.
-bool is_before_backup(const rotated_file& file, const rotated_file& backup) {
+bool is_created_before(const rotated_file& file, const rotated_file& other) {
     const auto has_birth = [](const rotated_file& one) { return one.born != 0 && std::cmp_less_equal(one.born, one.changed); };
-    if (has_birth(file) && has_birth(backup)) return file.born < backup.born;
-    return file.changed <= backup.changed;
+    if (has_birth(file) && has_birth(other)) return file.born < other.born;
+    return file.changed <= other.changed;
 }
 
 // Of `.3` or `-3`; a longer one is a date.
@@ -109,7 +109,7 @@ void sort_by_age(std::vector<rotated_file>& files, const std::string& of) {
     std::ranges::copy_if(files, std::back_inserter(backups), &rotated_file::is_backup);
     std::erase_if(files, [](const rotated_file& one) { return one.is_backup; });
     for (const rotated_file& backup : backups) {
-        const auto next = std::ranges::find_if(files, [&](const rotated_file& one) { return !is_before_backup(one, backup); });
+        const auto next = std::ranges::find_if(files, [&](const rotated_file& one) { return !is_created_before(one, backup); });
         files.insert(next, backup);
     }
 }
@@ -119,7 +119,7 @@ rotations rotated_since_backup(const rotated_file& backup, std::vector<rotated_f
     const std::string of = name_of(path);
     sort_by_age(all, of);
     const auto is_predecessor = [&](const rotated_file& one) {
-        return !one.is_backup && name_of(one.path).starts_with(of) && is_before_backup(one, backup);
+        return !one.is_backup && name_of(one.path).starts_with(of) && is_created_before(one, backup);
     };
     const auto predecessor = std::find_if(all.rbegin(), all.rend(), is_predecessor);
     rotations found = predecessor == all.rend() ? rotations{all, true} : rotated_since(*predecessor, all, path);
@@ -177,9 +177,10 @@ rotations rotated_since(const rotated_file& first, const std::vector<rotated_fil
     const std::string of = name_of(path), first_name = name_of(first.path);
     const addition mine = added_to(first_name, of);
     const std::optional<unsigned> number = number_of(mine.text);
-    rotations found{backups_since(first, all)};
+    rotations found;
     std::vector<bool> is_there(number.value_or(0) + 1);
     for (const rotated_file& one : all) {
+        if (one.is_backup && is_created_before(first, one)) found.files.push_back(one);
         if (one.is_backup) continue;
         const std::string name = name_of(one.path);
         const addition its = added_to(name, of);
@@ -196,10 +197,15 @@ rotations rotated_since(const rotated_file& first, const std::vector<rotated_fil
     return found;
 }
 
-std::vector<rotated_file> backups_since(const rotated_file& first, const std::vector<rotated_file>& all) {
-    std::vector<rotated_file> found;
-    for (const rotated_file& one : all)
-        if (one.is_backup && is_before_backup(first, one)) found.push_back(one);
+rotations rotated_since_gone(const rotated_file& first, const std::vector<rotated_file>& all, const std::string& path) {
+    const std::string of = name_of(path);
+    rotations found{{}, true};
+    for (const rotated_file& one : all) {
+        // A name such as app-2.log can be another log, and the copy that `copytruncate` makes is created after its original.
+        const bool may_follow = one.is_backup || (name_of(one.path).starts_with(of) && one.changed > first.changed);
+        if (may_follow && is_created_before(first, one)) found.files.push_back(one);
+    }
+    sort_by_age(found.files, of);
     return found;
 }
 

@@ -38,7 +38,7 @@ struct rotations {
     bool has_gap = false;  // one of them is not there any more
 };
 rotations rotated_since(const rotated_file& first, const std::vector<rotated_file>& all, const std::string& path);
-// The backups among them, if `first` itself is gone.
-std::vector<rotated_file> backups_since(const rotated_file& first, const std::vector<rotated_file>& all);
+// The same if `first` was compressed, removed or moved away, so that only its times are known.
+rotations rotated_since_gone(const rotated_file& first, const std::vector<rotated_file>& all, const std::string& path);
 
 }  // namespace mqb::file

@@ -102,25 +102,42 @@ TEST_CASE("logrotate's backup is read although the rotated file is gone") {
     CHECK(input.rest() == texts{"2", "3"});
 }
 
+TEST_CASE("a rotation in between is read although the file before it has been compressed") {
+    const scratch dir;
+    write_file(dir / "app.log.9", "old\n");
+    write_file(dir / "app.log", "1\n");
+    reader input(dir);
+    CHECK(input.rest() == texts{"1"});
+    rotate(dir, "app.log.1");
+    write_file(dir / "app.log", "2\n", true);
+    write_file(dir / "app-2.log", "of another program\n");
+    rotate(dir, "app.log.1");
+    fs::rename(dir / "app.log.2", dir / "app.log.2.gz");
+    CHECK(input.rest() == texts{"2"});
+    write_file(dir / "app.log", "3\n", true);
+    CHECK(input.rest() == texts{"3"});
+}
+
 TEST_CASE("logrotate's backup does not end the wait for another writer of the rotated file") {
     const scratch dir;
     write_file(dir / "app.log", "1\n");
     reader input(dir);
     CHECK(input.rest() == texts{"1"});
     rotate(dir, "app.log.1", "3\n");
-    CHECK(input.all().empty());
+    CHECK(input.rest().empty());
     write_file(dir / "app.log.1", "2\n", true);
+    write_file(dir / "app.log", "4\n", true);
     if (look_at_path(dir / "app.log.1").value().born == 0) return;  // then nothing tells which file came first
-    CHECK(input.rest() == texts{"2", "3"});
+    CHECK(input.rest() == texts{"2", "3", "4"});
     write_file(dir / "app.log.1", "late\n", true);
     CHECK(input.rest().empty());
     CHECK(input.host.counts["source_gaps"] == 1);
 }
 
 TEST_CASE("a backup is placed by the times of creation, and without them by the times of change") {
-    rotated_file old_file{.path = "app.log.2", .changed = 25, .born = 10};
-    rotated_file backup{.path = backup_name, .changed = 20, .born = 20, .is_backup = true};
-    rotated_file new_file{.path = "app.log.1", .changed = 30, .born = 20};
+    rotated_file old_file{.path = "app.log.2", .inode = 1, .changed = 25, .born = 10};
+    rotated_file backup{.path = backup_name, .inode = 2, .changed = 20, .born = 20, .is_backup = true};
+    rotated_file new_file{.path = "app.log.1", .inode = 3, .changed = 30, .born = 20};
     SUBCASE("the old file was written after the backup") {}
     SUBCASE("the file system has no times of creation") {
         old_file.changed = 20;
@@ -137,6 +154,9 @@ TEST_CASE("a backup is placed by the times of creation, and without them by the 
     CHECK(names_of(rotated_since(old_file, all, "app.log").files) == texts{backup_name, "app.log.1"});
     CHECK(names_of(rotated_since(backup, all, "app.log").files) == texts{"app.log.1"});
     CHECK(rotated_since(new_file, all, "app.log").files.empty());
+    CHECK(names_of(rotated_since_gone(old_file, {backup, new_file}, "app.log").files) == texts{backup_name, "app.log.1"});
+    CHECK(rotated_since_gone(new_file, {backup, old_file}, "app.log").files.empty());
+    CHECK(rotated_since(backup, {backup}, "app.log").files.empty());
 }
 
 TEST_CASE("only logrotate's form of a backup name is a rotation") {

@@ -2,53 +2,81 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <system_error>
 #include <utility>
 
 #include <mqb/sdk/status.hpp>
 
 #include "file_look.hpp"
-#include "format_layer.hpp"
-#include "formats/packing.hpp"
-#include "input_file.hpp"
+#include "packed/packed_input.hpp"
 #include "path_pattern.hpp"
 #include "rotation.hpp"
+#include "small_file.hpp"
 
 namespace mqb::file {
 namespace {
 
-// A gzip member ends with the size of its text, in little-endian order (RFC 1952).
-std::optional<std::uint32_t> gzip_text_size(const std::string& path) try {
-    constexpr std::size_t field_size = 4;
+constexpr std::size_t edge_size = 1024;  // as much of the head as a saved place covers
+
+struct text_outline {
+    std::uint64_t size = 0;
+    std::string head, tail;
+};
+
+// Gives up after about a second. A log of that size is so busy that it probably had unread lines.
+std::optional<text_outline> outline_of_compressed(input_file& file, const config& settings, codec::compression compression) {
+    constexpr int max_reads = 4096;
+    std::string buffer(std::size_t{64} << 10, '\0');
+    packed_input text(file, settings, compression);
+    text_outline outline;
+    for (int reads = 0; reads < max_reads; ++reads) {
+        const std::optional<std::size_t> count = text.read(buffer);
+        if (count == 0U) return outline;
+        const std::string_view piece(buffer.data(), count.value_or(0));
+        outline.size += piece.size();
+        outline.head += piece.substr(0, edge_size - outline.head.size());
+        outline.tail += piece;
+        if (outline.tail.size() > edge_size) outline.tail.erase(0, outline.tail.size() - edge_size);
+    }
+    return std::nullopt;
+}
+
+// No value if the file cannot be read to its end.
+std::optional<text_outline> outline_of(const std::string& path, const config& settings) try {
     input_file file(path);
     file.open(true);
-    if (file.size() < field_size) return std::nullopt;
-    const std::string field = bytes_at(file.descriptor(), file.size() - field_size, field_size);
-    std::uint32_t size = 0;
-    for (std::size_t index = 0; index < field.size(); ++index)
-        size |= std::uint32_t{static_cast<unsigned char>(field[index])} << (8 * index);
-    return size;
-} catch (const sdk::failure&) { return std::nullopt; }
-
-bool is_compressed(const std::string& path) { return codec::compression_of_name(path) != codec::compression::none; }
-
-std::optional<std::uint32_t> text_size_of(const std::string& path, const file_look& look) {
-    if (!is_compressed(path)) return static_cast<std::uint32_t>(look.size);
-    if (codec::compression_of_name(path) == codec::compression::gzip) return gzip_text_size(path);
+    const codec::compression compression = codec::compression_of_name(path);
+    if (compression != codec::compression::none) return outline_of_compressed(file, settings, compression);
+    const std::uint64_t size = file.size();
+    const std::size_t tail_size = std::min<std::uint64_t>(size, edge_size);
+    return text_outline{size, file.first_bytes(edge_size), bytes_at(file.descriptor(), size - tail_size, tail_size)};
+} catch (const sdk::failure&) { return std::nullopt; } catch (const undecodable&) {
     return std::nullopt;
+}
+
+// A place is the end of a record, so blank lines, the bracket of an array or a footer can follow the last one.
+bool ends_at(const text_outline& text, const saved_place& place, const config& settings) {
+    if (place.place > text.size || checksum(std::string_view(text.head).substr(0, place.head_size)) != place.head) return false;
+    const std::uint64_t rest = text.size - place.place;
+    if (rest <= settings.footer_bytes) return true;
+    if (rest > text.tail.size()) return false;
+    return text.tail.find_first_not_of(settings.is_array() ? " \t\r\n]" : " \t\r\n", text.tail.size() - rest) == std::string::npos;
 }
 
 }  // namespace
 
-std::optional<std::string> unmatched_rotations::find_unread(const saved_place& read) {
-    const std::vector<rotation> all = rotations_of(read);
-    if (all.empty()) return std::nullopt;
-    // Several can have changed within one tick of the clock.
-    const std::int64_t last_change = std::ranges::max(all, {}, &rotation::changed).changed;
-    for (const rotation& one : all) {
-        if (one.changed < last_change || !is_outside_pattern(settings_, one.path)) continue;
-        const bool ends_there = one.text_size == static_cast<std::uint32_t>(read.place);
-        if (!ends_there || !(is_compressed(one.path) || is_readable_at(one.path, read))) return one.path;
+std::optional<std::string> unmatched_rotations::find_unread(const std::vector<saved_place>& places) {
+    // Several rotations can have changed within one tick of the clock.
+    std::optional<std::int64_t> last_change;
+    for (const rotation& one : rotations_since(places.back())) {
+        if (last_change && one.changed < *last_change) break;
+        if (!is_outside_pattern(settings_, one.path)) return std::nullopt;
+        const std::optional<text_outline> text = outline_of(one.path, settings_);
+        if (!text) return one.path;
+        if (text->size == 0) continue;
+        if (std::ranges::none_of(places, [&](const saved_place& place) { return ends_at(*text, place, settings_); })) return one.path;
+        last_change = one.changed;
     }
     return std::nullopt;
 }
@@ -64,22 +92,22 @@ void unmatched_rotations::list(const std::string& directory) {
     std::ranges::sort(names_);
 }
 
-// Those that have text, and have changed since the file that was read was created.
-std::vector<unmatched_rotations::rotation> unmatched_rotations::rotations_of(const saved_place& read) {
-    const std::string directory = read.path.substr(0, read.path.rfind('/') + 1);
-    const std::string original = read.path.substr(directory.size());
+// Those that have changed since the last file was created, newest first.
+std::vector<unmatched_rotations::rotation> unmatched_rotations::rotations_since(const saved_place& last) {
+    const std::string directory = last.path.substr(0, last.path.rfind('/') + 1);
+    const std::string original = last.path.substr(directory.size());
     list(directory);
     std::vector<rotation> found;
     for (auto name = std::ranges::upper_bound(names_, original); name != names_.end() && name->starts_with(original); ++name) {
-        const std::string plain_name = is_compressed(*name) ? name->substr(0, name->rfind('.')) : *name;
-        const bool is_being_compressed = plain_name != *name && std::ranges::binary_search(names_, plain_name);
-        if (is_being_compressed || !is_rotated_name(plain_name, original)) continue;
-        const std::string path = directory + *name;
-        const std::optional<file_look> look = look_at_entry(path);
-        if (!look || !look->is_regular || std::cmp_less(look->changed, read.born)) continue;
-        const std::optional<std::uint32_t> text_size = text_size_of(path, *look);
-        if (text_size != 0U) found.push_back({path, look->changed, text_size});
+        const bool is_compressed = codec::compression_of_name(*name) != codec::compression::none;
+        const std::string plain_name = is_compressed ? name->substr(0, name->rfind('.')) : *name;
+        if (!is_rotated_name(plain_name, original)) continue;
+        const bool is_being_compressed = is_compressed && look_at_entry(directory + plain_name).has_value();
+        const std::optional<file_look> look = look_at_entry(directory + *name);
+        if (is_being_compressed || !look || !look->is_regular || std::cmp_less(look->changed, last.born)) continue;
+        found.push_back({directory + *name, look->changed});
     }
+    std::ranges::stable_sort(found, std::greater{}, &rotation::changed);
     return found;
 }
 

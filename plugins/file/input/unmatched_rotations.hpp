@@ -15,19 +15,19 @@ class unmatched_rotations {
 public:
     explicit unmatched_rotations(const config& settings) : settings_(settings) {}
 
-    // The latest rotation of `read.path`, if it is outside the pattern and is not known to end at that place.
-    std::optional<std::string> find_unread(const saved_place& read);
+    // `places` says how far each earlier file of one path was read, oldest first, and is not empty.
+    // Returns the latest rotation of that path, if it is outside the pattern and is not known to end at one of these places.
+    std::optional<std::string> find_unread(const std::vector<saved_place>& places);
     void forget_listing() noexcept { directory_.reset(); }
 
 private:
     struct rotation {
         std::string path;
         std::int64_t changed = 0;
-        std::optional<std::uint32_t> text_size;  // modulo 2^32, as gzip stores it; the other compressions do not tell
     };
 
     void list(const std::string& directory);
-    std::vector<rotation> rotations_of(const saved_place& read);
+    std::vector<rotation> rotations_since(const saved_place& last);
 
     const config& settings_;
     // One listing serves all files of a directory, which are often rotated together.

@@ -22,7 +22,8 @@ void rotate(const scratch& dir, const std::string& name, compression packing = c
 }  // namespace
 
 TEST_CASE("a rotation that leaves the pattern is reported once if it has unread records") {
-    for (const auto& [name, packing] : {std::pair("a.log.1", compression::none), std::pair("a.log-20260102.gz", compression::gzip)})
+    for (const auto& [name, packing] : {std::pair("a.log.1", compression::none), std::pair("a.log-20260102.gz", compression::gzip),
+                                        std::pair("a.log.1.zst", compression::zstd)})
         for (const bool has_unread : {false, true})
             for (const bool restarts : {false, true}) {
                 CAPTURE(name);
@@ -86,6 +87,7 @@ TEST_CASE("a rotation is no gap if it is matched, excluded, empty, being compres
         };
     }
     SUBCASE("older") {
+        if (mqb::file::look_at_path(dir.path).value().born == 0) return;  // then its age cannot be compared
         rotation = [&] {
             write_file(dir / "a.log.1", "last year\n");
             fs::last_write_time(dir / "a.log.1", fs::file_time_type::clock::now() - std::chrono::hours(1));
@@ -99,6 +101,37 @@ TEST_CASE("a rotation is no gap if it is matched, excluded, empty, being compres
     reader input(dir, group, true, pattern, options);
     CHECK(input.all().at(0) == "3");
     CHECK(input.host.warnings.empty());
+}
+
+TEST_CASE("an unread rotation is reported although the new file begins with all that was read of it") {
+    const scratch dir;
+    const std::string header = "#Fields: date time method uri status\n";
+    write_file(dir / "a.log", header);
+    CHECK(reader(dir, group, true).all().size() == 1);
+    write_file(dir / "a.log", "1\n", true);
+    await_next_file_time(dir);
+    rotate(dir, "a.log.1");
+    write_file(dir / "a.log", header + "2\n");
+    reader input(dir, group, true);
+    CHECK(input.all().back() == "2");
+    CHECK(input.host.counts["source_gaps"] == 1);
+}
+
+TEST_CASE("what follows the last record of a rotation is no gap") {
+    for (const auto& [format, text] : {std::pair("jsonl", "{}\n\n"), std::pair("json_array", "[\n{}\n]\n")})
+        for (const auto& [name, packing] : {std::pair("a.log.1", compression::none), std::pair("a.log.1.gz", compression::gzip)}) {
+            CAPTURE(format);
+            const scratch dir;
+            const std::string options = R"("format":")" + std::string(format) + '"';
+            write_file(dir / "a.log", text);
+            CHECK(reader(dir, group, true, "*.log", options).all() == texts{"{}"});
+            write_file(dir / "next", ' ' + std::string(text));
+            rotate(dir, name, packing);
+            fs::rename(dir / "next", dir / "a.log");
+            reader input(dir, group, true, "*.log", options);
+            CHECK(input.all().size() == 1);
+            CHECK(input.host.warnings.empty());
+        }
 }
 
 TEST_CASE("a rotation whose waiting record is delivered is no gap") {

@@ -139,6 +139,8 @@ class Logrotate(Case):
         drained = self.bridge("run", "--drain", "routes.json")
         self.assertEqual(drained.returncode, 0, drained.stderr)
         self.assertEqual(self.lines("r.txt"), sorted(self.stored_lines("create")))
+        if not list(self.folder.glob("create/*.backup")):
+            self.skipTest("the writer never ran in the middle of a rotation")
 
     def test_a_pattern_that_misses_the_rotated_names_reports_only_unread_lines(self) -> None:
         modes = ["create", "compress", "delaycompress"]
