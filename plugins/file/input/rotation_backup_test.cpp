@@ -12,7 +12,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-const std::string backup_name = "app.log-2026010203.backup";
+constexpr const char* backup_name = "app.log-2026010203.backup";
 
 struct reader : consumer_under_test {
     explicit reader(const scratch& dir, bool drain = false)
@@ -33,7 +33,7 @@ void rotate(const scratch& dir, const std::string& rotated_name, const std::stri
     await_next_file_time(dir);
     if (fs::exists(dir / "app.log.1")) fs::rename(dir / "app.log.1", dir / "app.log.2");
     fs::rename(dir / "app.log", dir / rotated_name.c_str());
-    if (!backup_text.empty()) write_file(dir / backup_name.c_str(), backup_text);
+    if (!backup_text.empty()) write_file(dir / backup_name, backup_text);
     write_file(dir / "app.log", "");
     await_next_file_time(dir);
 }
