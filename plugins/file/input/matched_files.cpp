@@ -11,6 +11,7 @@
 #include <mqb/sdk/broker/guarantee.hpp>
 
 #include "file_look.hpp"
+#include "formats/naming/format_names.hpp"
 #include "packed/packed_input.hpp"
 #include "path_pattern.hpp"
 #include "rotation.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "file_name.hpp"
+#include "format_layer.hpp"
 #include "formats/naming/format_names.hpp"
 #include "rotation.hpp"
 
