@@ -25,6 +25,22 @@ file_start start_of(int opened, const config& chosen) {
     return look_at_start(bytes_at(opened, 0, 4), true, chosen.format, chosen.encoding_kind());
 }
 
+bool is_copy_of(const input_file& original, const std::string& path) try {
+    input_file other(path);
+    other.open(true);
+    return original.mark().tells() && original.mark().holds_in(other.descriptor());
+} catch (const sdk::failure&) { return false; }
+
+// A rotation can also copy the file and then remove it. Until the removal, that copy can be incomplete and is not recognized.
+rotations since_gone(const input_file& read, const std::vector<rotated_file>& all, const std::string& path) {
+    const std::optional<file_look> look = look_at_open(read.descriptor());
+    if (!look) return {{}, true};
+    rotations found = rotated_since_gone({{}, look->device, look->inode, look->changed, look->born}, all, path);
+    const bool is_removed = read.is_removed();
+    std::erase_if(found.files, [&](const rotated_file& one) { return !one.is_backup && (!is_removed || is_copy_of(read, one.path)); });
+    return found;
+}
+
 }  // namespace
 
 followed_path::file followed_path::open_seen(rotated_file seen) {
@@ -158,16 +174,22 @@ bool followed_path::open_all(const std::vector<rotated_file>& seen, std::deque<f
     return is_whole;
 }
 
-// `gone` describes the file, in case it is no longer among the rotated ones.
-rotations followed_path::since(std::uint64_t device, std::uint64_t inode, const std::optional<file_look>& gone) const {
+// With `opened`, the file need not be among the rotated ones any more.
+rotations followed_path::since(std::uint64_t device, std::uint64_t inode, const input_file* opened) const {
     const std::vector<rotated_file> all = rotated_files(config_.path);
     const auto first = std::ranges::find_if(all, [&](const rotated_file& one) { return one.inode == inode && one.device == device; });
-    if (first != all.end()) return rotated_since(*first, all, config_.path);
-    if (!gone) return {{}, true};
-    return rotated_since_gone({{}, device, inode, gone->changed, gone->born}, all, config_.path);
+    rotations found{{}, true};
+    if (first != all.end())
+        found = rotated_since(*first, all, config_.path);
+    else if (opened != nullptr)
+        found = since_gone(*opened, all, config_.path);
+    // The path can be a link to the newest of them, which is then read under the path.
+    if (const std::optional<file_look> newest = look_at_path(config_.path))
+        std::erase_if(found.files, [&](const rotated_file& one) { return one.inode == newest->inode && one.device == newest->device; });
+    return found;
 }
 
-rotations followed_path::since(const input_file& read) const { return since(read.device(), read.inode(), look_at_open(read.descriptor())); }
+rotations followed_path::since(const input_file& read) const { return since(read.device(), read.inode(), &read); }
 
 // Opens all that had the path after this file, and the one that has it.
 void followed_path::follow_after(const input_file& read) {

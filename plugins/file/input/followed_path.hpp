@@ -13,7 +13,6 @@
 #include <mqb/sdk/broker/guarantee.hpp>
 
 #include "checkpoint/group_position.hpp"
-#include "file_look.hpp"
 #include "file_order.hpp"
 #include "rotation.hpp"
 
@@ -59,7 +58,7 @@ private:
     // Opens it under the name that it has now. Null: it was removed or is unreadable.
     file open_seen(rotated_file seen);
     bool open_all(const std::vector<rotated_file>& seen, std::deque<file>& to);
-    rotations since(std::uint64_t device, std::uint64_t inode, const std::optional<file_look>& gone = {}) const;
+    rotations since(std::uint64_t device, std::uint64_t inode, const input_file* opened = nullptr) const;
     rotations since(const input_file& read) const;
     bool comes_after(std::uint64_t device, std::uint64_t inode, const lost_records& later) const;
     void follow_after(const input_file& read);

@@ -112,10 +112,45 @@ TEST_CASE("a rotation in between is read although the file before it has been co
     write_file(dir / "app.log", "2\n", true);
     write_file(dir / "app-2.log", "of another program\n");
     rotate(dir, "app.log.1");
-    fs::rename(dir / "app.log.2", dir / "app.log.2.gz");
+    write_file(dir / "app.log.2.gz", "");
+    fs::remove(dir / "app.log.2");
     CHECK(input.rest() == texts{"2"});
     write_file(dir / "app.log", "3\n", true);
     CHECK(input.rest() == texts{"3"});
+}
+
+TEST_CASE("the copy of a removed log is not a later rotation") {
+    const scratch dir;
+    write_file(dir / "app.log", "1\n");
+    reader input(dir);
+    CHECK(input.rest() == texts{"1"});
+    await_next_file_time(dir);
+    fs::rename(dir / "app.log", dir / "app.log.tmp");
+    write_file(dir / "app.log.1", "1");
+    CHECK(input.rest().empty());
+    write_file(dir / "app.log.1", "\n", true);
+    fs::remove(dir / "app.log.tmp");
+    write_file(dir / "app.log", "2\n");
+    CHECK(input.rest() == texts{"2"});
+}
+
+TEST_CASE("a path that links to the newest dated file reads that file once") {
+    for (const bool is_removed : {false, true}) {
+        const scratch dir;
+        write_file(dir / "app.log.20260102", "1\n");
+        fs::create_symlink("app.log.20260102", dir / "app.log");
+        reader input(dir);
+        CHECK(input.rest() == texts{"1"});
+        await_next_file_time(dir);
+        write_file(dir / "app.log.20260103", "2\n");
+        fs::remove(dir / "app.log");
+        fs::create_symlink("app.log.20260103", dir / "app.log");
+        if (is_removed) fs::remove(dir / "app.log.20260102");
+        CHECK(input.rest() == texts{"2"});
+        write_file(dir / "app.log", "3\n", true);
+        CHECK(input.rest() == texts{"3"});
+        CHECK(input.host.counts["source_gaps"] == (is_removed ? 1 : 0));
+    }
 }
 
 TEST_CASE("logrotate's backup does not end the wait for another writer of the rotated file") {
