@@ -178,15 +178,8 @@ bool followed_path::open_all(const std::vector<rotated_file>& seen, std::deque<f
 rotations followed_path::since(std::uint64_t device, std::uint64_t inode, const input_file* opened) const {
     const std::vector<rotated_file> all = rotated_files(config_.path);
     const auto first = std::ranges::find_if(all, [&](const rotated_file& one) { return one.inode == inode && one.device == device; });
-    rotations found{{}, true};
-    if (first != all.end())
-        found = rotated_since(*first, all, config_.path);
-    else if (opened != nullptr)
-        found = since_gone(*opened, all, config_.path);
-    // The path can be a link to the newest of them, which is then read under the path.
-    if (const std::optional<file_look> newest = look_at_path(config_.path))
-        std::erase_if(found.files, [&](const rotated_file& one) { return one.inode == newest->inode && one.device == newest->device; });
-    return found;
+    if (first != all.end()) return rotated_since(*first, all, config_.path);
+    return opened == nullptr ? rotations{{}, true} : since_gone(*opened, all, config_.path);
 }
 
 rotations followed_path::since(const input_file& read) const { return since(read.device(), read.inode(), &read); }

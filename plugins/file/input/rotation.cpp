@@ -143,6 +143,9 @@ std::vector<rotated_file> rotated_files(const std::string& path) {
         if (again == all && !has_vanished_name) break;
         all = std::move(again);
     }
+    // The path can be a link to the newest dated file, which has not been rotated yet.
+    if (const std::optional<file_look> newest = look_at_path(path))
+        std::erase_if(all, [&](const rotated_file& one) { return one.inode == newest->inode && one.device == newest->device; });
     return all;
 }
 

@@ -135,22 +135,25 @@ TEST_CASE("the copy of a removed log is not a later rotation") {
 }
 
 TEST_CASE("a path that links to the newest dated file reads that file once") {
-    for (const bool is_removed : {false, true}) {
-        const scratch dir;
-        write_file(dir / "app.log.20260102", "1\n");
-        fs::create_symlink("app.log.20260102", dir / "app.log");
-        reader input(dir);
-        CHECK(input.rest() == texts{"1"});
-        await_next_file_time(dir);
-        write_file(dir / "app.log.20260103", "2\n");
-        fs::remove(dir / "app.log");
-        fs::create_symlink("app.log.20260103", dir / "app.log");
-        if (is_removed) fs::remove(dir / "app.log.20260102");
-        CHECK(input.rest() == texts{"2"});
-        write_file(dir / "app.log", "3\n", true);
-        CHECK(input.rest() == texts{"3"});
-        CHECK(input.host.counts["source_gaps"] == (is_removed ? 1 : 0));
-    }
+    for (const bool is_removed : {false, true})
+        for (const bool restarts : {false, true}) {
+            const scratch dir;
+            write_file(dir / "app.log.20260102", "1\n");
+            fs::create_symlink("app.log.20260102", dir / "app.log");
+            std::optional<reader> input(std::in_place, dir);
+            CHECK(input->rest() == texts{"1"});
+            if (restarts) input.reset();
+            await_next_file_time(dir);
+            write_file(dir / "app.log.20260103", "2\n");
+            fs::remove(dir / "app.log");
+            fs::create_symlink("app.log.20260103", dir / "app.log");
+            if (is_removed) fs::remove(dir / "app.log.20260102");
+            if (restarts) input.emplace(dir);
+            CHECK(input->rest() == texts{"2"});
+            write_file(dir / "app.log", "3\n", true);
+            CHECK(input->rest() == texts{"3"});
+            CHECK(input->host.counts["source_gaps"] == (is_removed ? 1 : 0));
+        }
 }
 
 TEST_CASE("logrotate's backup does not end the wait for another writer of the rotated file") {
