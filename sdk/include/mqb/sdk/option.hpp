@@ -15,8 +15,7 @@
 // their own, template_field, path_template, name_field, child_field, json_value; and std::optional, std::vector and
 // std::map<std::string, …> of these.
 //
-// A duration is written with a unit, as in "30s". If the name of the option ends with _ms, the schema has an integer instead, and the host
-// offers the name without that suffix. A plain number in by_default, at_least or at_most of a duration counts milliseconds.
+// A duration is written with a unit, as in "30s". A plain number in by_default, at_least or at_most of a duration counts milliseconds.
 #pragma once
 
 #include <mqb/plugin.h>
@@ -63,6 +62,8 @@ struct option_traits {
     std::string_view separators, address_role, warning_rules, suggestion;
     std::string_view send_window;  // a JSON integer
     bool is_destination = false, takes_list = false, is_url = false, takes_any_name = false;
+    bool is_duration = false, joins_list = false, takes_field_name = false;
+    std::string_view consumer_alias;  // one of `aliases`
 };
 
 template <class Struct, class Member>
@@ -87,6 +88,10 @@ struct option : option_traits {
     }
     constexpr option alias(std::string_view other) const {
         return with([&](option& o) { o.aliases.at(o.alias_count++) = other; });
+    }
+    // A name that only an input takes. An option has at most one.
+    constexpr option consumer_alias(std::string_view other) const {
+        return alias(other).with([&](option& o) { o.option_traits::consumer_alias = other; });
     }
 
     constexpr option by_default(bool value) const {
@@ -160,6 +165,18 @@ struct option : option_traits {
     // A number of bytes, or text such as "64 MiB" which the host turns into one.
     constexpr option size() const {
         return with([](option& o) { o.is_size = true; });
+    }
+    // A duration whose member is an integer that counts milliseconds.
+    constexpr option duration() const {
+        return with([](option& o) { o.is_duration = true; });
+    }
+    // A string of items with commas between them, which a route file may also write as a list.
+    constexpr option comma_list() const {
+        return with([](option& o) { o.joins_list = true; });
+    }
+    // A template in which a text without tokens names a field of the payload.
+    constexpr option or_field_name() const {
+        return with([](option& o) { o.takes_field_name = true; });
     }
     constexpr option consumer_only() const {
         return with([](option& o) { o.side = "consumer"; });
@@ -293,6 +310,7 @@ constexpr named_unit time_unit_of(std::uint64_t milliseconds) noexcept {
     return {"s", 1000};
 }
 
+// The schema of such a duration has an integer, and the host offers the name without its suffix.
 constexpr bool counts_milliseconds(const option_traits& traits) noexcept { return traits.name.ends_with("_ms"); }
 
 template <class T>

@@ -53,7 +53,7 @@ std::string docs_table() {
         for (std::size_t i = 0; i < one.alias_count; ++i) to += join(i ? ", `" : " (also `", one.aliases[i], "`");
         to += one.alias_count ? ") | " : " | ";
         using member = typename std::decay_t<decltype(one)>::member_type;
-        to += one.is_size ? "size" : detail::type_name<member>();
+        to += one.is_size ? "size" : one.is_duration ? "duration" : detail::type_name<member>();
         to += " | ";
         // As its author wrote it: a size with its unit.
         option_traits shown = one;

@@ -43,7 +43,7 @@ inline std::string duration_text(std::uint64_t milliseconds) {
     return join(milliseconds / largest.factor, largest.name);
 }
 
-// A number counts milliseconds. It comes from a default, or from an option whose name ends with _ms.
+// A number counts milliseconds. It comes from a default, or from the host.
 inline std::chrono::milliseconds parse_milliseconds(const json_value& from, const option_traits& traits, const std::string& path) {
     const auto count = from.is(json_kind::text) ? quantity_of(from.text, time_units) : from.as_integer<std::uint64_t>();
     if (!count) wrong(path, "write a duration as an integer with the unit ms, s, m, h or d, such as 90s");
@@ -113,6 +113,8 @@ void parse_member(Member& to, const json_value& from, const option_traits& trait
         if (!number && traits.is_size && from.is(json_kind::text))
             if (const auto size = size_of(from.text); size && *size <= std::uint64_t(std::numeric_limits<Member>::max()))
                 number = static_cast<Member>(*size);
+        if (const auto count = traits.is_duration && from.is(json_kind::text) ? quantity_of(from.text, time_units) : std::nullopt)
+            if (*count <= std::uint64_t(std::numeric_limits<Member>::max())) number = static_cast<Member>(*count);
         if (!number) wrong(path, from.is(json_kind::number) ? "an integer within the allowed range was expected" : "a number was expected");
         check_range(to = *number, traits, path);
     } else {

@@ -17,6 +17,10 @@
 //   x-mqb-uri-default     a text: the value in a URI that does not give one
 //   x-mqb-exclusive       "path": the value names a file that one publisher has to itself
 //   x-mqb-size            true, with type integer: also text with k, M, G, KiB, MiB, GiB; the host writes the number
+//   x-mqb-duration        with type string: the step in milliseconds; the host writes milliseconds, which minimum and maximum count too
+//   x-mqb-comma-list      true, with type string: also a list, whose items the host joins with commas
+//   x-mqb-field-name      true, with a template: the host turns a text without tokens into the token of that payload field
+//   x-mqb-consumer-alias  the alias that only an input takes
 //   x-mqb-template        true, with type string: the host writes a number for `render`; "path": only where the text has tokens
 //   x-mqb-endpoint        "consumer" | "publisher": the value is a nested endpoint, in the form that the host defines
 //   x-mqb-store           true: the value is a nested store
@@ -118,13 +122,15 @@ constexpr void write_type(schema_writer& out, const option_traits& traits) {
         else
             out.put(R"("x-mqb-endpoint":)"), out.quoted(traits.endpoint);
     } else if constexpr (is_duration<Member>::value) {
-        out.put(counts_milliseconds(traits) ? R"("type":"integer")" : R"("type":"string")");
+        if (counts_milliseconds(traits)) return out.put(R"("type":"integer")");
+        out.put(R"("type":"string","x-mqb-duration":)");
+        out.number(std::int64_t{std::chrono::ceil<std::chrono::milliseconds>(Member(1)).count()});
     } else if constexpr (std::same_as<Member, bool>) {
         out.put(R"("type":"boolean")");
     } else if constexpr (std::floating_point<Member>) {
         out.put(R"("type":"number")");
     } else if constexpr (std::integral<Member>) {
-        out.put(R"("type":"integer")");
+        out.put(traits.is_duration ? R"("type":"string","x-mqb-duration":1)" : R"("type":"integer")");
     } else {
         static_assert(std::same_as<Member, std::string> || std::is_enum_v<Member>, "this member type is not supported as an option");
         out.put(R"("type":"string")");
@@ -135,7 +141,6 @@ constexpr void write_type(schema_writer& out, const option_traits& traits) {
 template <class Member>
 constexpr void write_range(schema_writer& out, const option_traits& traits) {
     constexpr bool narrow = std::integral<Member> && !std::same_as<Member, bool> && sizeof(Member) < 8;
-    if (is_duration<Member>::value && !counts_milliseconds(traits)) return;  // a string, whose range the parser checks
     if (traits.has_minimum)
         out.put(R"(,"minimum":)"), out.number(traits.minimum);
     else if constexpr (is_duration<Member>::value || (std::unsigned_integral<Member> && !std::same_as<Member, bool>))
@@ -201,6 +206,8 @@ template <class Member>
 constexpr void write_default_of(schema_writer& out, const option_traits& traits) {
     if constexpr (holds_duration<Member>)
         write_duration_default(out, traits);
+    else if (traits.is_duration)
+        write_duration_default(out, traits);
     else
         write_default(out, traits);
 }
@@ -219,6 +226,9 @@ constexpr void write_option(schema_writer& out, const option_traits& traits) {
     if (traits.is_deprecated) comma(), out.put(R"("deprecated":true)");
     if (traits.is_secret) comma(), out.put(R"("x-mqb-secret":true)");
     if (traits.is_size) comma(), out.put(R"("x-mqb-size":true)");
+    if (traits.joins_list) comma(), out.put(R"("x-mqb-comma-list":true)");
+    if (traits.takes_field_name) comma(), out.put(R"("x-mqb-field-name":true)");
+    if (!traits.consumer_alias.empty()) comma(), out.put(R"("x-mqb-consumer-alias":)"), out.quoted(traits.consumer_alias);
     if (!traits.uri.empty()) comma(), out.put(R"("x-mqb-uri":)"), out.quoted(traits.uri);
     if (!traits.uri_default.empty()) comma(), out.put(R"("x-mqb-uri-default":)"), out.quoted(traits.uri_default);
     if (traits.is_exclusive_path) comma(), out.put(R"("x-mqb-exclusive":"path")");

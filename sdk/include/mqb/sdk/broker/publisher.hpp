@@ -279,7 +279,7 @@ private:
         const bool is_late = given_up_.erase(number) != 0;
         host().count(is_late ? "answers_late" : "answers_repeated", 1);
         if ((is_late ? late_ : repeated_)++ == 0)
-            host().warn(join("dropped a ", is_late ? "response that arrived after request_timeout_ms" : "duplicate response",
+            host().warn(join("dropped a ", is_late ? "response that arrived after request_timeout" : "duplicate response",
                              "; further ones are only counted"));
     }
     void abandon(std::uint64_t id) final {

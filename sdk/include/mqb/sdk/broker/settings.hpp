@@ -40,7 +40,7 @@ struct settings {
     std::optional<std::string> username, password;
     tls_settings tls;
     int connect_timeout_ms = 0;
-    bool source_metadata = false, request_reply = false, delayed_ack = false;
+    bool source_metadata = false, request_reply = false;
     std::uint32_t request_timeout_ms = 0;
     id_policy message_id_header = id_policy::automatic;
     json_value secret_files = {};  // for reread_secrets
@@ -55,7 +55,8 @@ struct settings {
         return sdk::options(
             option("tls", &settings::tls)
                 .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
-            option("connect_timeout_ms", &settings::connect_timeout_ms)
+            option("connect_timeout", &settings::connect_timeout_ms)
+                .duration()
                 .by_default(4000)
                 .at_least(1)
                 .doc("The timeout for each step of connecting."));
@@ -71,7 +72,8 @@ struct settings {
                                 .by_default(false)
                                 .publisher_only()
                                 .doc("Sends each message as a request. It counts as delivered when its response arrives."),
-                            option("request_timeout_ms", &settings::request_timeout_ms)
+                            option("request_timeout", &settings::request_timeout_ms)
+                                .duration()
                                 .by_default(30000)
                                 .at_least(1)
                                 .publisher_only()
@@ -91,11 +93,7 @@ struct settings {
                                 .value("always", id_policy::always)
                                 .value("never", id_policy::never)
                                 .publisher_only()
-                                .doc("Whether the message id is sent as a header. `auto` omits ids that were derived from a log position."),
-                            option("delayed_ack", &settings::delayed_ack)
-                                .by_default(false)
-                                .without_effect()
-                                .doc("Accepted for compatibility with mq-bridge and has no effect. Confirmations are always pipelined."));
+                                .doc("Whether the message id is sent as a header. `auto` omits ids that were derived from a log position."));
     }
 
     // For the check() of a configuration. Throws bad_config.
