@@ -50,7 +50,8 @@ struct buffer_config {
                                 .publisher_only()
                                 .warns(R"([{"prefix":"drop","loss":true,"text":"a full buffer drops messages"}])")
                                 .doc("Whether a full buffer makes the route wait, or drops messages and counts them."),
-                            option("max_age_ms", &buffer_config::max_age_ms)
+                            option("max_age", &buffer_config::max_age_ms)
+                                .duration()
                                 .at_least(1)
                                 .warns(R"([{"sides":["publisher"],"loss":true,"text":"the buffer drops messages of this age"}])")
                                 .doc("How long a message may stay in the buffer. An older one is dropped and counted."),

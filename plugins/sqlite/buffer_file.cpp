@@ -26,7 +26,6 @@ queue_config queue_of_buffer(const buffer_config& settings) {
     queue.is_buffer = true;
     queue.max_bytes = settings.max_bytes;
     queue.tree = "b";
-    queue.read_from_start = true;
     queue.delete_after_read = settings.delete_after_read;
     return queue;
 }

@@ -40,10 +40,13 @@ struct config {
     }
 };
 
+enum class queue_start : std::uint8_t { earliest, latest };
+
 // The endpoint sled.
 struct queue_config {
     std::string path, tree;
-    bool read_from_start = false, delete_after_read = false;
+    queue_start start = queue_start::earliest;
+    bool delete_after_read = false;
     // These are not options.
     bool is_buffer = false;
     std::uint64_t max_bytes = UINT64_MAX;
@@ -56,19 +59,22 @@ struct queue_config {
                 .not_empty()
                 .uri_path()
                 .address("scope")
-                .warns(
-                    R"([{"local_state":true,"text":"the queue is a file"},{"sides":["consumer"],"without":["read_from_start","delete_after_read"],)"
-                    R"("loss":true,"text":"each run starts at the end of the queue; set read_from_start or delete_after_read"}])")
+                .warns(R"([{"local_state":true,"text":"the queue is a file"}])")
                 .doc("The directory of the queues. It is created if it does not exist."),
             option("tree", &queue_config::tree).by_default("default").not_empty().address("name").doc("The name of the queue."),
-            option("read_from_start", &queue_config::read_from_start)
-                .by_default(false)
+            option("start", &queue_config::start)
+                .by_default("earliest")
+                .value("earliest", queue_start::earliest)
+                .value("latest", queue_start::latest)
                 .consumer_only()
-                .doc("Starts each run with the oldest message instead of the next new one."),
+                .warns(R"([{"is":"latest","without":["delete_after_read"],"loss":true,)"
+                       R"("text":"each run starts at the end of the queue; set start: earliest or delete_after_read: true"}])")
+                .doc("Whether each run starts with the oldest message or with the next new one. With `delete_after_read`, it is always the "
+                     "oldest."),
             option("delete_after_read", &queue_config::delete_after_read)
                 .by_default(false)
                 .consumer_only()
-                .doc("Deletes each message when it is acknowledged. It implies `read_from_start`."));
+                .doc("Deletes each message when it is acknowledged. It implies `start: earliest`."));
     }
 };
 

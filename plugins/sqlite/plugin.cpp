@@ -36,7 +36,7 @@ private:
 };
 
 using buffer_offer = sdk::with_traits<sdk::offer_endpoint<"disk_buffer", buffer_config, buffer_consumer, buffer_publisher>,
-                                      R"({"forwards":["path","max_age","max_age_ms"]})">;
+                                      R"({"forwards":["path","max_age"]})">;
 
 }  // namespace mqb::sqlite
 

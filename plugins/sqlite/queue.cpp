@@ -11,7 +11,8 @@ constexpr std::size_t max_queue_payload = 900'000'000;  // SQLite's limit for a 
 
 std::string_view start_description(const queue_config& settings) {
     if (settings.delete_after_read) return "its oldest message, because `delete_after_read` leaves only unacknowledged ones";
-    if (settings.read_from_start) return "its oldest message at each start; set `delete_after_read: true` to read each message once";
+    if (settings.start == queue_start::earliest)
+        return "its oldest message at each start; set `delete_after_read: true` to read each message once";
     return "its end, so existing messages are skipped; set `start: earliest` to read them";
 }
 
@@ -55,7 +56,7 @@ sdk::promises queue_consumer::promise(const queue_config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (with.delete_after_read) return all.keeps_position();
-    return with.read_from_start ? all : all.clear(MQB_ACKNOWLEDGES);
+    return with.start == queue_start::earliest ? all : all.clear(MQB_ACKNOWLEDGES);
 }
 
 std::unique_ptr<queue_file> queue_consumer::open_file() {
@@ -66,7 +67,7 @@ std::unique_ptr<queue_file> queue_consumer::open_file() {
 
 void queue_consumer::open() {
     reopen_file();
-    const bool starts_at_end = !config_.read_from_start && !config_.delete_after_read;
+    const bool starts_at_end = config_.start == queue_start::latest && !config_.delete_after_read;
     if (!settled_) settled_ = starts_at_end ? file_->last_number() : 0;
     if (*settled_ > file_->last_number()) start_over();
     read_ = *settled_;
