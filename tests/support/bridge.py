@@ -35,11 +35,6 @@ def environment():
     return clean | {"HOME": "/nowhere", "MQB_PLUGIN_PATH": str(PLUGINS), "MQB_STATE_DIR": "state"}
 
 
-def without_edition_note(text):
-    """Most tests write routes of edition 1 without saying so. edition_commands_test.py tests the note that they get for it."""
-    return re.sub(r"(?m)^(?:<6>)?(?:\S+ info )?note: no edition is set\b.*\n", "", text, count=1)
-
-
 def without_step(error):
     """The error of a step without its place, which it must end with."""
     found = re.fullmatch(r"(?s)(.*) \(step at \S+\[\d+\], \S+:\d+\)", error)
@@ -87,7 +82,7 @@ class Running:
             if not data:
                 self._selector.unregister(key.fileobj)
             elif key.fileobj is self.process.stderr:
-                self.text += without_edition_note(data.decode(errors="replace"))
+                self.text += data.decode(errors="replace")
             else:
                 self.on_output(data)
                 self.output_size += len(data)
@@ -163,11 +158,6 @@ class Case(unittest.TestCase):
 
     def bridge(self, *arguments):
         """Runs to the end, whatever the command."""
-        done = self.bridge_with_notes(*arguments)
-        done.stderr = without_edition_note(done.stderr)
-        return done
-
-    def bridge_with_notes(self, *arguments):
         return subprocess.run([BINARY, *map(str, arguments)], cwd=self.folder, env=environment(), stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, timeout=PATIENCE)
 
@@ -179,7 +169,7 @@ class Case(unittest.TestCase):
         os.close(theirs)
         shown = shown_on(ours)
         process.wait(timeout=PATIENCE)
-        return without_edition_note(shown)
+        return shown
 
     def until(self, holds):
         """Asks again and again, for what has no event to wait for: another process, or a file."""

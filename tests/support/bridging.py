@@ -64,10 +64,10 @@ class Maintenance:
         fields = fields | {
             "url": server.url(port=front.port),
             "password": "SECRET",
-            "connect_timeout_ms": 1500,
+            "connect_timeout": "1500ms",
             "tls": fields["tls"] | {"accept_invalid_certs": True},
         }
-        text = json.dumps({"r": route(self.append(["x"], "rotated"), server.output(self.name + "r", **fields))})
+        text = json.dumps({"routes": {"r": route(self.append(["x"], "rotated"), server.output(self.name + "r", **fields))}})
         running = self.start("run", self.write("rotation.json", text.replace("SECRET", f"${{file:{secret}}}")), "--drain")
         running.state = "state"
         self.until(lambda: running.wait_a_moment() and self.status(running).get("next_try"))

@@ -8,7 +8,7 @@ from routes import file, route
 
 class Case(routes.Case):
     def resume(self, source, target=None, *options, **settings):
-        text = json.dumps({"r": route(source, target or file("out"), **settings)})
+        text = json.dumps({"routes": {"r": route(source, target or file("out"), **settings)}})
         running = self.start("run", self.write("kept.json", text), "--state-dir", "kept", *options)
         running.state = "kept"
         return running
@@ -22,7 +22,7 @@ class Case(routes.Case):
 
     def stall(self, source, messages, **settings):
         """Returns a host that holds at least so many messages, which its output does not accept."""
-        running = self.resume(source, file("stalled") | {"middlewares": [{"delay": {"delay_ms": 600_000}}]}, **settings)
+        running = self.resume(source, file("stalled") | {"steps": [{"delay": {"delay": "10m"}}]}, **settings)
         self.until(lambda: running.wait_a_moment() and self.status(running).get("in_flight", 0) >= messages)
         return running
 

@@ -109,7 +109,7 @@ class Nats(Cluster):
 
 
 class Rabbit(Cluster):
-    kind, fields = servers.Rabbit, ({"queue_type": "quorum", "prefetch_count": 1000}, {"queue_type": "quorum"})
+    kind, fields = servers.Rabbit, ({"queue_type": "quorum", "max_in_flight": 1000}, {"queue_type": "quorum"})
 
     def configuration(self, number):
         return ""

@@ -44,7 +44,7 @@ class Queues(bridging.Destinations):
                  "amqp.expiration", "mqtt.payload_format", f"{self.server.type}.header."]
         rows = [{name: value} for name in names for value in ("", " ", "all", "-1", "a\r\nb", "\0", "\uffff", "+/#", "a/" * 300, "v" * 70000)]
         self.append(json.dumps({"message_id": n + 1, "payload": str(n), "metadata": row}) for n, row in enumerate(rows))
-        dead = self.dead_letters(self.drain(file("in", format="text"), target))
+        dead = self.dead_letters(self.drain(file("in", format="envelope_text"), target))
         self.assertEqual([one["error"] for one in dead if "header size exceeds" not in one["error"]], [])  # 64 KiB in JetStream
         got = self.received(source)
         self.assertEqual((len(got), len(set(got))), (len(rows) - len(dead),) * 2)
@@ -53,7 +53,7 @@ class Queues(bridging.Destinations):
         source, target = self.prepare()
         addresses = ["", "nobody", "a b", "a/" * 300, "amq.rabbitmq.reply-to.x.y", "$JS.API.STREAM.DELETE." + self.name]
         self.append(json.dumps({"message_id": n + 1, "payload": "x", "metadata": {"reply_to": to}}) for n, to in enumerate(addresses))
-        self.drain(file("in", format="text"), target)
+        self.drain(file("in", format="envelope_text"), target)
         running = self.host(r=route(source, {"response": {}}))
         self.assertTrue(running.wait_for('a reply to topic "nobody" is dropped' if self.server.type == "kafka" else "a reply was dropped"))
         self.until(lambda: self.status(running)["replied"] == len(addresses))
@@ -65,7 +65,7 @@ class Queues(bridging.Destinations):
         self.send(numbers(10000), target)
         for _ in range(4):
             before = len(self.lines())
-            running = self.host(r=route(source, file("out") | {"middlewares": [{"delay": {"delay_ms": 50}}]}, batch_size=20))
+            running = self.host(r=route(source, file("out") | {"steps": [{"delay": {"delay": "50ms"}}]}, batch_size=20))
             self.until(lambda: len(self.lines()) > before)
             self.stop(running)
         self.assertLess(len(self.lines()), 10000)
@@ -130,7 +130,7 @@ class Queues(bridging.Destinations):
 
     def test_C016_a_stop_with_the_broker_down_ends_and_loses_nothing(self):
         source, target = self.prepare()
-        running = self.until_state(self.host(r=route(self.append([]), target, shutdown_timeout_ms=10000 if LONG else 3000)))
+        running = self.until_state(self.host(r=route(self.append([]), target, shutdown_timeout="10s" if LONG else "3s")))
         with self.server.down():
             self.append(numbers(100))
             self.until(lambda: self.status(running)["in_flight"] == 100)
@@ -147,19 +147,19 @@ class Contract(Queues, bridging.Maintenance):
 
     def test_C106_answers_reach_their_caller_and_late_ones_nobody(self):
         def responder(number, condition, *more):
-            return route(self.subscriber(number) | {"middlewares": [{"filter": condition}]},
-                         {"response": {}, "middlewares": [{"transform": {"expression": "{echo: n}"}}, *more]})
+            return route(self.subscriber(number) | {"steps": [{"filter": condition}]},
+                         {"response": {}, "steps": [*more, {"transform": {"expression": "{echo: n}"}}]})
 
         self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
         responders = self.host(once=responder(1, "n % 10 > 1"), twice=responder(2, "n % 10 > 7"),
-                               late=responder(3, "n == 1", {"delay": {"delay_ms": 4000}}))
+                               late=responder(3, "n == 1", {"delay": {"delay": "4s"}}))
         for name in ("once", "twice", "late"):
             self.until_state(responders, name=name)
         self.until_subscribed(responders, ("once", "twice", "late"))
         self.append(json.dumps({"message_id": n + 1, "payload": f'{{"n":{n}}}', "metadata": {"correlation_id": f"c{n % 2}"}}) for n in range(100))
-        ask = {"to": self.asker(request_reply=True, request_timeout_ms=3000), "forward_to": file("out", format="text")}
-        asker = self.host(r=route(file("in", format="text"), {"request": ask}, batch_size=1, send_window=100))
-        self.assertTrue(asker.wait_for("dropped a response that arrived after request_timeout_ms"))
+        ask = {"to": self.asker(request_reply=True, request_timeout="3s"), "on_error": "pass", "forward_to": file("out", format="envelope_text")}
+        asker = self.host(r=route(file("in", format="envelope_text"), {"request": ask}, batch_size=1, send_window=100))
+        self.assertTrue(asker.wait_for("dropped a response that arrived after request_timeout"))
         self.until(lambda: len(self.lines()) == 100)
         self.stop(asker)
         self.assertEqual(asker.ledgers()["r"]["counts"], {"answers_late": 1, "answers_repeated": 20})
@@ -171,17 +171,17 @@ class Contract(Queues, bridging.Maintenance):
     def test_E02_a_request_that_times_out_uses_up_its_attempts(self):
         self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
         self.until_subscribed(self.until_state(self.host(r=route(self.subscriber(1), file("asked")))), ["r"])
-        middlewares = [{"retry": {"max_attempts": 2}}, {"dlq": {"endpoint": file("dead")}}]
-        self.send(["x"], self.asker(request_reply=True, request_timeout_ms=300) | {"middlewares": middlewares})
+        steps = [{"dlq": {"endpoint": file("dead")}}, {"retry": {"max_attempts": 2}}]
+        self.send(["x"], self.asker(request_reply=True, request_timeout="300ms") | {"steps": steps})
         self.until(lambda: len(self.lines("asked")) >= 2)
         self.assertEqual((self.lines("asked"), self.lines("dead")), (["x", "x"], ["x"]))
 
     def test_Q05_Q12_an_unanswered_request_is_a_dead_letter_and_an_unwanted_reply_is_no_warning(self):
         self.assertEqual(self.check({"static": "x"}, self.asker(), "--connect").returncode, 0)
-        responder = self.host(r=route(self.subscriber(1) | {"middlewares": [{"filter": "n == 1"}]}, {"response": {}}))
+        responder = self.host(r=route(self.subscriber(1) | {"steps": [{"filter": "n == 1"}]}, {"response": {}}))
         self.until_subscribed(self.until_state(responder), ["r"])
         self.send(['{"n":1}'], self.asker())
-        asker = self.send(['{"n":2}'], self.asker(request_reply=True, request_timeout_ms=300, on_no_response="fail"))
+        asker = self.send(['{"n":2}'], self.asker(request_reply=True, request_timeout="300ms"))
         self.assertEqual([letter["error"] for letter in self.dead_letters(asker)], ["no response within 300 ms"])
         self.until(lambda: self.status(responder)["replied"] == 1)
         self.stop(responder)
@@ -212,8 +212,8 @@ class Contract(Queues, bridging.Maintenance):
                 ({"tls": tls | {"ca_file": None}}, "(?i)verif|certificate"),
                 ({"url": server.url("127.0.0.1")}, "(?i)verif|mismatch"),
                 ({"tls": tls | {"ca_file": "nowhere.pem"}}, "cannot read 'nowhere.pem'"),
-                ({"tls": {"ca_file": tls["ca_file"]}, "connect_timeout_ms": 1000}, f"localhost:{server.front}"),
-                ({"url": server.url(port=1), "connect_timeout_ms": 500}, "127.0.0.1:1")]
+                ({"tls": {"ca_file": tls["ca_file"]}, "connect_timeout": "1s"}, f"localhost:{server.front}"),
+                ({"url": server.url(port=1), "connect_timeout": "500ms"}, "127.0.0.1:1")]
         said = ""
         for fields, error in rows:
             with self.subTest(fields):

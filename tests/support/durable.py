@@ -23,8 +23,8 @@ class Queue:
         with contextlib.closing(running):
             return lags[-1]
 
-    def copy(self, source, target):
-        done = self.bridge("copy", source, target, "--drain")
+    def transfer(self, source, target):
+        done = self.bridge("transfer", source, target, "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout.splitlines()
 
@@ -32,8 +32,8 @@ class Queue:
         self.assertRegex(self.drain(source, target, code=1, **more).text, pattern)
 
     def send_envelopes(self, rows, target):
-        self.append((json.dumps({"message_id": n + 1} | row) for n, row in enumerate(rows)), "envelopes")
-        return self.drain(file("envelopes", format="text", mode="group_subscribe", group_id="g"), target)
+        source = self.append((json.dumps({"message_id": n + 1} | row) for n, row in enumerate(rows)), "envelopes")
+        return self.drain({"file": source["file"] | {"format": "envelope_text"}}, target)
 
     def errors(self, running):
         return [letter["error"] for letter in self.dead_letters(running)]
@@ -46,10 +46,8 @@ class FastQueue(Queue):
 class Served(FastQueue):
     """For a server with a socket."""
 
-    timeout_option = None
-
     def through(self, front, side):
-        return getattr(self.server, side)(self.name, url=self.server.url(port=front.port), **{self.timeout_option: 1000})
+        return getattr(self.server, side)(self.name, url=self.server.url(port=front.port), request_timeout="1s")
 
     def test_a_server_that_falls_silent_is_left_and_nothing_is_lost(self):
         self.prepare()
@@ -95,7 +93,7 @@ class Database(Served, bridging.Destinations):
 
     def test_the_store_keeps_keys_between_runs(self):
         deduplicated = file("in") | {
-            "middlewares": [{"deduplication": {"store": self.server.url(), "key": "${message:payload}", "ttl_seconds": 600}}]
+            "steps": [{"deduplication": {"store": self.server.url(), "key": "${message:payload}", "ttl": "10m"}}]
         }
         for count in (1500, 2000):
             self.write("in", "".join(f"{n}\n{n}\n" for n in range(count)))

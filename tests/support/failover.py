@@ -11,7 +11,6 @@ import time
 import bridge
 import operations
 import servers
-from operations import copying
 from proxy import Proxy
 from routes import file, numbers, route
 
@@ -100,8 +99,8 @@ class Case(operations.Case):
     def assert_failover(self, times):
         nats, batch = self.enterContext(servers.Nats()), 20
         source, target = self.prepare(server=nats)
-        paced = operations.with_middlewares(target, {"limiter": {"messages_per_second": 500}})
-        self.write("feed.json", json.dumps({"feed": route(copying()["input"], paced, batch_size=10)}))
+        paced = target | {"steps": [{"limiter": {"messages_per_second": 500}}]}
+        self.write("feed.json", json.dumps({"routes": {"feed": route(self.append([]), paced, batch_size=10)}}))
         self.launch("feed.json")
         hosts = [self.add_host(name, route(source, file(f"{name}.out"), batch_size=batch)) for name in "abc"]
         sent = 0

@@ -21,11 +21,11 @@ def numbers(count, first=0):
 
 
 def file(path, **more):
-    return {"file": {"path": str(path), "format": "raw"} | more}
+    return {"file": {"path": str(path), "format": "lines"} | more}
 
 
 def route(source, target, **more):
-    return {"input": source, "output": target, "reconnect_interval_ms": 1000} | more
+    return {"input": source, "output": {"null": {}} if target is None else target, "reconnect_interval": "1s"} | more
 
 
 class Case(bridge.Case):
@@ -53,7 +53,7 @@ class Case(bridge.Case):
         self.assertEqual(running.end(), code, running.text)
 
     def check(self, source, target, *options):
-        return self.bridge("check", self.write("check.json", json.dumps({"r": route(source, target)}).replace("$", "$$")), *options)
+        return self.bridge("check", self.write("check.json", json.dumps({"routes": {"r": route(source, target)}}).replace("$", "$$")), *options)
 
     def prepare(self, name=None, server=None):
         """The input and the output of a queue that keeps what is sent to it from now on."""
@@ -64,18 +64,18 @@ class Case(bridge.Case):
         return server.input(name), server.output(name)
 
     def append(self, lines, name="in"):
-        """An input that goes on where it was."""
+        """An input that goes on where it was, although each host has a state directory of its own."""
         with open(self.folder / name, "a") as to:
             to.writelines(f"{line}\n" for line in lines)
-        return file(name, mode="group_subscribe", group_id="g")
+        return file(name, group="g", position_in_state_dir=False)
 
     def send(self, lines, target, **more):
         return self.drain(self.append(lines, "sent"), target, **more)
 
-    def received(self, source, form="raw", **options):
+    def received(self, source, form="lines", **options):
         self.write("received", "")
         self.drain(source, file("received", format=form), **options)
-        return self.lines("received") if form == "raw" else [json.loads(line) for line in self.lines("received")]
+        return self.lines("received") if form == "lines" else [json.loads(line) for line in self.lines("received")]
 
     def lines(self, *names):
         paths = [self.folder / name for name in names or ["out"]]

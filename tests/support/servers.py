@@ -146,7 +146,7 @@ class Kafka(Server):
         return f"{host}:{port or self.front}"
 
     def queue(self, name):
-        return {"topic": name, "group_id": name}, {"topic": name, "partitions": 4}
+        return {"topic": name, "group": name}, {"topic": name, "partitions": 4}
 
     def fronted(self):
         return f"advertised.listeners=PLAINTEXT://127.0.0.1:{self.front}\n"
@@ -186,7 +186,7 @@ class Nats(Server):
 
     def queue(self, name):
         both = {"stream": name, "subject": f"{name}.all", "stream_max_messages": -1, "stream_max_bytes": -1}
-        return both | {"ack_wait_ms": 3000}, both
+        return both | {"ack_wait": "3s"}, both
 
     def secured(self):
         self.front = self.port
@@ -248,7 +248,7 @@ class MongoDb(Server):
 
     def queue(self, name):
         both = {"database": "d", "collection": name}
-        return both | {"consume": "delete", "lease_seconds": 3}, both
+        return both | {"consume": "delete", "lease": "3s"}, both | {"format": "envelope"}
 
     def secured(self):
         self.front, self.environ["MQB_MONGODB_ALONE"] = self.port, "1"
@@ -269,8 +269,7 @@ class MongoDb(Server):
 
 class MongoDbChanges(MongoDb):
     def queue(self, name):
-        both = super().queue(name)[1]
-        return both | {"consume": "capture_new", "cursor_id": "c"}, both
+        return {"database": "d", "collection": name, "start": "latest"}, super().queue(name)[1]
 
 
 class QueueManager(Server):
@@ -298,7 +297,8 @@ class QueueManager(Server):
 
     def queue(self, name):
         self.sql("INSERT OR IGNORE INTO queues (name) VALUES (?)", name)
-        return ({"queue_manager": "QM1", "channel": "APP.SVRCONN", "queue": name, "wait_timeout_ms": 100},) * 2
+        both = {"queue_manager": "QM1", "channel": "APP.SVRCONN", "queue": name, "wait_timeout": "100ms"}
+        return both, both | {"target": "mq"}
 
 
 class ZeroMq(Server):

@@ -5,6 +5,7 @@ import os
 import socket
 import struct
 import subprocess
+import textwrap
 
 import bridge
 
@@ -15,7 +16,7 @@ LANES = 4
 # shape -> factory; what an input has besides its shape
 INPUTS = {
     "message": ("shape", ""), "prefix": ("shape", ""), "gated": ("shape", ", max_unsettled_messages: 700"), "replying": ("shape", ""),
-    "batch": ("shape_blocking", ""), "lease": ("shape_blocking", ", lease_ms: 5000"),
+    "batch": ("shape_blocking", ""), "lease": ("shape_blocking", ", lease: 5s"),
 }
 OUTPUTS = {"plain": "shape_blocking", "one_at_a_time": "shape_blocking", "pipelined": "shape", "ordered": "shape", "idempotent": "shape"}
 ORDERED = ("plain", "one_at_a_time", "ordered")  # what they promise
@@ -80,10 +81,14 @@ class Case(bridge.Case):
 {source}_to_{sink}:
   exit_on_empty: true
   batch_size: {batch_size}
-  reconnect_interval_ms: 20
+  reconnect_interval: 20ms
   input: {{{factory}: {{socket: {self.broker.path}, queue: in-{number}, shape: {source}, lanes: {LANES}{options}}}}}
   output: {{{OUTPUTS[sink]}: {{socket: {self.broker.path}, queue: out-{number}, shape: {sink}, lanes: {LANES}{answers}}}}}
 """
+
+    def write_routes(self, text, name="routes.yaml"):
+        """The route file for results of `route`."""
+        return self.write(name, "routes:\n" + textwrap.indent(text, "  "))
 
     def assert_source_is_empty(self, number, count):
         at_source = self.broker.summary(f"in-{number}")

@@ -1,22 +1,22 @@
-"""The base of the tests that run one route of a broker or a web endpoint in a given edition."""
+"""The base of the tests that run one route of a broker or a web endpoint and check its options."""
 
 import json
 
-import editions
+import resolving
 import web
 
-LINES = {"file": {"path": "out", "format": "raw"}}
+LINES = {"file": {"path": "out", "format": "lines"}}
 
 
 class Case(web.Case):
-    def write_routes(self, routes, edition=2):
-        return self.write("routes.json", json.dumps(({"edition": 2} if edition == 2 else {}) | {"routes": routes}, indent=2))
+    def write_routes(self, routes):
+        return self.write("routes.json", json.dumps({"routes": routes}, indent=2))
 
-    def write_route(self, source, target=LINES, edition=2, **more):
-        return self.write_routes({self.name: {"input": source, "output": target} | more}, edition)
+    def write_route(self, source, target=LINES, **more):
+        return self.write_routes({self.name: {"input": source, "output": target} | more})
 
     def source_of(self, *lines):
-        return {"file": {"path": str(self.write("in", "".join(line + "\n" for line in lines))), "format": "raw", "resume": False}}
+        return {"file": {"path": str(self.write("in", "".join(line + "\n" for line in lines))), "format": "lines", "resume": False}}
 
     def run_file(self, path, *options):
         running = self.start("run", path, "--state-dir", "state", *options)
@@ -33,7 +33,7 @@ class Case(web.Case):
 
     def assert_options(self, path, side, expected):
         """None stands for an option that is not set."""
-        options = editions.resolved(self, path)["routes"][self.name][side]["options"]
+        options = resolving.resolved(self, path)["routes"][self.name][side]["options"]
         self.assertEqual({name: options.get(name) for name in expected}, expected)
 
     def assert_cases(self, type, common, cases):
@@ -50,21 +50,3 @@ class Case(web.Case):
         result = self.bridge("check", "--strict", path)
         self.assertIn(text, result.stdout + result.stderr)
         self.assertNotEqual(result.returncode, 0)
-
-    def assert_upgrades(self, type, common, cases):
-        for side, options in cases:
-            with self.subTest(side=side, options=options):
-                path = self.write_endpoint(side, {type: common | options}, edition=1)
-                editions.upgrade(self, path)
-
-    def assert_resumes_after_upgrade(self, source, send):
-        """Returns the logs of the first and the last run."""
-        path = self.write_route(source, edition=1)
-        first = self.drain_file(path)
-        send("before")
-        self.drain_file(path)
-        send("after")
-        editions.upgrade(self, path)
-        last = self.drain_file(path)
-        self.assertEqual(self.lines(), ["before", "after"])
-        return first.text, last.text
