@@ -182,8 +182,6 @@ add_library(mqb_builtins STATIC
     middlewares/id.cpp
     middlewares/loop_guards.cpp
     middlewares/metadata.cpp
-    middlewares/metrics.cpp
-    middlewares/parallel.cpp
     middlewares/pacing/delay.cpp
     middlewares/pacing/limited_consumer.cpp
     middlewares/pacing/limited_publisher.cpp

@@ -7,7 +7,6 @@
 #include "core/middlewares/id.hpp"
 #include "core/middlewares/loop_guards.hpp"
 #include "core/middlewares/metadata.hpp"
-#include "core/middlewares/metrics.hpp"
 #include "core/middlewares/pacing/delay.hpp"
 #include "core/middlewares/pacing/limiter.hpp"
 #include "core/middlewares/random_panic.hpp"
@@ -35,7 +34,6 @@ void add_builtin(CustomMiddlewareFactory& middlewares) {
     middlewares.add("limiter", std::make_shared<limiter_factory>());
     middlewares.add("delay", std::make_shared<delay_factory>());
     middlewares.add("buffer", std::make_shared<buffer_factory>());
-    middlewares.add("metrics", std::make_shared<metrics_factory>());
     middlewares.add("random_panic", std::make_shared<random_panic_factory>());
     middlewares.add("timeout", std::make_shared<timeout_factory>());
 #ifndef MQB_QUICK_START

@@ -22,15 +22,12 @@ std::string_view dlq_factory::schema() const noexcept {
     "summary": "Sends failed messages to another endpoint; list it above `retry`.",
     "common": ["endpoint"],
     "examples": [{"options": {"endpoint": {"file": {"path": "failed.jsonl"}}}}],
-    "rules": [
-      {"option": "keep_order", "value": true, "when": "'overwrites_keys' in route.output and not route.ordered"},
-      {"edition": 2, "option": "keep_order", "value": true, "when": "route.ordered", "effect": "messages are sent in batches, and later ones do not wait for a dead letter"}
-    ]
+    "rules": [{"option": "keep_order", "value": true, "when": "route.ordered or 'overwrites_keys' in route.output"}]
   },
   "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a `retry` step nearer to the output has used up its attempts. In `steps`, list `dlq` above `retry`.",
   "properties": {
     "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."},
-    "keep_order": {"type": "boolean", "default": false, "description": "Keeps retried messages in order if the output does. The route then waits while `endpoint` fails. In an ordered route, edition 2 turns it on. In other routes, it is on if the output overwrites keys."}
+    "keep_order": {"type": "boolean", "default": false, "description": "Keeps retried messages in order if the output does. The route then waits while `endpoint` fails. It is on in an ordered route, and if the output overwrites keys."}
   },
   "required": ["endpoint"],
   "additionalProperties": false

@@ -12,8 +12,8 @@ namespace {
 result<std::uint64_t> limit_of(std::string_view config) {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
-    const auto ms = fields->number("timeout_ms");
-    if (!ms || *ms < 1 || *ms > 1e12) return failure{status::bad_config, "timeout_ms: must be a number of milliseconds, at least 1"};
+    const auto ms = fields->number("timeout");
+    if (!ms || *ms < 1 || *ms > 1e12) return failure{status::bad_config, "timeout: must be at least 1ms"};
     return static_cast<std::uint64_t>(*ms * 1e6);
 }
 
@@ -32,9 +32,9 @@ std::string_view timeout_factory::schema() const noexcept {
   },
   "description": "Cancels a send that does not complete in time, and reports a retryable failure for its messages.",
   "properties": {
-    "timeout_ms": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "The time limit for each send, in milliseconds."}
+    "timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 1, "maximum": 1000000000, "description": "The time limit for each send."}
   },
-  "required": ["timeout_ms"],
+  "required": ["timeout"],
   "additionalProperties": false
 })";
 }

@@ -284,12 +284,12 @@ TEST_CASE("the order is not promised any more, and as many sends as before may b
     constexpr auto promised = [](const promises& p) { return p.flags; };
     promises inner;
     inner.flags = promises::ordered | promises::ordered_retry | promises::transactional | promises::idempotent | promises::responds;
-    const auto out = factory.promise(R"({"timeout_ms": 5})", publisher_side, inner);
+    const auto out = factory.promise(R"({"timeout": 5})", publisher_side, inner);
     REQUIRE(out.has_value());
     CHECK(promised(*out) == (promises::concurrent | promises::idempotent | promises::responds));
     inner.flags = promises::ordered;
-    CHECK(promised(*factory.promise(R"({"timeout_ms": 5})", publisher_side, inner)) == 0);
+    CHECK(promised(*factory.promise(R"({"timeout": 5})", publisher_side, inner)) == 0);
     CHECK(factory.sides() == publisher_side);
-    for (const char* wrong : {R"({"timeout_ms": 0})", "{}", R"({"timeout_ms": -1})", "[]"})
+    for (const char* wrong : {R"({"timeout": 0})", "{}", R"({"timeout": -1})", "[]"})
         CHECK(factory.promise(wrong, publisher_side, inner).error().what == status::bad_config);
 }

@@ -79,6 +79,7 @@ std::optional<std::uint64_t> declared_duration_ms(const endpoint_definition& end
     const boost::json::value options = lenient::parse(endpoint.config);
     const boost::json::value& value = lenient::member(options, name);
     if (!value.is_int64()) return longest;
+    // A duration arrives in milliseconds. Only a released plugin has an integer that counts seconds.
     return value.get_int64() * (name.ends_with("_seconds") ? 1000 : 1);
 }
 

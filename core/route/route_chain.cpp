@@ -223,7 +223,7 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
         if (!middleware) co_return no_such("middleware", next->type, next->path);
         if (which == consumer_side && depth != 0 && middleware->stands_next_to_source())
             co_return failure{status::bad_config, next->path + ": \"" + next->type +
-                                                      "\" must be next to the source: make it the last entry of the middlewares list"};
+                                                      "\" must be next to the source: make it the first step of the input"};
         if (middleware->injects_faults(next->config) && !parts.definition.allows_faults)
             co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" injects faults, which the route does not allow"};
         const step_parts whole = parts_of_step(*next, e.middlewares);

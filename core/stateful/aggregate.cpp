@@ -35,7 +35,7 @@ aggregate_rules aggregate_rules_of(std::string_view config, std::vector<failure>
         out.entries.push_back(aggregate_entry_of(part, taken));
     out.time = all.path_at("time");
     const std::string_view on_error = all.text("on_error", {});
-    out.at_failure = on_error == "skip" ? verdict::goes_on : on_error == "drop" ? verdict::discarded : verdict::refused;
+    out.at_failure = on_error == "pass" ? verdict::goes_on : on_error == "drop" ? verdict::discarded : verdict::refused;
     out.has_store = all.nests("store");
     out.is_read_only = all.truth("read_only", false);
     out.is_only_writer = all.text("consistency", {}) == "single_writer";
@@ -63,8 +63,7 @@ std::string_view aggregate_factory::schema() const noexcept {
   "x-mqb-surface": {
     "summary": "Adds running totals for each key to the messages.",
     "common": ["key", "into", "fields", "store", "on_error"],
-    "examples": [{"options": {"key": "${payload:customer}", "into": "totals", "fields": {"spent": "sum(amount)"}, "store": "./totals"}}],
-    "names": [{"name": "on_error", "option": "on_error", "values": {"pass": "skip"}, "description": "Sets what happens when a message cannot be aggregated. `fail` makes it a permanent failure, `drop` discards it, and `pass` forwards it without the result of the failing entry."}]
+    "examples": [{"options": {"key": "${payload:customer}", "into": "totals", "fields": {"spent": "sum(amount)"}, "store": "./totals"}}]
   },
   "description": "Keeps a running state per key, updates it with each message and writes the result into the payload.",
   "properties": {)json" + entry + R"(,
@@ -75,7 +74,7 @@ std::string_view aggregate_factory::schema() const noexcept {
     "max_keys": {"type": "integer", "minimum": 0, "maximum": 1e15, "default": 1000000, "description": "The maximum number of states in memory, or 0 for no limit. Without a store, evicted states are lost."},
     "max_bytes": {"x-mqb-size": true, "type": "integer", "minimum": 1, "maximum": 1e15, "default": 536870912, "description": "The maximum size of the states in memory, in bytes. Without a store, evicted states are lost."},
     "time": {"type": "string", "description": "The payload field with the event time for `fields`, as Unix seconds, Unix milliseconds or RFC 3339. If unset, the current time is used."},
-    "on_error": {"type": "string", "enum": ["fail", "drop", "skip"], "default": "fail", "description": "Sets what happens when a message cannot be aggregated. `fail` makes it a permanent failure, `drop` discards it, and `skip` passes it on without the result of the failing entry."},
+    "on_error": {"type": "string", "enum": ["fail", "drop", "pass"], "default": "fail", "description": "Sets what happens when a message cannot be aggregated. `fail` makes it a permanent failure, `drop` discards it, and `pass` forwards it without the result of the failing entry."},
     "read_only": {"type": "boolean", "default": false, "description": "Adds the results to messages without updating the store."}
   },
   "additionalProperties": false

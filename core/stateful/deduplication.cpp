@@ -16,11 +16,11 @@ std::string_view deduplication_factory::schema() const noexcept {
   "description": "Passes one message per key and drops duplicates. A key is recorded only after the output has accepted its message.",
   "properties": {
     "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "The store for the keys: a directory path or a store URL (see docs/stores.md)."},
-    "ttl_seconds": {"type": "integer", "minimum": 1, "maximum": 4000000000, "description": "How long a key is remembered after its message was delivered, in seconds."},
+    "ttl": {"type": "string", "x-mqb-duration": 1000, "minimum": 1000, "maximum": 4000000000000, "description": "How long a key is remembered after its message was delivered."},
     "key": {"type": "string", "x-mqb-template": true, "description": "A template that gives the deduplication key. If it is unset, or a value that it uses is missing, the message id is the key."},
     "replay_response": {"type": "boolean", "default": false, "description": "Replies to a duplicate request with the stored reply to the first one."}
   },
-  "required": ["store", "ttl_seconds"],
+  "required": ["store", "ttl"],
   "additionalProperties": false
 })";
 }
@@ -47,7 +47,7 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> deduplication_factory:
                                                                                       consumer& inner) {
     std::vector<failure> none;
     const config_part all{config, none};
-    const deduplication_consumer::rules how{all.key_template(), all.count("ttl_seconds") * 1'000'000'000,
+    const deduplication_consumer::rules how{all.key_template(), all.count("ttl") * 1'000'000,
                                             all.truth("replay_response", false) && (context.inner.dispositions & bit(disposition::reply))};
     attachments with;
     auto making = with.make_store(context, "/store");

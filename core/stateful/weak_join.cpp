@@ -13,7 +13,7 @@ join_rules join_rules_of(std::string_view config) {
             .branch_by = std::string{all.text("branch_by", {})},
             .required = all.texts("required"),
             .expected = all.count("expected_count"),
-            .timeout_ns = all.count("timeout_ms") * 1'000'000,
+            .timeout_ns = all.count("timeout") * 1'000'000,
             .discards = all.text("on_timeout", {}) == "discard",
             .acks_early = all.text("ack", {}) == "on_receive"};
 }
@@ -33,13 +33,13 @@ std::string_view weak_join_factory::schema() const noexcept {
   "properties": {
     "group_by": {"type": "string", "minLength": 1, "description": "The metadata key to group by. Messages without it form the group `default`."},
     "expected_count": {"type": "integer", "minimum": 1, "maximum": 1000000, "description": "The number of messages, or of branches with `branch_by`, that completes a group."},
-    "timeout_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long a group stays open after its first message, in milliseconds."},
+    "timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "How long a group stays open after its first message."},
     "branch_by": {"type": "string", "minLength": 1, "description": "The metadata key that names the branch of a message. If set, the result is an object with one payload per branch instead of a list."},
     "required": {"type": "array", "items": {"type": "string"}, "description": "The branches that must be present to complete a group. Overrides `expected_count` and requires `branch_by`."},
     "on_timeout": {"type": "string", "enum": ["fire", "discard"], "default": "fire", "description": "Sets what happens to a group that is incomplete at its timeout. `fire` emits it and `discard` drops it."},
     "ack": {"type": "string", "enum": ["on_join", "on_receive"], "default": "on_join", "description": "Sets when the members of a group are acknowledged. `on_join` waits until the joined message is settled. `on_receive` acknowledges on arrival, which makes the route at-most-once."}
   },
-  "required": ["group_by", "expected_count", "timeout_ms"],
+  "required": ["group_by", "expected_count", "timeout"],
   "additionalProperties": false
 })";
 }

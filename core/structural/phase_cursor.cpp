@@ -23,7 +23,7 @@ result<std::size_t> phase_cursor::phase_of(const std::string& mark, std::size_t 
     const std::string was{read.ptr + 1, mark.data() + mark.size()};
     if (was != types || phase >= count)
         return failure{status::bad_config, name + " was saved by a sequence of " + was + ", but this sequence reads " + types +
-                                               ": use a different " + id_option + ", or " + remedy};
+                                               ": use a different group, or " + remedy};
     return phase;
 }
 

@@ -15,7 +15,6 @@ struct phase_cursor {
     std::string store;
     std::string id;
     std::string types;
-    std::string id_option = "cursor_id";  // as the route file names it
 
     // The phase to begin with. Fails where the mark is of another list of endpoints, or is none, and for what the store says.
     [[nodiscard]] result<std::size_t> load(std::size_t count) const;

@@ -21,7 +21,7 @@ std::string_view reader_factory::schema() const noexcept {
   },
   "description": "Responds to each request with the next message read from the given input endpoint.",
   "properties": {
-    "wait_ms": {"type": "integer", "minimum": 1, "maximum": 1000000000, "description": "How long a request waits for a message before it gets an empty response. If unset, it waits without limit."},
+    "wait": {"type": "string", "x-mqb-duration": 1, "minimum": 1, "maximum": 1000000000, "description": "How long a request waits for a message before it gets an empty response. If unset, it waits without limit."},
     "empty_status": {"type": "integer", "minimum": 200, "maximum": 599, "x-mqb-implied-default": 204, "description": "The status of an empty response, in the metadata `http_status_code`."}
   }
 })";
@@ -29,7 +29,7 @@ std::string_view reader_factory::schema() const noexcept {
 
 result<promises> reader_factory::promise(std::string_view config, side) const {
     const auto options = config_fields::read(config);
-    if (options && options->has("empty_status") && !options->has("wait_ms"))
+    if (options && options->has("empty_status") && !options->has("wait"))
         return failure{status::bad_config, "empty_status: has no effect without `wait`"};
     promises out;
     out.flags = promises::responds | promises::ordered | promises::concurrent;
@@ -57,7 +57,7 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> reader_factory::make_
     how.path = context.nested->path(wrapped);
     how.can_reject = (promised->dispositions & bit(disposition::reject)) != 0;
     if (const auto options = config_fields::read(config)) {
-        how.wait_ns = options->count("wait_ms") * 1'000'000;
+        how.wait_ns = options->count("wait") * 1'000'000;
         if (options->has("empty_status")) how.empty_status = std::to_string(options->count("empty_status"));
     }
     if (context.byte_budget != 0) how.most_bytes = context.byte_budget;

@@ -14,12 +14,12 @@ namespace {
 
 constexpr std::string_view asked = "/to", next = "/forward_to";
 
-bool fails_itself(std::string_view config) {
+bool passes_failures(std::string_view config) {
     boost::system::error_code failed;
     const boost::json::value value = boost::json::parse({config.data(), config.size()}, failed);
     if (failed || !value.is_object()) return false;
     const boost::json::value* rule = value.get_object().if_contains("on_error");
-    return rule && rule->is_string() && rule->get_string() == "fail";
+    return rule && rule->is_string() && rule->get_string() == "pass";
 }
 
 // Of both: what is asked, and what gets its answers.
@@ -55,15 +55,13 @@ std::string_view request_factory::schema() const noexcept {
   "x-mqb-surface": {
     "summary": "Sends requests to one endpoint, and the responses to another.",
     "common": ["to", "forward_to", "on_error"],
-    "examples": [{"options": {"to": {"http": {"url": "http://localhost:8080/quotes"}}, "forward_to": {"file": {"path": "quotes.jsonl"}}}}],
-    "names": [{"name": "on_error", "option": "on_error", "values": {"pass": "forward"}, "description": "Sets what happens when a request fails. `fail` applies the route's error policy. `pass` sends the original message to `forward_to`, with the error in the metadata `mqb.request.error`."}],
-    "rules": [{"edition": 2, "option": "on_error", "value": "fail", "effect": "a failed request is retried or dead-lettered, not forwarded as a result"}]
+    "examples": [{"options": {"to": {"http": {"url": "http://localhost:8080/quotes"}}, "forward_to": {"file": {"path": "quotes.jsonl"}}}}]
   },
   "description": "Sends each message as a request to one endpoint and forwards the response to another.",
   "properties": {
     "to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the requests. It must return responses unless `forward_to` is null."},
     "forward_to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the responses, each with the id of its request. `null` discards them."},
-    "on_error": {"type": "string", "enum": ["forward", "fail"], "default": "forward", "description": "Sets what happens when a request fails. `forward` sends the original message to `forward_to` with the error in the metadata key `mqb.request.error`. `fail` applies the route's error policy."}
+    "on_error": {"type": "string", "enum": ["fail", "pass"], "default": "fail", "description": "Sets what happens when a request fails. `fail` applies the route's error policy. `pass` sends the original message to `forward_to`, with the error in the metadata `mqb.request.error`."}
   },
   "required": ["to", "forward_to"],
   "additionalProperties": false
@@ -96,7 +94,7 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> request_factory::make
     request_publisher::rules how;
     const bool only_replies = context.nested->type(next) == "response";  // each reply has a recipient of its own
     how.keeps_order = keep_order(*both) && (context.keeps_order || !only_replies);
-    how.forwards_failures = !fails_itself(config) && !both->forward_to.has(promises::responds);
+    how.forwards_failures = passes_failures(config) && !both->forward_to.has(promises::responds);
     how.discards_answers = context.nested->type(next) == "null";
     const std::vector<std::string> all = context.nested->all();
     auto making = make_branches(context);

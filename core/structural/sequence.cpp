@@ -18,7 +18,7 @@ namespace json = boost::json;
 
 struct settings {
     std::size_t endpoints = 0;
-    std::string cursor_id;  // empty: nothing is kept
+    std::string group;  // empty: nothing is kept
     std::string store;
     bool is_file = true;
 };
@@ -36,7 +36,7 @@ settings read(std::string_view config) {
     if (failed || !value.is_object()) return out;
     const json::object& all = value.get_object();
     if (const json::value* list = all.if_contains("endpoints"); list && list->is_array()) out.endpoints = list->get_array().size();
-    out.cursor_id = text_at(all, "cursor_id");
+    out.group = text_at(all, "group");
     out.store = text_at(all, "checkpoint_store");
     if (out.store.empty() && all.contains("checkpoint_store")) out.store = "its checkpoint_store", out.is_file = false;
     return out;
@@ -95,13 +95,13 @@ std::string_view sequence_factory::schema() const noexcept {
     "summary": "Reads several inputs in turn.",
     "common": ["endpoints", "group", "checkpoint_store"],
     "examples": [{"options": {"endpoints": [{"file": {"path": "history.jsonl"}}, {"file": {"path": "live.jsonl"}}]}}],
-    "rules": [{"option": "cursor_id", "when": "cursor_id != null and checkpoint_store != null", "position": "{name: cursor_id, source: checkpoint_store}"}]
+    "rules": [{"option": "group", "when": "group != null and checkpoint_store != null", "position": "{name: group, source: checkpoint_store}"}]
   },
   "description": "Reads several inputs in turn. Each is drained before the next starts, and the last is read for as long as the route runs.",
   "properties": {
     "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "The input endpoints, in the order in which they are read."},
-    "cursor_id": {"type": "string", "minLength": 1, "description": "The name of the checkpoint that records the current endpoint, so that a restart resumes with it. Requires `checkpoint_store`."},
-    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "x-mqb-warnings": [{"prefix": "file:", "local_state": true, "text": "the checkpoint is saved in a file"}], "description": "Where the checkpoint is saved: a store, or a file given as `file:///PATH`, which several sequences can share. Requires `cursor_id`."}
+    "group": {"type": "string", "minLength": 1, "description": "The name of the checkpoint that records the current endpoint, so that a restart resumes with it. Requires `checkpoint_store`."},
+    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "x-mqb-warnings": [{"prefix": "file:", "local_state": true, "text": "the checkpoint is saved in a file"}], "description": "Where the checkpoint is saved: a store, or a file given as `file:///PATH`, which several sequences can share. Requires `group`."}
   },
   "required": ["endpoints"],
   "additionalProperties": false
@@ -112,10 +112,10 @@ std::vector<failure> sequence_factory::mistakes(std::string_view config, side) c
     const settings s = read(config);
     std::vector<failure> out;
     if (s.endpoints == 0) out.push_back({status::bad_config, "needs at least one endpoint", {}, "/endpoints"});
-    if (!s.cursor_id.empty() && s.store.empty())
-        out.push_back({status::bad_config, "requires checkpoint_store, which sets where the checkpoint is saved", {}, "/cursor_id"});
-    if (s.cursor_id.empty() && !s.store.empty())
-        out.push_back({status::bad_config, "requires cursor_id, which names the checkpoint", {}, "/checkpoint_store"});
+    if (!s.group.empty() && s.store.empty())
+        out.push_back({status::bad_config, "requires checkpoint_store, which sets where the checkpoint is saved", {}, "/group"});
+    if (s.group.empty() && !s.store.empty())
+        out.push_back({status::bad_config, "requires group, which names the checkpoint", {}, "/checkpoint_store"});
     if (s.store.empty() || !s.is_file) return out;
     std::string fault = marks_ ? marks_->fault_of(s.store) : "checkpoint files are not supported in this host";
     if (!fault.empty()) out.push_back({status::bad_config, std::move(fault), {}, "/checkpoint_store"});
@@ -143,8 +143,7 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> sequence_factory::make
     if (!wrong.empty()) co_return wrong.front();
     if (!context.nested) co_return failure{status::bad_config, "needs at least one endpoint"};
     const settings s = read(config);
-    phase_cursor cursor{s.store.empty() || !s.is_file ? nullptr : marks_, s.store, s.cursor_id, {}};
-    if (context.edition >= 2) cursor.id_option = "group";
+    phase_cursor cursor{s.store.empty() || !s.is_file ? nullptr : marks_, s.store, s.group, {}};
     for (const std::string& where : context.nested->all()) cursor.types += (cursor.types.empty() ? "" : ",") + context.nested->type(where);
     const auto reached = cursor.load(context.nested->all().size());
     if (!reached) co_return reached.error();

@@ -230,7 +230,7 @@ TEST_CASE("a mark is of one list of endpoints") {
         const auto found = mine.load(2);
         REQUIRE_FALSE(found.has_value());
         CHECK(found.error().what == status::bad_config);
-        CHECK(found.error().text.find("use a different cursor_id, or run `mqbridge checkpoint reset") != std::string::npos);
+        CHECK(found.error().text.find("use a different group, or run `mqbridge checkpoint reset") != std::string::npos);
     }
     marks->all["sequence:s"] = "x";
     CHECK(mine.load(2).error().text ==

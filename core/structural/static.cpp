@@ -235,7 +235,7 @@ std::string_view static_factory::schema() const noexcept {
       {"side": "output", "options": {"body": "accepted"}}
     ],
     "shorthand": "body",
-    "rules": [{"edition": 2, "side": "output", "option": "raw", "value": true, "effect": "the body is sent as it is, not as a JSON string"}]
+    "rules": [{"side": "output", "option": "raw", "value": true}]
   },
   "description": "As an input, produces the same message repeatedly. As an output, responds with it. A plain string is shorthand for `body`.",
   "properties": {

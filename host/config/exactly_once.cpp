@@ -20,7 +20,7 @@ namespace {
 
 // These neither remember a message after it is settled nor send one twice, so an aborted transaction leaves no trace in them.
 constexpr auto replayable_builtins = std::to_array<std::string_view>(
-    {"buffer", "delay", "dlq", "echo_guard", "filter", "hop_limit", "id", "limiter", "metadata", "metrics", "random_panic", "transform"});
+    {"buffer", "delay", "dlq", "echo_guard", "filter", "hop_limit", "id", "limiter", "metadata", "random_panic", "transform"});
 
 std::string name_of(const auto& component) { return component.path + '.' + component.type; }
 

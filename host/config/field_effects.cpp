@@ -161,7 +161,7 @@ std::vector<field_effect> effects_of_transform(const node* options) {
         for (const entry& field : properties->entries) defaults.written.push_back(field.key);
         effects.push_back(std::move(defaults));
     }
-    if (value_at(options, "schema_file") || text_at(options, "on_error") == "pass_through") effects.emplace_back();
+    if (value_at(options, "schema_file") || text_at(options, "on_error") == "pass") effects.emplace_back();
     return effects;
 }
 

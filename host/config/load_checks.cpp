@@ -20,7 +20,7 @@ std::string step_with_store(const core::endpoint_definition& endpoint) {
 // A sequence does not promise keeps_position for its own checkpoint.
 std::string input_part_with_state(const core::endpoint_definition& input) {
     const boost::json::value options = core::lenient::parse(input.config);
-    if (input.type == "sequence" && !core::lenient::text(options, "cursor_id").empty()) return input.path + ".sequence";
+    if (input.type == "sequence" && !core::lenient::text(options, "group").empty()) return input.path + ".sequence";
     for (const core::nested_definition& part : input.nested)
         if (std::string path = input_part_with_state(part.endpoint); !path.empty()) return path;
     return step_with_store(input);

@@ -16,8 +16,8 @@ namespace {
 
 constexpr std::uint32_t messages = 60;
 constexpr answers all_answers[] = {answers::at_once, answers::by_mail, answers::from_thread, answers::mixed};
-const core::middleware_definition buffer{"buffer", R"({"max_messages": 10, "max_delay_ms": 1})", "buffer", {}};
-const core::middleware_definition at_once{"buffer", R"({"max_messages": 4, "max_delay_ms": 0})", "buffer", {}};
+const core::middleware_definition buffer{"buffer", R"({"max_messages": 10, "every": 1})", "buffer", {}};
+const core::middleware_definition at_once{"buffer", R"({"max_messages": 4, "every": 0})", "buffer", {}};
 const core::middleware_definition filter{"filtering", "{}", "filtering", {}};
 const core::middleware_definition later{"settling-later", "{}", "later", {}};
 
@@ -88,7 +88,7 @@ TEST_CASE("failures and lost connections below a buffer: nothing is lost, and th
 TEST_CASE("batches in work at once go through one buffer together") {
     for (answers how : all_answers) {
         auto r = make(source_named("lease", how), sink_named("pipelined", how), 5, {},
-                      {{"buffer", R"({"max_messages": 4, "max_delay_ms": 10000})", "buffer", {}}});
+                      {{"buffer", R"({"max_messages": 4, "every": 10000})", "buffer", {}}});
         r->definition.concurrency = 4;
         r->definition.has_one_stack = true;
         r->definition.batch_size = 1;
@@ -137,6 +137,6 @@ TEST_CASE("a buffer on an input that is not next to its source, or next to anoth
         CHECK(r->end().state == core::route_state::failed);
         CHECK(r->end().cause == (is_file
                                      ? "buffer: cannot be used on this input: it needs an in-process source, such as memory"
-                                     : "buffer: \"buffer\" must be next to the source: make it the last entry of the middlewares list"));
+                                     : "buffer: \"buffer\" must be next to the source: make it the first step of the input"));
     }
 }

@@ -30,7 +30,7 @@ std::unique_ptr<rig> make(const source_shape& from, const sink_shape& to, std::u
     r->definition.first_again = std::chrono::milliseconds{1};
     if (has_middleware)
         r->definition.output.middlewares = {
-            {"retry", R"({"max_attempts":3,"initial_interval_ms":1,"jitter":0})", "output.middlewares[0]", {}}};
+            {"retry", R"({"max_attempts":3,"initial_interval":1,"jitter":0})", "output.middlewares[0]", {}}};
     return r;
 }
 

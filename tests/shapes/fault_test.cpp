@@ -42,7 +42,7 @@ TEST_CASE("a fault that is for now, on either side, loses nothing, whatever stan
                         auto& r = *rigs.emplace_back(make(from, to, 3));
                         const auto broken = going_wrong(mode, 3, "fault");
                         if (is_output)
-                            r.definition.output.middlewares = {broken, {"retry", R"({"initial_interval_ms": 1})", "retry", {}}};
+                            r.definition.output.middlewares = {broken, {"retry", R"({"initial_interval": 1})", "retry", {}}};
                         else
                             r.definition.input.middlewares = {{"filtering", "{}", "filtering", {}}, broken};
                     }

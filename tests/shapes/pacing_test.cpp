@@ -19,7 +19,7 @@ constexpr std::uint32_t messages = 60;
 constexpr answers all_answers[] = {answers::at_once, answers::by_mail, answers::from_thread, answers::mixed};
 const core::middleware_definition limit{"limiter", R"({"messages_per_second": 20000.5, "burst": 2})", "limit", {}};
 const core::middleware_definition slow{"limiter", R"({"messages_per_second": 0.001})", "slow", {}};
-const core::middleware_definition delay{"delay", R"({"delay_ms": 1})", "delay", {}};
+const core::middleware_definition delay{"delay", R"({"delay": 1})", "delay", {}};
 
 std::unique_ptr<rig> make(const source_shape& from, const sink_shape& to, std::uint64_t seed,
                           std::vector<core::middleware_definition> input, std::vector<core::middleware_definition> output) {

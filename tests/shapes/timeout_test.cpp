@@ -126,8 +126,8 @@ std::unique_ptr<rig> make(const source_shape& from, const sink_shape& to, std::u
 }
 
 const core::middleware_definition slow{"dawdling", "{}", "slow", {}};
-const core::middleware_definition limit{"timeout", R"({"timeout_ms": 2})", "timeout", {}};
-const core::middleware_definition retry{"retry", R"({"max_attempts": 5, "initial_interval_ms": 1})", "retry", {}};
+const core::middleware_definition limit{"timeout", R"({"timeout": 2})", "timeout", {}};
+const core::middleware_definition retry{"retry", R"({"max_attempts": 5, "initial_interval": 1})", "retry", {}};
 const core::middleware_definition pace{"limiter", R"({"messages_per_second": 10000, "burst": 2})", "limiter", {}};
 
 }  // namespace

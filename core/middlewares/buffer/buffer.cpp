@@ -16,16 +16,16 @@ struct setting {
 result<setting> read_buffer_setting(std::string_view config) {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
-    const auto count = fields->number("max_messages"), ms = fields->number("max_delay_ms");
+    const auto count = fields->number("max_messages"), ms = fields->number("every");
     if (!count || *count < 1 || *count > UINT32_MAX) return failure{status::bad_config, "max_messages: must be at least 1"};
-    if (!ms || *ms < 0 || *ms > 1e9) return failure{status::bad_config, "max_delay_ms: must be a number of milliseconds"};
+    if (!ms || *ms < 0 || *ms > 1e9) return failure{status::bad_config, "every: must be a duration"};
     return setting{static_cast<std::uint32_t>(*count), static_cast<std::uint64_t>(*ms * 1e6)};
 }
 
 result<setting> read_for_input(std::string_view config, const promises& inner) {
     const auto all = read_buffer_setting(config);
     if (!all) return all;
-    if (all->max_delay_ns == 0) return failure{status::bad_config, "max_delay_ms: must be greater than 0 on an input"};
+    if (all->max_delay_ns == 0) return failure{status::bad_config, "every: must be greater than 0 on an input"};
     if (!inner.has(promises::emptied_at_stop))
         return failure{status::bad_config, "cannot be used on this input: it needs an in-process source, such as memory"};
     return all;
@@ -40,15 +40,14 @@ std::string_view buffer_factory::schema() const noexcept {
   "x-mqb-surface": {
     "summary": "Combines small batches into larger ones.",
     "common": ["max_messages", "every"],
-    "examples": [{"options": {"max_messages": 500, "every": "100ms"}}],
-    "names": [{"name": "every", "option": "max_delay_ms", "unit": "ms"}]
+    "examples": [{"options": {"max_messages": 500, "every": "100ms"}}]
   },
   "description": "Combines small batches into larger ones. On an output it merges concurrent sends. On an input it merges the batches of an in-process source.",
   "properties": {
     "max_messages": {"type": "integer", "minimum": 1, "maximum": 100000000, "description": "The number of buffered messages at which the batch is released immediately."},
-    "max_delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "How long the first buffered message waits for more, in milliseconds. On an output, 0 means no wait. On an input it must be greater than 0."}
+    "every": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "How long the first buffered message waits for more. On an output, `0s` means no wait. On an input it must be greater than 0."}
   },
-  "required": ["max_messages", "max_delay_ms"],
+  "required": ["max_messages", "every"],
   "additionalProperties": false
 })";
 }

@@ -177,14 +177,14 @@ TEST_CASE("where a buffer may stand") {
     promises memory, file;
     memory.flags = promises::acknowledges | promises::emptied_at_stop;
     file.flags = promises::acknowledges;
-    const char* right = R"({"max_messages": 5, "max_delay_ms": 10})";
+    const char* right = R"({"max_messages": 5, "every": 10})";
     CHECK(factory.promise(right, consumer_side, memory).has_value());
     CHECK(factory.promise(right, consumer_side, file).error().what == status::bad_config);
-    CHECK_FALSE(factory.promise(R"({"max_messages": 5, "max_delay_ms": 0})", consumer_side, memory).has_value());
-    CHECK_FALSE(factory.promise(R"({"max_messages": 0, "max_delay_ms": 1})", publisher_side, file).has_value());
+    CHECK_FALSE(factory.promise(R"({"max_messages": 5, "every": 0})", consumer_side, memory).has_value());
+    CHECK_FALSE(factory.promise(R"({"max_messages": 0, "every": 1})", publisher_side, file).has_value());
     promises output;
     output.flags = promises::ordered | promises::ordered_retry | promises::transactional;
-    const auto out = factory.promise(R"({"max_messages": 5, "max_delay_ms": 0})", publisher_side, output);
+    const auto out = factory.promise(R"({"max_messages": 5, "every": 0})", publisher_side, output);
     REQUIRE(out.has_value());
     CHECK(out->flags == (promises::ordered | promises::ordered_retry | promises::concurrent));
 }

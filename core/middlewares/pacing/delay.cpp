@@ -15,9 +15,9 @@ std::string_view delay_factory::schema() const noexcept {
   },
   "description": "Waits for a fixed time before each receive or send, regardless of the batch size. The waits do not overlap.",
   "properties": {
-    "delay_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "description": "The delay before each batch, in milliseconds. 0 disables it."}
+    "delay": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "The delay before each batch. `0s` disables it."}
   },
-  "required": ["delay_ms"],
+  "required": ["delay"],
   "additionalProperties": false
 })";
 }
@@ -25,8 +25,8 @@ std::string_view delay_factory::schema() const noexcept {
 result<std::shared_ptr<pace>> delay_factory::make(std::string_view config) const {
     const auto fields = config_fields::read(config);
     if (!fields) return fields.error();
-    const auto ms = fields->number("delay_ms");
-    if (!ms || *ms < 0) return failure{status::bad_config, "delay_ms: must be a number of milliseconds"};
+    const auto ms = fields->number("delay");
+    if (!ms || *ms < 0) return failure{status::bad_config, "delay: must be a duration"};
     return pace::of_calls(static_cast<std::uint64_t>(*ms * 1e6));
 }
 

@@ -172,8 +172,8 @@ TEST_CASE("what a limit and a delay have to be") {
         REQUIRE(!made);
         CHECK(made.error().what == status::bad_config);
     }
-    for (const char* wrong : {R"({"delay_ms": -1})", "{}"}) CHECK(!delay.promise(wrong, consumer_side, inner));
+    for (const char* wrong : {R"({"delay": -1})", "{}"}) CHECK(!delay.promise(wrong, consumer_side, inner));
     for (const char* right : {R"({"messages_per_second": 1e-9})", R"({"messages_per_second": 2000.5})"})
         CHECK(limit.promise(right, publisher_side, inner)->flags == (promises::all_flags & ~std::uint32_t{promises::transactional}));
-    CHECK(delay.promise(R"({"delay_ms": 0})", consumer_side, inner)->flags == promises::all_flags);
+    CHECK(delay.promise(R"({"delay": 0})", consumer_side, inner)->flags == promises::all_flags);
 }

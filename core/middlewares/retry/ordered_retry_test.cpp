@@ -12,7 +12,7 @@ using namespace mqb::core;
 
 namespace {
 
-constexpr std::string_view exact = R"({"max_attempts": 3, "initial_interval_ms": 1000, "multiplier": 2, "jitter": 0})";
+constexpr std::string_view exact = R"({"max_attempts": 3, "initial_interval": 1000, "multiplier": 2, "jitter": 0})";
 
 struct setting {
     explicit setting(std::string_view config = exact) {
@@ -63,7 +63,7 @@ TEST_CASE("a send of which everything arrived has its answer at once, though ano
 }
 
 TEST_CASE("when a message is given up, everything behind it goes back unsent, also what was never started") {
-    setting s{R"({"max_attempts": 2, "initial_interval_ms": 1000, "jitter": 0})"};
+    setting s{R"({"max_attempts": 2, "initial_interval": 1000, "jitter": 0})"};
     named_send x{"ab"}, y{"c"}, z{"d"};
     s.retry->send(x);
     s.retry->send(y);

@@ -13,19 +13,17 @@ std::string_view retry_factory::schema() const noexcept {
     "summary": "Resends failed messages with backoff.",
     "common": ["max_attempts", "initial_interval", "max_interval", "on_exhausted"],
     "examples": [{"options": {"max_attempts": 5}}],
-    "rules": [
-      {"edition": 2, "option": "on_exhausted", "value": "fail", "when": "route.max_deliveries == 0 and not ('dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within)", "effect": "a message becomes a dead letter after its last attempt"},
-      {"edition": 1, "side": "output", "option": "max_attempts", "when": "type(max_attempts) == 'number' and on_exhausted == null and route.max_deliveries == 0 and 'retry' in route.steps and not ('dlq' in route.steps or 'http_listener' in route.input or 'request.to' in place.within) and not ('dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within)", "warning": "does not end the retries, because the route then delivers the message again; set on_exhausted: fail, or max_deliveries on the route"}
-    ]
+    "terms": {"takes_dead_letters": "'dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within"},
+    "rules": [{"option": "on_exhausted", "value": "fail", "when": "route.max_deliveries == 0 and not <takes_dead_letters>"}]
   },
   "description": "Resends messages after a retryable failure, with exponential backoff. Permanent failures are not retried, and reconnecting uses no attempts.",
   "properties": {
     "max_attempts": {"type": "integer", "minimum": 0, "maximum": 4294967295, "default": 3, "description": "The maximum number of attempts, including the first. 0 is treated as 1."},
-    "initial_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 100, "description": "The backoff after the first attempt, in milliseconds."},
-    "max_interval_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 5000, "description": "The maximum backoff between attempts, in milliseconds."},
+    "initial_interval": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "default": "100ms", "description": "The backoff after the first attempt."},
+    "max_interval": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "default": "5s", "description": "The maximum backoff between attempts."},
     "multiplier": {"type": "number", "minimum": 0, "default": 2.0, "x-mqb-warnings": [{"below": 1, "text": "is below 1, so each backoff is shorter than the one before"}], "description": "The factor by which the backoff grows after each attempt."},
     "jitter": {"type": "number", "minimum": 0, "maximum": 1, "default": 0.2, "description": "The fraction by which each backoff is randomly lengthened or shortened. 0 disables jitter."},
-    "max_elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000, "default": 0, "description": "The time after the first attempt beyond which no further attempt starts, in milliseconds. 0 means no limit."},
+    "max_elapsed": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "default": "0s", "description": "The time after the first attempt beyond which no further attempt starts. `0s` means no limit."},
     "on_exhausted": {"type": "string", "enum": ["redeliver", "fail"], "default": "redeliver", "description": "Sets what happens after the last attempt, unless a `dlq` step takes the message. `fail` applies the route's error policy, which makes a dead letter by default. `redeliver` starts the attempts again, up to the route's `max_deliveries`."}
   },
   "additionalProperties": false

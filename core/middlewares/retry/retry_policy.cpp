@@ -50,11 +50,11 @@ result<retry_policy> retry_policy::read(std::string_view config) {
     constexpr double longest_ms = longest_setting / ns_per_ms;
     double attempts = out.max_attempts, initial = 100, longest = 5000, elapsed = 0;
     from.read("max_attempts", 0, UINT32_MAX, attempts);
-    from.read("initial_interval_ms", 0, longest_ms, initial);
-    from.read("max_interval_ms", 0, longest_ms, longest);
+    from.read("initial_interval", 0, longest_ms, initial);
+    from.read("max_interval", 0, longest_ms, longest);
     from.read("multiplier", 0, longest_ms, out.multiplier);
     from.read("jitter", 0, 1, out.jitter);
-    from.read("max_elapsed_ms", 0, longest_ms, elapsed);
+    from.read("max_elapsed", 0, longest_ms, elapsed);
     if (!from.why().empty()) return failure{status::bad_config, from.why()};
     out.max_attempts = std::max(1u, static_cast<std::uint32_t>(attempts));
     out.initial_ns = initial * ns_per_ms;

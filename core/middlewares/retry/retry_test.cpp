@@ -31,7 +31,7 @@ struct setting {
 using texts = std::vector<std::string>;
 using times = std::vector<std::uint64_t>;
 constexpr std::string_view exact =
-    R"({"max_attempts": 4, "initial_interval_ms": 1000, "max_interval_ms": 3000, "multiplier": 2, "jitter": 0})";
+    R"({"max_attempts": 4, "initial_interval": 1000, "max_interval": 3000, "multiplier": 2, "jitter": 0})";
 
 }  // namespace
 
@@ -48,7 +48,7 @@ TEST_CASE("C104: tries come at the times that were configured, and then it is gi
 }
 
 TEST_CASE("C104: with a time limit the last try starts before it") {
-    setting s{R"({"max_attempts": 100, "initial_interval_ms": 1000, "max_interval_ms": 3000, "jitter": 0, "max_elapsed_ms": 5000})"};
+    setting s{R"({"max_attempts": 100, "initial_interval": 1000, "max_interval": 3000, "jitter": 0, "max_elapsed": 5000})"};
     for (int i = 0; i < 100; ++i) s.inner.script.push_back("a");
     named_send x{"x"};
     s.run(x);
@@ -68,7 +68,7 @@ TEST_CASE("C104: no attempts at all is one attempt") {
 }
 
 TEST_CASE("C104: thousands of tries keep the longest pause") {
-    setting s{R"({"max_attempts": 5007, "initial_interval_ms": 1, "max_interval_ms": 50, "multiplier": 2, "jitter": 0})"};
+    setting s{R"({"max_attempts": 5007, "initial_interval": 1, "max_interval": 50, "multiplier": 2, "jitter": 0})"};
     for (int i = 0; i < 5007; ++i) s.inner.script.push_back("a");
     named_send x{"x"};
     s.run(x);
@@ -78,7 +78,7 @@ TEST_CASE("C104: thousands of tries keep the longest pause") {
 }
 
 TEST_CASE("C104: with jitter a batch goes again in a few parts that lie apart") {
-    setting s{R"({"max_attempts": 2, "initial_interval_ms": 1000, "jitter": 0.2})", false};
+    setting s{R"({"max_attempts": 2, "initial_interval": 1000, "jitter": 0.2})", false};
     named_send x{std::string(50, 'm')};
     REQUIRE(s.retry->send(x) == status::pending);
     s.inner.answer(std::string(50, 'a'));
@@ -99,7 +99,7 @@ TEST_CASE("C104: with jitter a batch goes again in a few parts that lie apart") 
 }
 
 TEST_CASE("the messages of a batch that an ordered endpoint refused for now go again together, in their order") {
-    setting s{R"({"initial_interval_ms": 1000, "jitter": 0.2})"};
+    setting s{R"({"initial_interval": 1000, "jitter": 0.2})"};
     s.inner.script = {"adada", "ddd"};
     named_send x{"abcde"};
     s.run(x);

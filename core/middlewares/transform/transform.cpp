@@ -442,13 +442,13 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
     read_message_options(all, out, mistakes);
     if (const auto then = all.find_value("on_error"); then && then->is_text())
         out.then = then->text() == "drop"           ? at_failure::drop
-                   : then->text() == "pass_through" ? at_failure::pass_through
+                   : then->text() == "pass" ? at_failure::pass_through
                                                     : at_failure::reject;
     if (const auto validate = all.find_value("validate"); validate && validate->is_true()) {
         if (!all.find_value("schema") && !all.find_value("schema_file"))
             mistakes.push_back(mistake("validate: needs schema or schema_file"));
         if (out.then == at_failure::pass_through)
-            mistakes.push_back(mistake("validate: cannot be combined with on_error: pass_through; use fail or drop"));
+            mistakes.push_back(mistake("validate: cannot be combined with on_error: pass; use fail or drop"));
     }
     return out;
 }
@@ -464,9 +464,8 @@ std::string_view transform_factory::schema() const noexcept {
     "common": ["expression", "metadata", "format", "schema", "schema_file", "on_error"],
     "examples": [{"options": {"expression": "set($root, 'total', price * quantity)"}}],
     "shorthand": "expression",
-    "names": [{"name": "on_error", "option": "on_error", "values": {"fail": "reject", "pass": "pass_through"}, "description": "Sets what happens when a message cannot be transformed. `fail` applies the route's error policy. `pass` forwards it unchanged, with the reason in the metadata `mqb.transform_error`. `drop` discards and counts it."}],
     "terms": {"needs_validator": "matches(toJson(schema), '\"((min|max)(imum|Contains|Items|Length|Properties)|exclusiveM(in|ax)imum|multipleOf|const|pattern|(all|any|one)Of|not|if|contains|propertyNames|(additional|unevaluated|unique|prefix|pattern)(Items|Properties)|dependen(cies|tSchemas|tRequired)|[$](ref|dynamicRef|recursiveRef))\":')"},
-    "rules": [{"edition": 2, "option": "validate", "value": true, "when": "(schema_file != null or (schema != null and <needs_validator>)) and on_error != 'pass_through'", "effect": "keywords such as minimum and pattern are enforced", "description": "It is on with `schema_file`, and if the schema has such keywords."}]
+    "rules": [{"option": "validate", "value": true, "when": "(schema_file != null or (schema != null and <needs_validator>)) and on_error != 'pass'", "description": "It is on with `schema_file`, and if the schema has such keywords."}]
   },
   "description": "Rewrites the payload and the metadata of each message. The payload passes the mapping, then the expression, then the schema. Without any of them it is not changed. A plain string is taken as the expression.",
   "properties": {
@@ -494,7 +493,7 @@ std::string_view transform_factory::schema() const noexcept {
     "coerce": {"type": "boolean", "default": true, "description": "Whether to convert strings to integers, numbers and booleans, and numbers to strings, where the schema requires that type."},
     "apply_defaults": {"type": "boolean", "default": true, "description": "Whether to fill in missing fields with the schema's defaults."},
     "coerce_empty_as_null": {"type": "boolean", "default": false, "description": "Whether an empty string becomes null in a field whose type is not string. The field must be nullable."},
-    "on_error": {"type": "string", "enum": ["reject", "pass_through", "drop"], "default": "reject", "description": "Sets what happens when a message cannot be transformed. `reject` applies the route's error policy. `pass_through` forwards it unchanged, with the reason in the metadata `mqb.transform_error`. `drop` discards and counts it."}
+    "on_error": {"type": "string", "enum": ["fail", "pass", "drop"], "default": "fail", "description": "Sets what happens when a message cannot be transformed. `fail` applies the route's error policy. `pass` forwards it unchanged, with the reason in the metadata `mqb.transform_error`. `drop` discards and counts it."}
   },
   "additionalProperties": false
 })json";

@@ -198,9 +198,9 @@ TEST_CASE("a schema that does not coerce, and empty texts that are null") {
 }
 
 TEST_CASE("a message that cannot be transformed is refused, goes on with the reason, or is discarded") {
-    CHECK(trial{with(R"(, "on_error": "reject")")}("{}").starts_with("failed at $.id"));
+    CHECK(trial{with(R"(, "on_error": "fail")")}("{}").starts_with("failed at $.id"));
     CHECK(trial{with(R"(, "on_error": "drop")")}("{}").starts_with("discarded: failed at $.id"));
-    trial t{with(R"(, "on_error": "pass_through")")};
+    trial t{with(R"(, "on_error": "pass")")};
     CHECK(t("{}") == "{}");
     CHECK(t.note() == "transform failed at $.id [missing_required]: the required field is missing");
     CHECK(t(R"({"id":"1","d":""})") == R"({"id":1,"d":""})");

@@ -1,5 +1,6 @@
 #include "host/server/routes/station.hpp"
 
+#include "core/expressions/date_precision.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/middlewares/telemetry/steps.hpp"
 #include "core/route/component_traits.hpp"
@@ -77,7 +78,10 @@ private:
                 return shortened(found.get_string().c_str());
         if (const auto key = value_at(config, "/key"); key.is_string() && key.get_string().find("${") != std::string::npos)
             return shortened(key.get_string().c_str());  // another one may be a secret
-        for (const std::string name : {"max_attempts", "timeout_ms", "messages_per_second", "delay_ms", "max_messages"})
+        for (const std::string name : {"timeout", "delay"})
+            if (const auto found = value_at(config, '/' + name); found.is_int64())
+                return name + ' ' + core::expressions::duration_text(core::expressions::nanosecond_count{found.get_int64()} * 1'000'000);
+        for (const std::string name : {"max_attempts", "messages_per_second", "max_messages"})
             if (const auto found = value_at(config, '/' + name); found.is_int64()) return name + ' ' + boost::json::serialize(found);
         return {};
     }

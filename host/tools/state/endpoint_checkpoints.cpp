@@ -44,7 +44,7 @@ class sequence_checkpoint {
 public:
     sequence_checkpoint(idle_route& route, const core::endpoint_definition& sequence) : route_(route) {
         const boost::json::value config = boost::json::parse(sequence.config);
-        cursor_.id = string_member(config, "cursor_id").value_or("");
+        cursor_.id = string_member(config, "group").value_or("");
         cursor_.store = string_member(config, "checkpoint_store").value_or("the store of checkpoint_store");
         for (const core::nested_definition& nested : sequence.nested) {
             if (nested.store) {
