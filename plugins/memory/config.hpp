@@ -16,7 +16,6 @@ struct config {
     bool request_reply;
     std::uint64_t request_timeout_ms;
     bool subscribe_mode;
-    std::optional<bool> enable_nack;
 
     static constexpr auto options() {
         using sdk::option;
@@ -48,7 +47,8 @@ struct config {
                 .uri_query()
                 .doc("On an output, counts a message as delivered only when the reading route has finished with it. With `false`, a crash "
                      "can lose messages. On a socket input, logs a warning for each sender that does not set `ack`."),
-            option("frame_timeout_ms", &config::frame_timeout_ms)
+            option("frame_timeout", &config::frame_timeout_ms)
+                .duration()
                 .by_default(30000)
                 .at_least(1)
                 .consumer_only()
@@ -58,7 +58,8 @@ struct config {
                 .by_default(false)
                 .publisher_only()
                 .doc("Sends each message as a request and waits for the response of the reading route. It is not supported on a socket."),
-            option("request_timeout_ms", &config::request_timeout_ms)
+            option("request_timeout", &config::request_timeout_ms)
+                .duration()
                 .by_default(30000)
                 .at_least(1)
                 .publisher_only()
@@ -67,12 +68,7 @@ struct config {
                 .by_default(false)
                 .uri_query()
                 .doc("Delivers every message to every input instead of to one. It must be the same on all endpoints of a topic, and is not "
-                     "supported on a socket."),
-            option("enable_nack", &config::enable_nack)
-                .consumer_only()
-                // This text makes edition 2 refuse the option. A rule with `unset` gives no warning in edition 1.
-                .warns(R"([{"unset":true,"text":"has no effect; it is accepted for compatibility with mq-bridge"}])")
-                .doc("Accepted for compatibility with mq-bridge and has no effect. A nacked message is always redelivered."));
+                     "supported on a socket."));
     }
 
     // Throws bad_config for what does not go together.

@@ -38,8 +38,8 @@ TEST_CASE("the defaults are those of the contract") {
     CHECK_FALSE(c.request_reply);
 }
 
-TEST_CASE("fields without effect are accepted as long as they ask for nothing that is missing") {
-    CHECK(text_of_failure(R"({"topic":"a","request_reply":false,"request_timeout_ms":1500,"enable_nack":true})") == "");
+TEST_CASE("request_timeout is accepted without request_reply") {
+    CHECK(text_of_failure(R"({"topic":"a","request_reply":false,"request_timeout":"1500ms"})") == "");
 }
 
 TEST_CASE("a socket is named by its name or by its whole path") {

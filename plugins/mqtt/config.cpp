@@ -110,11 +110,10 @@ bool config::has_shared_subscription() const {
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (!topic.is_set()) out.topic = made.route();
     if (qos < 0 || qos > 2) out.qos = 1;
-    if (keep_alive_seconds != 0) out.keep_alive_seconds = std::max<std::uint16_t>(keep_alive_seconds, 5);
+    if (keep_alive_seconds() != 0) out.keep_alive = std::max(keep_alive, std::chrono::seconds(5));
     // In an old session the broker would take a new message of QoS 2 for the repeat of one with the same packet id.
-    if (made.side() == MQB_SIDE_PUBLISHER) out.clean_session = true;
+    if (made.side() == MQB_SIDE_PUBLISHER) out.resume = false;
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.check(made.side());
     if (out.has_automatic_window()) out.default_window = automatic_window(out, made);

@@ -49,12 +49,13 @@ struct config : broker::settings, broker::header_settings {
     sdk::name_field topic;
     std::optional<std::string> client_id, reply_topic, psk, psk_identity;
     std::optional<bool> unique_client_id;
-    std::uint16_t keep_alive_seconds;
-    std::optional<std::uint16_t> max_inflight, queue_capacity;
-    std::optional<std::uint32_t> session_expiry_interval;
+    std::chrono::seconds keep_alive;
+    std::optional<std::uint16_t> max_in_flight, queue_capacity;
+    std::optional<std::chrono::seconds> session_expiry;
     std::uint32_t max_message_bytes;
     int qos;
-    bool clean_session, ignore_stored, live_only, envelope, overlap_requests;
+    bool resume, ignore_stored, live_only, envelope, overlap_requests;
+    bool clean_session;  // unused
     version protocol;
     retention retain;
     std::uint16_t default_window = min_default_window;  // set by in_route()
@@ -76,29 +77,31 @@ struct config : broker::settings, broker::header_settings {
         using sdk::option;
         return sdk::options(
                    option("url", &config::url)
+                       .comma_list()
                        .required()
                        .not_empty()
                        .uri_driver()
                        .address("server")
                        .doc("The broker, as `mqtt://host:1883` or `mqtts://host:8883` (also `tcp://` and `ssl://`). For WebSocket, use "
-                            "`ws://host/mqtt` or `wss://host/mqtt`. Separate several brokers with commas."),
+                            "`ws://host/mqtt` or `wss://host/mqtt`. It can be a list of brokers."),
                    option("topic", &config::topic)
+                       .required()
                        .not_empty()
                        .or_list()
                        .destination("/")
                        .uri_path()
                        .address("name /+#")
-                       .doc("The topic; the default is the route's name. On an output, it can be a template. On an input, it is a filter "
-                            "or a list of filters, which can use `+`, `#` and `$share/GROUP/…`."),
+                       .doc("The topic. On an output, it can be a template. On an input, it is a filter or a list of filters, which can "
+                            "use `+`, `#` and `$share/GROUP/…`, and a message's topic is in the metadata `mqb.src.topic`."),
                    option("client_id", &config::client_id)
+                       .consumer_alias("group")
                        .not_empty()
                        .doc("The client id, under which the broker keeps an input's session. The default is `mq-bridge-ROUTE`, followed by "
-                            "`-out` on an output."),
+                            "`-out` on an output. It does not make inputs share messages; for that, subscribe to `$share/GROUP/…`."),
                    option("unique_client_id", &config::unique_client_id)
                        .publisher_only()
                        .doc("Appends a random part to the client id, so that several hosts with the same route do not disconnect each "
-                            "other. If unset, the output appends one only when another client seems to use its default id, and only if the "
-                            "broker would report a refused message."),
+                            "other. It is on unless `client_id` is set."),
                    option("qos", &config::qos)
                        .by_default(1)
                        .warns(
@@ -112,38 +115,43 @@ struct config : broker::settings, broker::header_settings {
                        .by_default("v5")
                        .value("v5", version::v5)
                        .value("v3", version::v3)
-                       .warns(
-                           R"([{"is":"v3","sides":["publisher"],"without":["envelope"],"text":"v3 has no headers, so a message with metadata is sent in a JSON envelope. Set envelope: false to send the payload unchanged, or true to keep this"}])")
                        .doc("The protocol version: MQTT 5 or 3.1.1."),
                    option("envelope", &config::envelope)
-                       .by_default(true)
+                       .by_default(false)
                        .publisher_only()
                        .doc("With `protocol: v3`, sends a message that has metadata as a JSON envelope with both payload and metadata. "
                             "With `false`, the payload is sent unchanged and the metadata is dropped."),
+                   option("resume", &config::resume)
+                       .by_default(true)
+                       .consumer_only()
+                       .warns(R"([{"is":"false","loss":true,"text":"the broker discards the session when the connection ends"}])")
+                       .doc("Whether the broker keeps the input's session, and queues messages, while the input is disconnected."),
                    option("clean_session", &config::clean_session)
                        .by_default(false)
+                       .publisher_only()
+                       .doc("Changes nothing, because an output always uses a clean session."),
+                   option("session_expiry", &config::session_expiry)
+                       .at_most(std::chrono::seconds(UINT32_MAX))
                        .warns(
-                           R"([{"is":"true","sides":["consumer"],"loss":true,"text":"the broker discards the session when the connection ends"}])")
-                       .doc("Makes the broker discard the session of an input when it disconnects. An output always uses a clean session."),
-                   option("session_expiry_interval", &config::session_expiry_interval)
-                       .warns(
-                           R"([{"with":{"clean_session":"true"},"text":"has no effect with clean_session: true"},)"
+                           R"([{"with":{"resume":"false"},"text":"has no effect with resume: false"},)"
+                           R"({"with":{"clean_session":"true"},"text":"has no effect with clean_session: true"},)"
                            R"({"with":{"protocol":"v3"},"text":"has no effect with protocol: v3"},)"
                            R"({"is":"0","sides":["consumer"],"loss":true,"text":"the broker discards the session when the connection ends"}])")
-                       .doc("How many seconds an MQTT 5 broker keeps the session of a disconnected input. The default is 3600."),
+                       .doc("How long an MQTT 5 broker keeps the session of a disconnected input. The default is `1h`."),
                    option("overlap_requests", &config::overlap_requests)
                        .by_default(false)
                        .consumer_only()
                        .doc("Lets the input read further messages while a request waits for its response, and send each reply at once. It "
                             "is turned on in an unordered route whose output has `request_reply`."),
-                   option("keep_alive_seconds", &config::keep_alive_seconds)
-                       .by_default(20)
+                   option("keep_alive", &config::keep_alive)
+                       .by_default(std::chrono::seconds(20))
+                       .at_most(std::chrono::seconds(UINT16_MAX))
                        .doc("The interval between keep-alive pings. A value below 5 seconds means 5 seconds, and 0 turns the pings off."),
                    option("queue_capacity", &config::queue_capacity)
                        .at_least(1)
-                       .warns(R"([{"with":{"max_inflight":"*"},"text":"has no effect, because max_inflight is set"}])")
-                       .doc("Sets the maximum number of unacknowledged messages if `max_inflight` is not set."),
-                   option("max_inflight", &config::max_inflight)
+                       .warns(R"([{"with":{"max_in_flight":"*"},"text":"has no effect, because max_in_flight is set"}])")
+                       .doc("Sets the maximum number of unacknowledged messages if `max_in_flight` is not set."),
+                   option("max_in_flight", &config::max_in_flight)
                        .at_least(1)
                        .doc("The maximum number of unacknowledged messages, if the broker allows that many. The default is 100, or more "
                             "with MQTT 5 and QoS 1."),
@@ -195,11 +203,14 @@ struct config : broker::settings, broker::header_settings {
 
     bool is_v5() const noexcept { return protocol == version::v5; }
     bool has_shared_subscription() const;
-    std::uint32_t session_expiry_seconds() const noexcept { return session_expiry_interval.value_or(3600); }
+    std::uint32_t session_expiry_seconds() const noexcept {
+        return session_expiry ? static_cast<std::uint32_t>(session_expiry->count()) : 3600;
+    }
+    int keep_alive_seconds() const noexcept { return static_cast<int>(keep_alive.count()); }
     // Only an MQTT 5 broker announces its own limit; others may disconnect a client that exceeds it.
-    bool has_automatic_window() const noexcept { return !max_inflight && !queue_capacity && is_v5() && qos == 1; }
+    bool has_automatic_window() const noexcept { return !max_in_flight && !queue_capacity && is_v5() && qos == 1; }
     // The limit of a connection, which cannot change while it is open.
-    std::uint16_t window() const noexcept { return max_inflight.value_or(queue_capacity.value_or(default_window)); }
+    std::uint16_t window() const noexcept { return max_in_flight.value_or(queue_capacity.value_or(default_window)); }
 };
 
 // Not empty, and what a broker takes for a string. The library checks that only in part.

@@ -8,7 +8,7 @@ sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::batch).takes(MQB_REPLY).unsettled(0, 1);
     if (with.overlap_requests) all.takes(MQB_REPLY_MORE).unsettled(0, 0);
-    const bool is_kept = with.qos != 0 && !with.clean_session && (!with.is_v5() || with.session_expiry_interval != 0u);
+    const bool is_kept = with.qos != 0 && with.resume && (!with.is_v5() || with.session_expiry_seconds() != 0);
     // A broker may pass the unacknowledged messages of a shared subscription to another member, or keep them for the first one.
     if (is_kept && with.has_shared_subscription()) all.redelivers_late();
     return is_kept ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
@@ -24,7 +24,7 @@ void consumer::open() {
     broker::reread_secrets(config_);
     const std::string& id = id_.claim();
     failover_.connect(config_.servers(), [&](const broker::url& server) {
-        if (!config_.clean_session) removed_filters_ = filter_record_.open(id, server.address());
+        if (config_.resume) removed_filters_ = filter_record_.open(id, server.address());
         const subscriptions wanted{config_.topic.names(), removed_filters_, may_be_check_};
         session_.emplace(config_, server, id, wanted, left_out_, [this] { return is_stopping(); });
     });
@@ -56,7 +56,8 @@ void consumer::try_permissions() {
 // In a session of its own, which ends with the connection.
 bool consumer::grants_filters_in_trial() {
     config clean = config_;
-    clean.clean_session = clean.live_only = true;
+    clean.resume = false;
+    clean.live_only = true;
     clean.last_will.reset();
     std::vector<std::string> filters;
     for (const std::string& filter : config_.topic.names()) filters.push_back(filter_set::for_trial(filter));
@@ -78,7 +79,7 @@ void consumer::close() noexcept {
     if (replies_ && is_stopping()) replies_->part(true);
     if (session_ && is_stopping() && !session_->part(may_write(), shutdown_timeout_ / 2))
         host().warning(
-            "the broker has not confirmed the last acknowledgements within half of shutdown_timeout_ms: delivered messages may be "
+            "the broker has not confirmed the last acknowledgements within half of shutdown_timeout: delivered messages may be "
             "redelivered");
     if (session_ && !is_stopping() && is_given_back_) session_->part(false);
     session_.reset();
@@ -126,7 +127,7 @@ void consumer::check_window() {
     if (!config_.is_v5() || config_.qos == 0 || has_warned_of_window_) return;
     has_warned_of_window_ = window_check_.count_message(session_->socket(), config_.window());
     if (has_warned_of_window_)
-        host().warn(sdk::join("the broker sends more unacknowledged messages than max_inflight allows (", config_.window(),
+        host().warn(sdk::join("the broker sends more unacknowledged messages than max_in_flight allows (", config_.window(),
                               "), as Mosquitto 2.0.11 does: a crash may repeat many of them"));
 }
 
@@ -191,7 +192,7 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
 session& consumer::reply_session() {
     if (replies_ || shares_session_) return replies_ ? *replies_ : *session_;
     config clean = config_;
-    clean.clean_session = true;
+    clean.resume = false;
     clean.last_will.reset();
     try {
         return replies_.emplace(clean, session_->server(), id_.claim() + "-replies", subscriptions{}, left_out_, [] { return false; });

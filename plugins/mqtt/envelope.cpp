@@ -1,4 +1,4 @@
-// envelope: MQTT 3.1.1 has no headers. A message with metadata is a JSON object there, as a line of a file in the format `normal`.
+// envelope: MQTT 3.1.1 has no headers. A message with metadata is a JSON object there, as a line of a file in the format `envelope`.
 #include "message.hpp"
 
 #include <mqb/sdk/broker/envelope.hpp>

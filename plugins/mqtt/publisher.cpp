@@ -17,21 +17,10 @@ broker::window_limits publisher::limits_of(const config& options, const sdk::con
     return {.initial = min_default_window, .max_messages = options.window(), .max_bytes = creation.byte_budget() / 2};
 }
 
-// The access rules of a broker can depend on the default id. A flapping link looks like a contest, so the id changes by itself only
-// if the broker would report a refusal: it drops forbidden messages silently with MQTT 3.1.1 or QoS 0, and forbidden replies always.
 std::string publisher::next_client_id() {
     constexpr std::size_t random_digits = 12;
-    std::string unique = sdk::join(id_.text(), '-', name().substr(name().size() - random_digits));
-    if (config_.unique_client_id.value_or(false)) return unique;
-    const bool is_contested = !config_.unique_client_id.has_value() && !config_.client_id && takeovers_.is_contested();
-    has_changed_id_ = is_contested && config_.is_v5() && config_.qos != 0 && !config_.request_reply;
-    if (is_contested && !std::exchange(has_warned_of_contest_, true)) {
-        const std::string change = has_changed_id_ ? sdk::join(", so this output connects as \"", unique, '"') : std::string{};
-        host().warn(sdk::join("another client may be using the id \"", id_.text(), '"', change,
-                              "; set unique_client_id to true for replicas, or to false if the broker's access rules depend on the id"));
-    }
-    if (has_changed_id_) return unique;
-    return id_.claim();
+    if (!config_.unique_client_id.value_or(!config_.client_id)) return id_.claim();
+    return sdk::join(id_.text(), '-', name().substr(name().size() - random_digits));
 }
 
 void publisher::open() {
@@ -48,11 +37,9 @@ void publisher::open() {
         }
     });
     if (had_protocol_error_ && config_.is_v5()) session_->watch_for_size_refusals();
-    takeovers_.on_open();
 }
 
 void publisher::close() noexcept {
-    takeovers_.on_close();
     if (session_ && is_stopping()) session_->part(true);
     session_.reset();
     unconfirmed_.clear();
@@ -124,10 +111,6 @@ void publisher::classify_loss(const sdk::failure& loss) {
     if (dynamic_cast<const protocol_error*>(&loss) != nullptr) had_protocol_error_ = true;
     if (config_.qos == 0 || unconfirmed_.empty() || session_->how_ended() == ending::outage) return;
     const broker::ticket first = unconfirmed_.begin()->second.number;
-    if (const auto message = message_of(first)) {
-        if (std::ranges::equal(message->id(), first_lost_)) takeovers_.on_other_cause();
-        std::ranges::copy(message->id(), first_lost_.begin());
-    }
     if (unconfirmed_.size() > 1) {
         for (const auto& [packet, sent] : unconfirmed_) mark_suspect(sent.number, MQB_MAY_BE_REFUSED);
     } else if (session_->how_ended() == ending::oversized_packet) {
@@ -177,10 +160,6 @@ void publisher::take_confirmation(broker::ticket number, int reason) {
             return confirmed(number);
         case MQTT_RC_QUOTA_EXCEEDED: return back_off(number, why);
         case MQTT_RC_NOT_AUTHORIZED:
-            if (has_changed_id_) {
-                config_.unique_client_id = false;
-                throw sdk::disconnected(why, "; this output returns to the id \"", id_.text(), '"');
-            }
             if (!topics_.is_templated() && config_.retain != retention::as_received) throw sdk::bad_config(denial(*message));
             return refused(number, denial(*message));
         case MQTT_RC_TOPIC_NAME_INVALID:

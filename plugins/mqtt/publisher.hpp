@@ -4,7 +4,6 @@
 #include "client_id.hpp"
 #include "confirmation_wait.hpp"
 #include "session.hpp"
-#include "takeover_watch.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
@@ -49,17 +48,13 @@ private:
     broker::failover failover_;
     const std::string reply_topic_ = config_.request_reply ? config_.reply_topic.value_or("mqbridge/replies/" + name()) : "";
     client_id id_;
-    takeover_watch takeovers_;
     broker::adaptive_window window_;
     confirmation_wait confirmation_wait_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;
     std::map<int, unconfirmed> unconfirmed_;  // by packet
-    sdk::message_id first_lost_{};            // the oldest message in flight at the last possible refusal
     bool awaits_write_ = false;               // publish() has found the queue full in this turn
     bool had_protocol_error_ = false;
-    bool has_changed_id_ = false;  // because of a contest
-    bool has_warned_of_contest_ = false;
     bool has_told_of_nobody_ = false, has_warned_of_tombstones_ = false;
 };
 

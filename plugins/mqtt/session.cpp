@@ -116,7 +116,7 @@ session::session(const config& with, const broker::url& server, const std::strin
     : config_(with.for_server(server)), server_(server), address_(server.address()), id_(id), filters_(wanted.filters),
       left_out_(left_out) {
     [[maybe_unused]] static const int once = mosquitto_lib_init();
-    handle_.reset(mosquitto_new(id.c_str(), with.clean_session, this));
+    handle_.reset(mosquitto_new(id.c_str(), !with.resume, this));
     if (!handle_) throw sdk::retry_later("cannot create a client: ", std::generic_category().message(errno));
     mosquitto_threaded_set(get(), true);
     is_v5_ = with.is_v5();
@@ -147,13 +147,13 @@ void session::set_will() {
 }
 
 void session::connect() {
-    if (is_v5_ && !config_.clean_session) {
+    if (is_v5_ && config_.resume) {
         // Only the connect that blocks takes properties (C036). Without a host it keeps them for the next one, and fails.
         property_list wanted;
         require(mosquitto_property_add_int32(&wanted.first, MQTT_PROP_SESSION_EXPIRY_INTERVAL, config_.session_expiry_seconds()));
         mosquitto_connect_bind_v5(get(), nullptr, 0, 0, nullptr, wanted.first);
     }
-    require(mosquitto_connect_async(get(), server_.host.c_str(), server_.port, config_.keep_alive_seconds));
+    require(mosquitto_connect_async(get(), server_.host.c_str(), server_.port, config_.keep_alive_seconds()));
     if (is_websocket(server_)) relay_.emplace(socket(), websocket_server_of(server_, config_.tls));
 }
 
@@ -403,7 +403,7 @@ void session::write_queued() {
 
 broker::clock::time_point session::next_ping() const noexcept {
     if (has_unwritten()) return {};
-    const int seconds = announced_.keep_alive.value_or(config_.keep_alive_seconds);
+    const int seconds = announced_.keep_alive.value_or(config_.keep_alive_seconds());
     if (seconds == 0) return broker::clock::time_point::max();
     return written_.due_at(std::chrono::seconds(seconds));
 }

@@ -70,7 +70,7 @@ public:
     void keep_alive();
     // Waits for the broker to have read everything; false: it has not within `patience`. with_queue: writes that, and DISCONNECT.
     bool part(bool with_queue, std::chrono::milliseconds patience = std::chrono::seconds(1)) noexcept;
-    // Reads and writes until `holds()`, and fails after connect_timeout_ms without data. Stops writing at the first message.
+    // Reads and writes until `holds()`, and fails after connect_timeout without data. Stops writing at the first message.
     void wait_until(const std::function<bool()>& holds, const std::function<bool()>& is_stopping);
 
     // Queues the requests. read() throws if the broker refuses one.

@@ -98,25 +98,23 @@ void config::check(std::uint32_t side) const {
     if (tls_handshake_first && NATS_VERSION_NUMBER < 0x030900)
         throw sdk::bad_config("tls_handshake_first: needs nats.c 3.9 or later, and this plugin was built with " NATS_VERSION_STRING);
     check_name("stream", stream);
-    check_name("durable", durable);
+    check_name("group", durable);
     check_name("domain", domain);
     check_prefix("api_prefix", api_prefix);
     check_prefix("inbox_prefix", inbox_prefix);
     if (domain && api_prefix) throw sdk::bad_config("domain: cannot be combined with api_prefix");
-    if (reads && !stream && !no_jetstream) throw sdk::bad_config("stream: is required on an input, unless no_jetstream is true");
-    if (durable && (subscriber_mode || no_jetstream))
-        throw sdk::bad_config("durable: cannot be combined with subscriber_mode or no_jetstream");
-    if (browse && !subscriber_mode) throw sdk::bad_config("browse: needs resume: false");
-    if (reads && wants_work_queue() && (subscriber_mode || start_policy() != "all"))
+    if (reads && !stream && jetstream) throw sdk::bad_config("stream: is required on an input, unless jetstream is false");
+    if (durable && (!resume || !jetstream)) throw sdk::bad_config("group: cannot be combined with resume: false or jetstream: false");
+    if (browse && resume) throw sdk::bad_config("browse: needs resume: false");
+    if (reads && wants_work_queue() && (!resume || start_policy() != "all"))
         throw sdk::bad_config(
-            "stream_retention: a work queue delivers every message to one consumer; remove subscriber_mode, start and deliver_policy");
+            "stream_retention: a work queue delivers every message to one consumer; remove resume, start and deliver_policy");
     if (nkey.has_value() != nkey_seed_file.has_value()) throw sdk::bad_config("nkey and nkey_seed_file must be set together");
     if (tls.cert_password) throw sdk::bad_config("tls.cert_password: the NATS client does not support encrypted keys");
 }
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (!subject.is_set()) out.subject = made.route();
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     out.check(made.side());
     const std::vector<broker::url> all = servers();

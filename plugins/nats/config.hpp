@@ -18,39 +18,42 @@ namespace broker = sdk::broker;
 enum class reply_subject_policy { association, always, never };
 
 struct config : broker::settings, broker::header_settings {
-    std::string url, deliver_policy, stream_retention, on_new_subject, inbox_prefix;
+    std::string url, deliver_policy, stream_retention, inbox_prefix;
     sdk::name_field subject;
     std::optional<std::string> stream, durable, start, token, credentials_file, nkey, nkey_seed_file, domain, api_prefix;
     std::optional<reply_subject_policy> reply_subject;
     std::vector<std::string> stream_subjects;
-    bool no_jetstream, subscriber_mode, deduplicate, shared, tls_handshake_first, stream_timestamp, pipeline_ordered, pending_first;
+    bool jetstream, resume, deduplicate, tls_handshake_first, pipeline_ordered, pending_first;
     bool browse = false;
     std::int64_t stream_max_messages, stream_max_bytes;
-    int prefetch_count, ack_wait_ms, stream_replicas;
+    int max_in_flight, ack_wait_ms, stream_replicas;
 
     static constexpr auto options() {
         using sdk::option;
-        constexpr std::string_view needs_jetstream = R"([{"with":{"no_jetstream":"true"},"text":"has no effect with no_jetstream: true"}])";
+        constexpr std::string_view needs_jetstream = R"([{"with":{"jetstream":"false"},"text":"has no effect with jetstream: false"}])";
         constexpr std::string_view unused_by_core_input =
-            R"([{"sides":["consumer"],"with":{"no_jetstream":"true"},"text":"has no effect with no_jetstream: true"}])";
+            R"([{"sides":["consumer"],"with":{"jetstream":"false"},"text":"has no effect with jetstream: false"}])";
         return sdk::options(
                    option("url", &config::url)
+                       .comma_list()
                        .required()
                        .not_empty()
                        .uri_driver()
                        .address("server")
-                       .doc("The server, as `nats://host:port` or `tls://host:port`. Separate several servers with commas."),
+                       .doc("The server, as `nats://host:port` or `tls://host:port`. It can be a list of servers."),
                    option("subject", &config::subject)
+                       .required()
                        .not_empty()
                        .or_list()
                        .destination(".*>")
                        .uri_path()
                        .address("name .*>")
-                       .doc("The subject; the default is the route's name. On an input, it can be a list, and can contain `*` and `>`. On "
+                       .doc("The subject. On an input, it can be a list, and can contain `*` and `>`. On "
                             "an output, it can be a template."),
                    option("stream", &config::stream)
                        .doc("The JetStream stream, which is created if it does not exist. It is required on a JetStream input. With "
-                            "`no_jetstream`, it names the input's queue group instead."),
+                            "`jetstream: false`, it names the input's queue group instead. An output without it writes to whichever stream "
+                            "stores the subject."),
                    option("domain", &config::domain)
                        .warns(unused_by_core_input)
                        .doc("The JetStream domain of the stream, such as that of the hub behind a leaf node. The default is the domain of "
@@ -62,33 +65,36 @@ struct config : broker::settings, broker::header_settings {
                        .by_default("_INBOX")
                        .doc("The prefix of the inbox subjects on which the endpoint receives responses and pulled messages. Change it if "
                             "the user may subscribe only to its own inboxes."),
-                   option("no_jetstream", &config::no_jetstream)
-                       .by_default(false)
+                   option("jetstream", &config::jetstream)
+                       .by_default(true)
                        .warns(
-                           R"([{"is":"true","without":["request_reply"],"loss":true,"text":"core NATS neither stores nor acknowledges messages"}])")
-                       .doc("Uses core NATS, which is at most once."),
+                           R"([{"is":"false","without":["request_reply"],"loss":true,"text":"core NATS neither stores nor acknowledges messages"}])")
+                       .doc("Whether the endpoint uses JetStream. With `false`, it uses core NATS, which is at most once. If the route's "
+                            "source is durable, accept that with `require: [at_most_once]`."),
                    option("reply_subject", &config::reply_subject)
                        .value("association", reply_subject_policy::association)
                        .value("always", reply_subject_policy::always)
                        .value("never", reply_subject_policy::never)
                        .publisher_only()
-                       .warns(R"([{"without":["no_jetstream"],"text":"has no effect without no_jetstream: true"},)"
+                       .warns(R"([{"without":["jetstream"],"text":"has no effect without jetstream: false"},)"
                               R"({"with":{"request_reply":"true"},"text":"has no effect with request_reply: true"}])")
                        .doc("When a core NATS output uses the metadata `reply_to` as the message's reply subject, besides sending it as a "
                             "header. The default is `association`, which does so only for the requests of an association."),
-                   option("subscriber_mode", &config::subscriber_mode)
-                       .by_default(false)
+                   option("resume", &config::resume)
+                       .by_default(true)
                        .consumer_only()
-                       .doc("Receives every message without a durable consumer or queue group, and stores no position."),
+                       .doc("Whether the input keeps its position in a durable consumer, or with core NATS joins a queue group. With "
+                            "`false`, it saves no position, and shares no messages with other inputs."),
                    option("browse", &config::browse)
                        .by_default(false)
                        .consumer_only()
                        .doc("Reads a stream without leaving anything on the server: it creates no stream, and deletes its temporary "
-                            "consumer when it stops. It needs `subscriber_mode`, and a stream that keeps acknowledged messages."),
-                   option("durable", &config::durable)
+                            "consumer when it stops. It needs `resume: false`, and a stream that keeps acknowledged messages."),
+                   option("group", &config::durable)
+                       .alias("durable")
                        .consumer_only()
                        .doc("The name of the durable consumer, which keeps the input's position. Inputs with the same name share the "
-                            "messages. The default is derived from the stream and the subject."),
+                            "messages."),
                    option("start", &config::start)
                        .consumer_only()
                        .warns(needs_jetstream)
@@ -103,27 +109,15 @@ struct config : broker::settings, broker::header_settings {
                        .consumer_only()
                        .warns(needs_jetstream)
                        .doc("The JetStream deliver policy of a consumer that the input creates. Use either this or `start`."),
-                   option("on_new_subject", &config::on_new_subject)
-                       .by_default("warn")
-                       .value("warn")
-                       .value("stop")
-                       .consumer_only()
-                       .doc("Whether an exactly-once route warns or stops if `subject` has changed, and the input would start among "
-                            "messages that are already written."),
-                   option("stream_timestamp", &config::stream_timestamp)
-                       .by_default(false)
-                       .consumer_only()
-                       .warns(needs_jetstream)
-                       .doc("Sets the metadata `timestamp` to the time at which the stream stored the message, unless the message has that "
-                            "header."),
-                   option("prefetch_count", &config::prefetch_count)
+                   option("max_in_flight", &config::max_in_flight)
                        .by_default(10000)
                        .at_least(1)
                        .consumer_only()
                        .warns(needs_jetstream)
                        .doc("The maximum number of unacknowledged messages. It becomes the `max_ack_pending` of a consumer that the input "
                             "creates."),
-                   option("ack_wait_ms", &config::ack_wait_ms)
+                   option("ack_wait", &config::ack_wait_ms)
+                       .duration()
                        .by_default(30000)
                        .at_least(500)
                        .consumer_only()
@@ -139,7 +133,7 @@ struct config : broker::settings, broker::header_settings {
                        .by_default(false)
                        .publisher_only()
                        .warns(R"([{"without":["stream"],"text":"has no effect without stream"},)"
-                              R"({"with":{"no_jetstream":"true"},"text":"has no effect with no_jetstream: true"},)"
+                              R"({"with":{"jetstream":"false"},"text":"has no effect with jetstream: false"},)"
                               R"({"with":{"request_reply":"true"},"text":"has no effect with request_reply: true"}])")
                        .doc("In an ordered route, keeps many messages in flight instead of waiting for each confirmation. Each message is "
                             "then stored with the headers `Nats-Msg-Id` and `Nats-Expected-Last-Msg-Id`."),
@@ -148,14 +142,14 @@ struct config : broker::settings, broker::header_settings {
                        .value("limits")
                        .value("work_queue")
                        .warns(R"([{"without":["stream"],"text":"has no effect without stream"},)"
-                              R"({"with":{"no_jetstream":"true"},"text":"has no effect with no_jetstream: true"}])")
+                              R"({"with":{"jetstream":"false"},"text":"has no effect with jetstream: false"}])")
                        .doc("The retention policy of a stream that the endpoint creates. With `limits`, a full stream drops its oldest "
                             "messages, even unread ones. A `work_queue` removes each message when it is acknowledged, and refuses writes "
                             "when it is full."),
                    option("stream_subjects", &config::stream_subjects)
                        .warns(needs_jetstream)
-                       .doc("The subjects of a stream that the endpoint creates. The default is `STREAM.>` if `subject` begins that way or "
-                            "is a template, and otherwise `subject`."),
+                       .doc("The subjects of a stream that the endpoint creates. The default is `STREAM.>` if `subject` begins that way, "
+                            "and otherwise `subject`. A template gives its fixed beginning, such as `shop.>`, or else `STREAM.>`."),
                    option("stream_replicas", &config::stream_replicas)
                        .by_default(1)
                        .at_least(1)
@@ -165,7 +159,7 @@ struct config : broker::settings, broker::header_settings {
                    option("stream_max_messages", &config::stream_max_messages)
                        .by_default(1'000'000)
                        .warns(
-                           R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["no_jetstream","request_reply","stream_retention"],)"
+                           R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["jetstream","request_reply","stream_retention"],)"
                            R"("text":"a stream that the route creates keeps {} messages and then drops the oldest messages, read or not; )"
                            R"(stream_retention: work_queue refuses writes instead"},)"
                            R"({"limit":true,"above":0,"with":{"stream_retention":"limits"},)"
@@ -176,7 +170,7 @@ struct config : broker::settings, broker::header_settings {
                    option("stream_max_bytes", &config::stream_max_bytes)
                        .by_default(1 << 30)
                        .warns(
-                           R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["no_jetstream","request_reply","stream_retention"],)"
+                           R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["jetstream","request_reply","stream_retention"],)"
                            R"("text":"a stream that the route creates keeps {} bytes and then drops the oldest messages, read or not; )"
                            R"(stream_retention: work_queue refuses writes instead"},)"
                            R"({"limit":true,"above":0,"with":{"stream_retention":"limits"},)"
@@ -191,11 +185,7 @@ struct config : broker::settings, broker::header_settings {
                    option("nkey_seed_file", &config::nkey_seed_file).doc("The file that holds the seed of `nkey`."),
                    option("tls_handshake_first", &config::tls_handshake_first)
                        .by_default(false)
-                       .doc("Starts TLS before the server's greeting, for servers with `handshake_first`. Needs nats.c 3.9."),
-                   option("shared", &config::shared)
-                       .by_default(true)
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint uses its own connection.")) +
+                       .doc("Starts TLS before the server's greeting, for servers with `handshake_first`. Needs nats.c 3.9.")) +
                header_options() + settings::options();
     }
 
@@ -214,7 +204,7 @@ struct config : broker::settings, broker::header_settings {
     std::string inbox(std::string_view name) const { return sdk::join(inbox_prefix, '.', name); }
     // Whether the subject is under the usual prefix of inboxes or under inbox_prefix.
     bool is_inbox(std::string_view address) const noexcept;
-    bool wants_work_queue() const noexcept { return stream_retention == "work_queue" && !no_jetstream; }
+    bool wants_work_queue() const noexcept { return stream_retention == "work_queue" && jetstream; }
 };
 
 bool is_subject(std::string_view text, bool takes_wildcards);

@@ -119,7 +119,7 @@ connection_handle connector::connect(const config& with) {
         if (std::ranges::count(servers, one.address(), &broker::url::address) == 0) servers.push_back(one);
     connection_handle made;
     // Without a stream, an input needs the library's buffering, and an output the subjects of "no responders" statuses.
-    const bool has_stream = with.stream && !with.no_jetstream && !with.request_reply;
+    const bool has_stream = with.stream && with.jetstream && !with.request_reply;
     const bool is_driven = socket_driver::is_supported && may_drive_ && has_stream && !with.tls.is_on();
     failover_.connect(servers, [&](const broker::url& server) {
         made = connect_to(with, server, is_driven);

@@ -13,23 +13,23 @@ consumer::consumer(const sdk::context& made, const config& with) : broker::log_c
                        .report_created = [this](std::string_view description) { report_created(description); },
                        .drop_reply = [this](std::string_view why) { drop_reply(why); },
                        .tick = tick};
-    if (config_.no_jetstream) {
+    if (!config_.jetstream) {
         reader_ = std::make_unique<core_reader>(host(), config_, std::move(owner));
         return;
     }
     auto stream_reader = std::make_unique<jetstream_reader>(made, config_, std::move(owner));
-    if (!config_.subscriber_mode) durable_ = stream_reader.get();
+    if (config_.resume) durable_ = stream_reader.get();
     reader_ = std::move(stream_reader);
 }
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.takes(MQB_ACK).takes(MQB_REPLY).takes(MQB_REPLY_MORE);
-    if (with.no_jetstream) return all.emptied_at_stop();
+    if (!with.jetstream) return all.emptied_at_stop();
     all.stable_identity().takes(MQB_NACK).takes(MQB_REJECT);
-    if (!with.subscriber_mode) all.keeps_position().redelivers_late().set(MQB_GIVES_STAMPS);
-    if (!with.subscriber_mode && with.pending_first) all.orders_on_request();
-    return with.subscriber_mode && (with.start_policy() != "all" && !with.start_policy().starts_with("by_"))
+    if (with.resume) all.keeps_position().redelivers_late().set(MQB_GIVES_STAMPS);
+    if (with.resume && with.pending_first) all.orders_on_request();
+    return !with.resume && (with.start_policy() != "all" && !with.start_policy().starts_with("by_"))
                ? all
                : all.acknowledges(sdk::settles::message);
 }

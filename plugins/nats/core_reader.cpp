@@ -4,7 +4,7 @@ namespace mqb::nats {
 
 void core_reader::open() {
     open_connection();
-    const std::string group = config_.subscriber_mode ? "" : "mq-bridge-" + config_.stream.value_or("core");
+    const std::string group = config_.resume ? "mq-bridge-" + config_.stream.value_or("core") : "";
     for (const std::string& subject : config_.subject.names()) connection_->subscribe(subject, group);
     quiet_.restart();
 }

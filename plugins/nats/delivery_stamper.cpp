@@ -6,9 +6,7 @@
 namespace mqb::nats {
 
 delivery_stamper::delivery_stamper(const config& options)
-    : source_("nats:" + options.stream.value_or("")), log_(sdk::join(source_, '/', durable_of(options))) {
-    if (options.on_new_subject == "warn") flags_ |= sdk::allows_overlap_flag;
-}
+    : source_("nats:" + options.stream.value_or("")), log_(sdk::join(source_, '/', durable_of(options))) {}
 
 void delivery_stamper::attach(const stream_info& stream, const consumer_info& reader, std::string_view pinned_identity) {
     std::vector<std::string> filters = reader.filters;

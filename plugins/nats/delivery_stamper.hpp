@@ -33,7 +33,7 @@ public:
 
 private:
     std::string source_;
-    std::uint16_t flags_ = sdk::reader_flags(source_) | sdk::selection_flag;
+    const std::uint16_t flags_ = sdk::reader_flags(source_) | sdk::selection_flag;
     std::string log_;
     std::string stream_identity_;
     std::string incarnation_;

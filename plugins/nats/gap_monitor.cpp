@@ -20,7 +20,7 @@ gap_monitor::gap_monitor(const sdk::context& context, const config& options)
                         options.api_setting().empty() ? "" : " with " + options.api_setting())) {}
 
 void gap_monitor::load() {
-    if (config_.subscriber_mode || !record_.load()) return;
+    if (!config_.resume || !record_.load()) return;
     identity_ = record_.text("stream");
     position_ = record_.number("position");
     deliveries_ = record_.number("deliveries");
@@ -33,7 +33,7 @@ void gap_monitor::load() {
 }
 
 void gap_monitor::save() {
-    if (config_.subscriber_mode || !has_read()) return;
+    if (!config_.resume || !has_read()) return;
     std::string json = R"({"stream":)";
     sdk::append_json_text(json, identity_);
     if (!sees_stream_) json += R"(,"without_stream_info":1)";

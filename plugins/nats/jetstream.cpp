@@ -205,7 +205,7 @@ sdk::failure jetstream::unanswered(natsStatus status) const {
     if (status == NATS_NO_RESPONDERS && config_.domain)
         why = sdk::join("no server of the JetStream domain \"", *config_.domain, "\" responds: check the name and the leaf node's link");
     else if (status == NATS_NO_RESPONDERS)
-        why = "JetStream is not enabled on the server: enable it, set domain if a hub has the stream, or set no_jetstream: true";
+        why = "JetStream is not enabled on the server: enable it, set domain if a hub has the stream, or set jetstream: false";
     if (config_.stream) return sdk::disconnected("stream \"", *config_.stream, "\": ", why);
     return {status == NATS_NO_RESPONDERS ? sdk::status::rejected : sdk::status::disconnected, why};
 }
@@ -350,10 +350,10 @@ std::string jetstream::consumer_config(const std::string& durable, bool from_sta
     const std::vector<std::string> subjects = config_.subject.names();
     std::string json = sdk::join(R"({"ack_policy":"explicit","ack_wait":)",
                                  std::chrono::nanoseconds(std::chrono::milliseconds(config_.ack_wait_ms)).count(), R"(,"max_ack_pending":)",
-                                 config_.prefetch_count, R"(,"deliver_policy":)", json_of(from_start ? "all" : config_.start_policy()));
+                                 config_.max_in_flight, R"(,"deliver_policy":)", json_of(from_start ? "all" : config_.start_policy()));
     json += subjects.size() == 1 ? R"(,"filter_subject":)" + listed(subjects) : R"(,"filter_subjects":[)" + listed(subjects) + ']';
-    json += config_.subscriber_mode ? sdk::join(R"(,"inactive_threshold":)", std::chrono::nanoseconds(std::chrono::minutes(5)).count())
-                                    : R"(,"durable_name":)" + json_of(durable);
+    json += !config_.resume ? sdk::join(R"(,"inactive_threshold":)", std::chrono::nanoseconds(std::chrono::minutes(5)).count())
+                            : R"(,"durable_name":)" + json_of(durable);
     const auto start = broker::start_position::parse(from_start ? "earliest" : config_.start.value_or("earliest"));
     if (start.from == broker::start_position::kind::offset)
         json += sdk::join(R"(,"opt_start_seq":)", std::max<std::int64_t>(start.offset, 1));
@@ -366,7 +366,7 @@ json_value jetstream::create_consumer(const std::string& name, bool from_start) 
     json_value settings = sdk::parse_json(consumer_config(name, from_start));
     for (;;) {
         std::optional<json_value> response = put_consumer(name, settings);
-        if (!response && config_.subscriber_mode) throw sdk::failure(refused().answer, "cannot create a temporary consumer: " + refusal_);
+        if (!response && !config_.resume) throw sdk::failure(refused().answer, "cannot create a temporary consumer: " + refusal_);
         if (!response)
             throw sdk::failure(refused().answer, sdk::join("the consumer \"", name, "\" does not exist in the stream \"", *config_.stream,
                                                            "\", and cannot be created: ", refusal_));
@@ -377,9 +377,9 @@ json_value jetstream::create_consumer(const std::string& name, bool from_start) 
 }
 
 consumer_info jetstream::require_consumer(bool from_start) {
-    const std::string name = config_.subscriber_mode ? broker::unique_name() : durable_of(config_);
-    json_value info = config_.subscriber_mode ? json_value{} : request("CONSUMER.INFO." + *config_.stream + '.' + name);
-    const bool is_new = config_.subscriber_mode || error_of(info) == JSConsumerNotFoundErr;
+    const std::string name = config_.resume ? durable_of(config_) : broker::unique_name();
+    json_value info = config_.resume ? request("CONSUMER.INFO." + *config_.stream + '.' + name) : json_value{};
+    const bool is_new = !config_.resume || error_of(info) == JSConsumerNotFoundErr;
     if (is_new) info = create_consumer(name, from_start);
     if (error_of(info) == JSStreamNotFoundErr && !find_stream().is_refused)
         throw sdk::disconnected("the stream \"", *config_.stream, "\" was deleted");
@@ -393,14 +393,13 @@ consumer_info jetstream::require_consumer(bool from_start) {
         throw sdk::bad_config("subject: a list needs NATS 2.10 or later with JetStream; use a wildcard, or one route for each subject");
     }
     if (at(info, "config.ack_policy").text != "explicit" || !at(info, "config.deliver_subject").text.empty())
-        throw sdk::bad_config("durable: \"", name, "\" has to be a pull consumer with explicit acknowledgements; ",
+        throw sdk::bad_config("group: \"", name, "\" has to be a pull consumer with explicit acknowledgements; ",
                               "to continue after its acknowledged messages, stop its readers and use a new name with start: ",
                               number_at(info, "ack_floor.stream_seq") + 1);
     if (at(info, "config.headers_only").boolean)
-        throw sdk::bad_config("durable: \"", name, "\" has headers_only, which would discard every payload");
+        throw sdk::bad_config("group: \"", name, "\" has headers_only, which would discard every payload");
     if (!found.filters.empty() && !std::ranges::is_permutation(found.filters, config_.subject.names()))
-        throw sdk::bad_config("durable: \"", name, "\" reads the subject ", listed(found.filters), ", not ",
-                              listed(config_.subject.names()),
+        throw sdk::bad_config("group: \"", name, "\" reads the subject ", listed(found.filters), ", not ", listed(config_.subject.names()),
                               "; set another group for a new position, or change the consumer's filter on the server to keep this one");
     return found;
 }
@@ -435,7 +434,7 @@ std::vector<std::string> jetstream::creating_operations(const std::string& name,
     const std::string& stream_name = *config_.stream;
     const std::string named = sdk::join("CONSUMER.CREATE.", stream_name, '.', name);
     const std::string legacy =
-        config_.subscriber_mode ? "CONSUMER.CREATE." + stream_name : sdk::join("CONSUMER.DURABLE.CREATE.", stream_name, '.', name);
+        config_.resume ? sdk::join("CONSUMER.DURABLE.CREATE.", stream_name, '.', name) : "CONSUMER.CREATE." + stream_name;
     const std::string& filter = at(settings, "filter_subject").text;
     if (filter.empty()) return {legacy, named};
     return {legacy, named, sdk::join(named, '.', filter)};

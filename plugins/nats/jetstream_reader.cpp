@@ -34,9 +34,9 @@ pull_budget budget_of(const sdk::context& context) {
 
 jetstream_reader::jetstream_reader(const sdk::context& context, const config& options, reader_owner owner)
     : reader(context.host(), options, std::move(owner)), directory_(context.directory()), is_lag_probe_(support::is_lag_probe(context)),
-      requires_order_(context.requires_order() && (options.pending_first || options.subscriber_mode)), budget_(budget_of(context)),
+      requires_order_(context.requires_order() && (options.pending_first || !options.resume)), budget_(budget_of(context)),
       guarantee_(context), gaps_(context, options) {
-    if (!options.subscriber_mode && sdk::must_give_stamps(context)) stamper_.emplace(options);
+    if (options.resume && sdk::must_give_stamps(context)) stamper_.emplace(options);
 }
 
 void jetstream_reader::reopen_without_driver() {
@@ -59,10 +59,10 @@ void jetstream_reader::open() {
     }
     ids_ = stream ? std::optional(broker::position_ids(stream->identity)) : std::nullopt;
     if (stream && stream->is_new) owner_.report_created(sdk::join("the stream '", *config_.stream, '\''));
-    const bool is_stream_replaced = stream && gaps_.is_replacement(*stream) && !config_.subscriber_mode;
+    const bool is_stream_replaced = stream && gaps_.is_replacement(*stream) && config_.resume;
     consumer_ = jetstream_->require_consumer(is_stream_replaced);
     if (consumer_.is_new) report_new_consumer();
-    if (!has_logged_start_ && !config_.subscriber_mode && !is_lag_probe_) report_former_consumer(*jetstream_, host_, config_, directory_);
+    if (!has_logged_start_ && config_.resume && !is_lag_probe_) report_former_consumer(*jetstream_, host_, config_, directory_);
     log_start(is_stream_replaced);
     if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
     if (!stream) report_unknown_stream(stream_refusal);
@@ -79,10 +79,10 @@ void jetstream_reader::open() {
 }
 
 void jetstream_reader::report_new_consumer() {
-    if (!config_.subscriber_mode) owner_.report_created(sdk::join("the consumer '", consumer_.name, '\''));
-    if (consumer_.max_ack_pending < config_.prefetch_count)
+    if (config_.resume) owner_.report_created(sdk::join("the consumer '", consumer_.name, '\''));
+    if (consumer_.max_ack_pending < config_.max_in_flight)
         host_.info("the server limits the consumer to ", consumer_.max_ack_pending, " unacknowledged messages, in place of ",
-                   config_.prefetch_count);
+                   config_.max_in_flight);
 }
 
 // With api_prefix, an outage that ended during open() looks like a refusal. So the request is repeated now that the consumer responds.
@@ -137,7 +137,7 @@ void jetstream_reader::store_marks() {
 void jetstream_reader::log_start(bool is_stream_replaced) {
     const bool is_reconnect = std::exchange(has_logged_start_, true);
     const std::string setting = start_setting(config_);
-    if (config_.subscriber_mode) {
+    if (!config_.resume) {
         host_.info("starts ", start_description(config_), ", and saves no position");
     } else if (consumer_.is_new) {
         const std::string start = is_stream_replaced ? "at the oldest message" : start_description(config_);
@@ -397,7 +397,7 @@ void jetstream_reader::add_message(sdk::batch& to, message received) {
         arrival_.number("mqb.src.nats_stream_sequence", static_cast<std::int64_t>(delivered.sequence));
         arrival_.time("mqb.src.nats_timestamp", stored_at);
     }
-    if (config_.stream_timestamp && !arrival_.metadata().get(broker::keys::timestamp)) arrival_.time(broker::keys::timestamp, stored_at);
+    if (!arrival_.metadata().get(broker::keys::timestamp)) arrival_.time(broker::keys::timestamp, stored_at);
     const sdk::added_message added = add_arrival(to, received).delivery_count(delivered.count);
     if (stamper_) stamper_->stamp(delivered, added);
 }

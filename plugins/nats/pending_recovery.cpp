@@ -37,7 +37,7 @@ bool pending_recovery::may_pull(jetstream& server) {
         if (!is_observing && !is_overdue) return false;
         state_ = state::ready;
         host_.warn(sdk::join("another client reads the consumer \"", consumer_name_,
-                             "\", so messages are not delivered in order; for order, make the route exclusive or give it its own durable",
+                             "\", so messages are not delivered in order; for order, make the route exclusive or give it its own group",
                              broker::pending_first_advice));
     } else if (reader.ack_pending == 0) {
         state_ = state::ready;

@@ -33,14 +33,14 @@ std::string_view obstacle_of(stream_lookup::storage subject) {
 // Core NATS drops what nobody is subscribed to. The window of `deduplicate` is minutes: that is no promise of idempotence.
 sdk::promises publisher::promise(const config& with) {
     sdk::promises all = broker::publisher::promise(with);
-    if (!with.request_reply && (with.no_jetstream || (with.stream && with.pipeline_ordered))) all.orders_on_request();
-    return with.no_jetstream && !with.request_reply ? all.unconfirmed() : all;
+    if (!with.request_reply && (!with.jetstream || (with.stream && with.pipeline_ordered))) all.orders_on_request();
+    return !with.jetstream && !with.request_reply ? all.unconfirmed() : all;
 }
 
 void publisher::open() {
     broker::reread_secrets(config_);
     connection_.emplace(config_, connector_);
-    if (config_.stream && !config_.no_jetstream && !config_.request_reply) open_stream();
+    if (config_.stream && config_.jetstream && !config_.request_reply) open_stream();
     if (expects_replies()) connection_->subscribe(config_.inbox(sdk::join(name(), ".*")));
     denial_.clear();
     permissions_.forget_connection();
@@ -49,7 +49,7 @@ void publisher::open() {
             permissions_.note_denial(reason);
             host().warning(reason, "; that message is dead-lettered, and others of its batch may be sent again");
         };
-    if (subjects_.is_templated() && !config_.no_jetstream && !config_.request_reply)
+    if (subjects_.is_templated() && config_.jetstream && !config_.request_reply)
         connection_->on_denied_reply = [this](const std::string& reason) { take_denial(reason); };
 }
 
@@ -76,10 +76,10 @@ void publisher::open_stream() {
 }
 
 void publisher::try_permissions() {
-    if (config_.stream || config_.no_jetstream || config_.request_reply || subjects_.is_templated()) return;
+    if (config_.stream || !config_.jetstream || config_.request_reply || subjects_.is_templated()) return;
     if (!jetstream(*connection_, config_).may_store(config_.subject))
         throw sdk::bad_config("no stream stores the subject ", broker::quoted(config_.subject),
-                              "; set stream to create one, or no_jetstream: true to publish without storing");
+                              "; set stream to create one, or jetstream: false to publish without storing");
 }
 
 const std::string& publisher::subject_of(sdk::message_view from) {
@@ -175,7 +175,7 @@ void publisher::take_result(const receiver_check::result& result) {
 bool publisher::publish(broker::ticket number, sdk::message_view from) {
     if (unconfirmed_.size() >= most_unconfirmed || connection_->is_congested() || !denial_.empty()) return false;
     const std::string& subject = subject_of(from);
-    const bool is_core_reply = config_.no_jetstream ? broker::association::is_for_requester(from) : is_for_inbox(config_, from, subject);
+    const bool is_core_reply = config_.jetstream ? is_for_inbox(config_, from, subject) : broker::association::is_for_requester(from);
     if (is_core_reply && !config_.request_reply) return publish_to_requester(number, from, subject);
     const std::string reply = expects_replies() ? config_.inbox(correlation_of(number)) : reply_subject_of(from, subject);
     if (!expects_replies() && !reply.empty() && broker::association::is_request(from)) return publish_checked(number, from, subject, reply);
@@ -187,7 +187,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view from) {
         write_message(from, is_for_remote_bucket ? remote_subject : subject, reply.empty() ? nullptr : reply.c_str(), config_, left_out_);
     if (!forwards_ttl_ && natsMsgHeader_Delete(made.get(), ttl_header) == NATS_OK)
         left_out_.add(ttl_header, "the stream does not allow message TTLs");
-    if (is_order_required() && !config_.no_jetstream && !chain_.link(made, unconfirmed_.empty())) return false;
+    if (is_order_required() && config_.jetstream && !chain_.link(made, unconfirmed_.empty())) return false;
     connection_->publish(made);
     if (learns_permissions()) permissions_.add(subject);
     has_published_ = true;

@@ -45,7 +45,7 @@ private:
     bool learns_permissions() const noexcept { return subjects_.is_templated() && !expects_replies(); }
     void take_denial(const std::string& reason);
     void take_error(broker::ticket number, const sdk::json_value& error);
-    bool expects_replies() const noexcept { return config_.request_reply || !config_.no_jetstream; }
+    bool expects_replies() const noexcept { return config_.request_reply || config_.jetstream; }
 
     config config_;
     broker::guarantee guarantee_;

@@ -28,7 +28,7 @@ struct curve_keys {
 };
 
 struct config : broker::settings {
-    std::string url, backend;
+    std::string url;
     std::optional<pattern> socket_type;
     std::optional<sdk::name_field> topic;
     std::optional<std::string> routing_id;
@@ -36,8 +36,9 @@ struct config : broker::settings {
     framing format;
     when_full on_full;
     bool bind, ack;
-    int high_water_mark, wait_for_subscribers, linger_ms, internal_buffer_size;
-    std::size_t max_message_size;
+    std::optional<bool> require_credentials;  // enforced by surface.json
+    int high_water_mark, wait_for_subscribers, linger_ms;
+    std::size_t max_message_bytes;
     bool is_output = false;  // by at_side
 
     static constexpr auto options() {
@@ -53,14 +54,17 @@ struct config : broker::settings {
             R"("text":"each reply is a JSON array of envelopes; set format: plain for an ordinary peer"}])";
         return sdk::options(
                    option("url", &config::url)
+                       .alias("listen")
+                       .comma_list()
                        .required()
                        .not_empty()
                        .uri_driver()
                        .suggested("tcp://localhost:5555")
                        .address("server")
                        .warns(R"([{"listens":true,"with":{"bind":"true"}}])")
-                       .doc("The address to connect to, or with `bind` to listen on: `tcp://host:port` or `ipc:///path`. Separate several "
-                            "addresses with commas; the socket uses all of them."),
+                       .doc("The address to connect to, or with `bind` to listen on: `tcp://host:port` or `ipc:///path`. The socket uses "
+                            "all "
+                            "addresses of a list. Under the name `listen`, it implies `bind: true`."),
                    option("socket_type", &config::socket_type)
                        .value("push", pattern::push)
                        .value("pull", pattern::pull)
@@ -112,35 +116,28 @@ struct config : broker::settings {
                        .publisher_only()
                        .doc("Makes a `pub` output wait while its topic has fewer than this many subscriptions. With 0, it discards "
                             "messages while nobody subscribes."),
-                   option("linger_ms", &config::linger_ms)
+                   option("linger", &config::linger_ms)
+                       .duration()
                        .by_default(5000)
                        .at_least(0)
                        .doc("How long a stop waits for the socket to send its queued messages."),
-                   option("max_message_size", &config::max_message_size)
+                   option("max_message_bytes", &config::max_message_bytes)
                        .by_default(16 << 20)
                        .size()
                        .at_least(1024)
                        .at_most(1 << 30)
                        .doc("The maximum total size of the frames of a message."),
-                   option("request_timeout_ms", &config::request_timeout_ms)
+                   option("request_timeout", &config::request_timeout_ms)
+                       .duration()
                        .by_default(30000)
                        .at_least(1)
                        .publisher_only()
                        .doc("How long a `req` output, or an output with `ack`, waits for a response before it sends the message again."),
                    option("curve", &config::curve)
                        .doc("CURVE encryption and authentication: `secret_key`, `server_key` and `client_keys`."),
-                   option("internal_buffer_size", &config::internal_buffer_size)
-                       .by_default(128)
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect. Use `high_water_mark`."),
-                   option("backend", &config::backend)
-                       .by_default("try_omq")
-                       .value("try_omq")
-                       .value("try-omq")
-                       .value("omq")
-                       .value("zmq")
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect. The backend is always libzmq.")) +
+                   option("require_credentials", &config::require_credentials)
+                       .doc("Refuses to start if the endpoint has neither a `password` nor `curve`, so that a secret without a value "
+                            "cannot leave a listener open.")) +
                login_options() + source_options();
     }
 

@@ -98,7 +98,7 @@ connection::connection(sdk::host_ref host, const config& with, secret_source& se
     data_->set(ZMQ_RCVHWM, with.high_water_mark);
     data_->set(ZMQ_SNDHWM, type == ZMQ_ROUTER && with.is_answered() ? most_answers : with.high_water_mark);
     // Far above ours: the library ends the connection for it, with all that is behind that frame.
-    data_->set(ZMQ_MAXMSGSIZE, static_cast<std::int64_t>(with.max_message_size + (64 << 20)));
+    data_->set(ZMQ_MAXMSGSIZE, static_cast<std::int64_t>(with.max_message_bytes + (64 << 20)));
     data_->set(ZMQ_IPV6, int{with.url.find('[') != std::string::npos});
     // Of TCP, since the heartbeats of ZMTP end a connection whose reader is only slow.
     for (const auto& [option, value] :

@@ -12,7 +12,7 @@ namespace mqb::zeromq {
 class connection {
 public:
     connection(sdk::host_ref host, const config& with, secret_source& secrets);
-    // Waits up to linger_ms for what is not sent.
+    // Waits up to `linger` for what is not sent.
     ~connection();
 
     socket& data() noexcept { return *data_; }

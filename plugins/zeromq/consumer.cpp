@@ -48,7 +48,7 @@ bool consumer::read_next() {
     for (int tries = 0; !reader_.next(); ++tries) {
         if (current_) settle_one(std::exchange(current_, nullptr));
         if (tries == most_empty || (ends_at_ && broker::clock::now() > *ends_at_)) return false;
-        if (!connection_->data().receive(frames_, config_.max_message_size + 255)) return false;  // a routing id is no part of it
+        if (!connection_->data().receive(frames_, config_.max_message_bytes + 255)) return false;  // a routing id is no part of it
         begin_message();
     }
     return true;
@@ -68,7 +68,7 @@ void consumer::begin_message() {
     if (topic_ && config_.format != framing::multipart) body = body.subspan(1);
     if (!frames_.is_cut()) return reader_.begin(config_.format, body);
     reader_.begin_broken(body.first(std::min<std::size_t>(body.size(), 1)),
-                         sdk::join("a message of ", frames_.bytes(), " bytes exceeds max_message_bytes (", config_.max_message_size,
+                         sdk::join("a message of ", frames_.bytes(), " bytes exceeds max_message_bytes (", config_.max_message_bytes,
                                    ") or ", frames::most, " frames; only its first frame is kept"));
 }
 

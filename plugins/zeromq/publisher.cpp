@@ -34,7 +34,7 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
     writer_.add(config_.format, message);
     std::size_t bytes = 0;
     for (const std::string_view frame : writer_.all()) bytes += frame.size();
-    if (bytes > config_.max_message_size) throw sdk::rejected(bytes, " bytes exceed max_message_bytes (", config_.max_message_size, ')');
+    if (bytes > config_.max_message_bytes) throw sdk::rejected(bytes, " bytes exceed max_message_bytes (", config_.max_message_bytes, ')');
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
@@ -61,7 +61,8 @@ void publisher::serve() {
     constexpr int most_at_once = 4096;
     waits_for_room_ = false;
     const bool has_lost_peer = connection_->serve();
-    for (int i = 0; i < most_at_once && !config_.is(pattern::push) && connection_->data().receive(frames_, config_.max_message_size); ++i) {
+    for (int i = 0; i < most_at_once && !config_.is(pattern::push) && connection_->data().receive(frames_, config_.max_message_bytes);
+         ++i) {
         if (config_.is(pattern::pub) && frames_.all().size() == 1) take_subscription(frames_.all()[0]);
         if (config_.is_answered()) take_answer();
     }

@@ -101,7 +101,7 @@ void channel_sink::end(waiting_send& one, std::string_view text) {
     channel_->serve_waiting();
 }
 
-std::string channel_sink::late() const { return sdk::join("no response within request_timeout_ms (", config_.request_timeout_ms, " ms)"); }
+std::string channel_sink::late() const { return sdk::join("no response within request_timeout (", config_.request_timeout_ms, " ms)"); }
 
 void channel_sink::sender_gone(const std::string& message_uuid) {
     if (!config_.request_reply || broadcast_) return;

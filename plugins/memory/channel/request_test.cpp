@@ -20,7 +20,7 @@ namespace {
 // A reader and one that asks, with a timeout of three seconds.
 struct asking : ends {
     explicit asking(const std::string& topic)
-        : ends(R"({"topic":")" + topic + R"("})"), asks(R"({"topic":")" + topic + R"(","request_reply":true,"request_timeout_ms":3000})") {}
+        : ends(R"({"topic":")" + topic + R"("})"), asks(R"({"topic":")" + topic + R"(","request_reply":true,"request_timeout":"3s"})") {}
     connected_publisher asks;
 
     // One entry for message `index` of what was read; its outcome.
@@ -95,7 +95,7 @@ TEST_CASE("100 callers that ask at once: each gets its own answer or its time is
         testing::sending& call = *calls[static_cast<std::size_t>(std::stoi(read->payload(i)))];
         CHECK(call.wait() == sdk::status::done);
         CHECK(call.outcomes[0].result == MQB_UNCERTAIN);
-        CHECK(call.text(0) == "no response within request_timeout_ms (3000 ms)");
+        CHECK(call.text(0) == "no response within request_timeout (3000 ms)");
         if (is_late(i)) CHECK(s.answer(*read, i, "too late") == MQB_SETTLE_OK);
         CHECK(call.answers.empty());
     }

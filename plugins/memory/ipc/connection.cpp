@@ -175,7 +175,7 @@ bool connection::has_stalled(std::chrono::milliseconds timeout) {
         unread != 0)
         progressed_at_ = now;
     if (now - progressed_at_ < timeout) return false;
-    return !fail(sdk::join("it sent ", end_ - begin_, " bytes of a frame and then nothing for frame_timeout_ms, ", timeout.count()));
+    return !fail(sdk::join("it sent ", end_ - begin_, " bytes of a frame and then nothing for frame_timeout (", timeout.count(), " ms)"));
 }
 
 bool connection::take_frames(channel& to) {

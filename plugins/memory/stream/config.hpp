@@ -13,7 +13,7 @@ struct stream_config {
     std::uint32_t capacity;
     std::uint64_t capacity_bytes;
     std::uint32_t max_partitions;
-    std::uint32_t idle_ttl_secs;
+    std::chrono::seconds idle_ttl;
 
     static constexpr auto options() {
         using sdk::option;
@@ -43,8 +43,9 @@ struct stream_config {
                 .by_default(1000)
                 .at_least(1)
                 .doc("The maximum number of partitions. A message for a further one is retried."),
-            option("idle_ttl_secs", &stream_config::idle_ttl_secs)
-                .by_default(3600)
+            option("idle_ttl", &stream_config::idle_ttl)
+                .by_default(std::chrono::hours(1))
+                .at_most(std::chrono::seconds(UINT32_MAX))
                 .doc("After this time without an input, the messages of a partition are dropped with a warning. 0 keeps them."));
     }
 

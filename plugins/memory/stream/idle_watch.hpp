@@ -31,7 +31,7 @@ private:
         if (dropped != 0) {
             host_.count("dropped_idle", static_cast<std::int64_t>(dropped));
             host_.warning("stream_buffer \"", topic_, "\": ", dropped,
-                          " messages are dropped: their partitions had no reader for idle_ttl_secs (", of_->most().idle_ns / 1'000'000'000,
+                          " messages are dropped: their partitions had no reader for idle_ttl (", of_->most().idle_ns / 1'000'000'000,
                           " s)");
         }
         again();

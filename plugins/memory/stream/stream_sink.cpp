@@ -51,7 +51,8 @@ struct addressed {
 }  // namespace
 
 stream::limits limits_of(const stream_config& with) {
-    return {with.capacity, with.capacity_bytes, with.max_partitions, std::uint64_t{with.idle_ttl_secs} * 1'000'000'000};
+    const auto idle_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds(with.idle_ttl).count());
+    return {with.capacity, with.capacity_bytes, with.max_partitions, idle_ns};
 }
 
 stream_sink::stream_sink(const sdk::host_ref& host, const stream_config& with) : host_(host), config_(with) {

@@ -221,7 +221,7 @@ TEST_CASE("there are so many partitions at most: a message for one more comes ba
 }
 
 TEST_CASE("what a partition without a reader holds is dropped in time, counted and told, and a sender that waits goes on") {
-    const std::string limits = R"("capacity":2,"idle_ttl_secs":10)";
+    const std::string limits = R"("capacity":2,"idle_ttl":"10s")";
     topic_writer to("s-idle", limits);
     partition_reader b("s-idle", "b", limits);
     to.send(letters{{"a", "1"}, {"a", "2"}, {"b", "3"}}.all);
@@ -236,7 +236,7 @@ TEST_CASE("what a partition without a reader holds is dropped in time, counted a
     CHECK(waits->wait() == sdk::status::done);
     CHECK(to.host.count_lines(MQB_LOG_WARNING,
                               "stream_buffer \"s-idle\": 2 messages are dropped: their partitions had no reader for "
-                              "idle_ttl_secs (10 s)") == 1);
+                              "idle_ttl (10 s)") == 1);
     const auto events = to.host.events();
     REQUIRE(events.size() == 1);
     CHECK(events[0].text == "dropped_idle");
@@ -253,7 +253,7 @@ TEST_CASE("what a partition without a reader holds is dropped in time, counted a
     }
     CHECK(to.host.lines().size() == 1);
     // 0: never.
-    const std::string forever = R"("idle_ttl_secs":0)";
+    const std::string forever = R"("idle_ttl":0)";
     topic_writer kept("s-kept", forever);
     kept.send(letters{{"a", "1"}}.all);
     kept.host.advance(100h);
