@@ -58,13 +58,13 @@ void check_table_options(const config& settings) {
     for (const std::string& change : settings.table_changes.value_or(std::vector<std::string>()))
         if (change != "create" && change != "add_columns" && change != "widen")
             throw sdk::bad_config("table_changes: expected create, add_columns or widen, not \"", change, '"');
-    if (!settings.auto_create_table && !settings.is_mirror && !settings.key_columns().empty())
-        throw sdk::bad_config("key: needs auto_create_table; an existing table replaces rows by its own engine and sorting key");
-    if (settings.auto_create_table && (settings.is_lookup() || !settings.columns.empty()))
-        throw sdk::bad_config("auto_create_table: cannot be combined with columns or lookup_query; shape the row in a transform step");
+    if (!settings.create && !settings.is_mirror && !settings.key_columns().empty())
+        throw sdk::bad_config("key: needs create; an existing table replaces rows by its own engine and sorting key");
+    if (settings.create && (settings.is_lookup() || !settings.columns.empty()))
+        throw sdk::bad_config("create: cannot be combined with columns or lookup_query; shape the row in a transform step");
     if (settings.allows_change("create") && !settings.server().other_hosts.empty())
         throw sdk::bad_config(
-            "auto_create_table: each server of url would get a separate table; create a replicated one, and set table_changes: "
+            "create: each server of url would get a separate table; create a replicated one, and set table_changes: "
             "[add_columns, widen]");
 }
 
@@ -98,6 +98,9 @@ void config::check(std::uint32_t side) const {
     check_client(server());
     check_mirror_options(*this);
     check_table_options(*this);
+    if (resume == false && (group || checkpoint_store))
+        throw sdk::bad_config("resume: false cannot be combined with group or checkpoint_store; remove one of them");
+    if (resume == true && !group) throw sdk::bad_config("resume: true cannot be combined with group: null; remove one of them");
     const url_parameters parameters = common_parameters();
     if (is_lookup()) {
         if (!columns.empty()) throw sdk::bad_config("columns: cannot be combined with lookup_query, which inserts nothing");
@@ -134,7 +137,7 @@ http_sink::server config::server() const {
 }
 
 bool config::allows_change(std::string_view change) const {
-    return auto_create_table && (!table_changes || std::ranges::count(table_changes.value(), change) != 0);
+    return create && (!table_changes || std::ranges::count(table_changes.value(), change) != 0);
 }
 
 std::vector<std::string> config::key_columns() const {
@@ -146,7 +149,7 @@ std::vector<std::string> config::key_columns() const {
 
 value_rules config::rules_of(std::string_view column) const {
     const bool rounds = allow_precision_loss || std::ranges::count(round_columns, column) != 0;
-    return {rounds ? excess_digits::drop : excess_digits::reject, null_as_default, auto_create_table};
+    return {rounds ? excess_digits::drop : excess_digits::reject, null_as_default, create};
 }
 
 url_parameters config::common_parameters() const {

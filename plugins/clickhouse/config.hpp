@@ -10,6 +10,7 @@
 namespace mqb::clickhouse {
 
 enum class removal_policy : std::uint8_t { apply, ignore };
+enum class unknown_field_policy : std::uint8_t { reject, ignore };
 
 struct config : http_sink::settings {
     std::string url, cursor_column, select_columns;
@@ -17,13 +18,15 @@ struct config : http_sink::settings {
     sdk::json_value table, lookup_query, key;
     std::vector<std::string> round_columns;
     std::optional<std::vector<std::string>> table_changes;
-    std::optional<std::string> username, password, database, cursor_id;
+    std::optional<std::string> username, password, database, group;
     std::optional<sdk::json_value> checkpoint_store, server_settings, comparison;
     std::map<std::string, sdk::name_field> columns;
-    std::uint32_t polling_interval_ms = 100, max_polling_interval_ms = 0, min_age_ms = 0, max_columns = 500;
-    bool source_types = false, auto_create_table = false;
-    bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false, portable_values = false;
-    bool skip_unknown_fields = false, null_as_default = false, allow_precision_loss = false, single_writer = false;
+    std::uint32_t poll_interval_ms = 100, max_poll_interval_ms = 0, min_age_ms = 0, max_columns = 500;
+    bool source_types = false, create = false;
+    bool async_insert = false, wait_for_async_insert = true, deduplicate_redeliveries = false, portable_values = true;
+    std::optional<bool> resume;
+    unknown_field_policy on_unknown_field = unknown_field_policy::reject;
+    bool null_as_default = false, allow_precision_loss = false, single_writer = false;
     bool is_mirror = false, repair = false, drop_columns = false, drop_tables = false, save_rows = true;
     std::optional<std::vector<std::string>> other_writers;
     changes::format format = changes::format::row;
@@ -36,6 +39,7 @@ struct config : http_sink::settings {
             option("url", &config::url)
                 .required()
                 .not_empty()
+                .comma_list()
                 .uri_driver()
                 .address("server")
                 .doc("The server's HTTP interface: `http://HOST:8123`, `https://…`, or `clickhouse[s]://HOST[:PORT][/DATABASE]`. Separate "
@@ -54,7 +58,7 @@ struct config : http_sink::settings {
                 .doc("The user name. It overrides the one in the URL. Without either, the user is `default`."),
             option("password", &config::password).secret().doc("The user's password."),
             option("portable_values", &config::portable_values)
-                .by_default(false)
+                .by_default(true)
                 .doc("Overrides those format settings in the user's ClickHouse profile that would change values."),
             option("settings", &config::server_settings)
                 .schema(R"("type":"object","additionalProperties":{"type":["string","number","boolean"]})")
@@ -68,15 +72,15 @@ struct config : http_sink::settings {
                 .not_empty()
                 .consumer_only()
                 .doc("The column in whose order an input reads the table. Required. Its values may repeat."),
-            option("cursor_id", &config::cursor_id)
-                .not_empty()
+            option("group", &config::group).not_empty().consumer_only().doc("The name under which the input saves its position."),
+            option("resume", &config::resume)
                 .consumer_only()
-                .doc("The name under which the cursor is saved. Without it, each run reads the whole table."),
+                .doc("Whether the input saves its position and continues from it. The default is true, except in `transfer`."),
             option("checkpoint_store", &config::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .consumer_only()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"},)"
-                       R"({"without":["cursor_id"],"text":"has no effect without cursor_id"}])")
+                       R"({"without":["group"],"text":"has no effect without group"}])")
                 .doc("Where the cursor is saved: `file:///PATH` or a store. By default, it is saved in the state directory."),
             option("select_columns", &config::select_columns)
                 .by_default("*")
@@ -90,21 +94,24 @@ struct config : http_sink::settings {
             option("single_writer", &config::single_writer)
                 .by_default(false)
                 .consumer_only()
-                .warns(R"([{"unset":true,"warn":true,"loss":true,"sides":["consumer"],"without":["min_age_ms"],)"
+                .warns(R"([{"unset":true,"warn":true,"loss":true,"sides":["consumer"],"without":["min_age"],)"
                        R"("text":"a cursor skips a row that is inserted after a row with a higher value; )"
-                       R"(set single_writer if that cannot happen, or min_age_ms"}])")
+                       R"(set single_writer if that cannot happen, or min_age"}])")
                 .doc("Declares that rows are inserted in the order of `cursor_column`, so that none appears behind the cursor. Delivery is "
                      "then at least once."),
-            option("min_age_ms", &config::min_age_ms)
+            option("min_age", &config::min_age_ms)
+                .duration()
                 .at_least(1)
                 .consumer_only()
                 .doc("How old the timestamp in `cursor_column` must be before the input reads a row. Setting it declares that no insert "
                      "takes longer to appear. Delivery is then at least once."),
-            option("polling_interval_ms", &config::polling_interval_ms)
+            option("poll_interval", &config::poll_interval_ms)
+                .duration()
                 .by_default(100)
                 .consumer_only()
                 .doc("How long the input waits at the end of the table before it polls again."),
-            option("max_polling_interval_ms", &config::max_polling_interval_ms)
+            option("max_poll_interval", &config::max_poll_interval_ms)
+                .duration()
                 .consumer_only()
                 .doc("The longest polling interval. While there are no new rows, the interval doubles up to this value."));
     }
@@ -121,10 +128,14 @@ struct config : http_sink::settings {
             option("columns", &config::columns)
                 .publisher_only()
                 .doc("A template for each column to write. By default, each field of the payload goes to the column of its name."),
-            flag("skip_unknown_fields", &config::skip_unknown_fields)
+            option("on_unknown_field", &config::on_unknown_field)
+                .by_default("reject")
+                .value("reject", unknown_field_policy::reject)
+                .value("ignore", unknown_field_policy::ignore)
+                .publisher_only()
                 .warns(R"([{"with":{"lookup_query":"*"},"text":"has no effect with lookup_query"},)"
                        R"({"with":{"columns":"*"},"text":"has no effect with columns"}])")
-                .doc("Omits fields that have no column, instead of rejecting the message."),
+                .doc("What happens to a field without a column: `reject` rejects the message, and `ignore` omits the field."),
             flag("null_as_default", &config::null_as_default)
                 .doc("Stores the type's or column's default when a null is written to a column or an element that is not Nullable, instead "
                      "of rejecting the message."),
@@ -153,12 +164,10 @@ struct config : http_sink::settings {
     static constexpr auto table_options() {
         using sdk::option;
         const auto detail = [](std::string_view name, auto member) {
-            return option(name, member)
-                .publisher_only()
-                .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])");
+            return option(name, member).publisher_only().warns(R"([{"without":["create"],"text":"has no effect without create"}])");
         };
         return sdk::options(
-            option("auto_create_table", &config::auto_create_table)
+            option("create", &config::create)
                 .by_default(false)
                 .publisher_only()
                 .doc("Creates `table` if it does not exist, and adds and widens columns as the messages need them."),
@@ -168,12 +177,12 @@ struct config : http_sink::settings {
                 .doc("The sorting key of a created table, as a list or separated by commas. The table is then a `ReplacingMergeTree`. The "
                      "default of a mirror is the key of its source."),
             detail("table_changes", &config::table_changes)
-                .doc("The changes that `auto_create_table` may make, as a list of `create`, `add_columns` and `widen`. The default is all "
+                .doc("The changes that `create` may make, as a list of `create`, `add_columns` and `widen`. The default is all "
                      "three."),
             detail("max_columns", &config::max_columns)
                 .by_default(500)
                 .at_least(1)
-                .doc("How many columns `auto_create_table` may give a table. A message that needs more is rejected."));
+                .doc("How many columns `create` may give a table. A message that needs more is rejected."));
     }
 
     static constexpr auto mirror_options() {
@@ -216,6 +225,7 @@ struct config : http_sink::settings {
     void check(std::uint32_t side) const;
     http_sink::server server() const;
     bool is_lookup() const noexcept { return !lookup_query.text.empty(); }
+    bool ignores_unknown_fields() const noexcept { return on_unknown_field == unknown_field_policy::ignore; }
     bool ignores_deletes() const noexcept { return on_delete == removal_policy::ignore; }
     bool ignores_truncates() const noexcept { return on_truncate == removal_policy::ignore; }
     // `change` is a value of table_changes.

@@ -87,7 +87,7 @@ capture::stream capture::watch(value token) try { return open_stream(token); } c
 // Opens the stream that the input will read, and closes it again.
 void capture::try_stream() try { watch(read_["token"]); } catch (const server_error& error) {
     if (is_lost_history(error, true)) {
-        if (config_.on_history_lost == lost_history::fail) lose_history(error);
+        if (config_.on_gap == lost_history::fail) lose_history(error);
         host_.warning("the changes of ", config_.name(), " since the stored position are lost, so a run continues from the current time");
         return;
     }
@@ -144,7 +144,7 @@ void capture::load_position() {
 void capture::log_start() const {
     const std::string_view reason = store_ ? "because no position is saved yet" : "because it saves no position";
     if (!settled_.is_empty())
-        host_.info("continues from the saved position \"", config_.cursor_id.value_or(""), "\", with ",
+        host_.info("continues from the saved position \"", config_.group.value_or(""), "\", with ",
                    settled_["index"].exists() ? "the remaining existing documents" : "the changes since then");
     else if (config_.reading() == mode::capture_new)
         host_.info("starts with the changes from now on, ", reason, "; set start: earliest to read the existing documents too");
@@ -184,7 +184,7 @@ void capture::open(const client& with) {
     if (const document about = with.read({{"isMaster", 1}}); follows && !about["setName"].exists() && about["msg"].bytes() != "isdbgrid")
         throw sdk::bad_config("capturing changes needs a replica set: set consume: snapshot or consume: delete");
     if (follows && !filter_.is_empty()) read_collation();
-    if (config_.cursor_id) store_ = open_checkpoint(host_, context_, config_, with);
+    if (config_.group) store_ = open_checkpoint(host_, context_, config_, with);
     if (settled_.is_empty()) {
         if (store_) load_position();
         log_start();
@@ -209,7 +209,7 @@ void capture::open(const client& with) {
 }
 
 sdk::checkpoint_reports capture::handle_checkpoint(sdk::checkpoint_request request) {
-    if (!config_.cursor_id) return {};
+    if (!config_.group) return {};
     const client server(pool::of(config_.url, config_, false), config_.database);
     server.reach();
     if (request.action == sdk::checkpoint_action::set) request.position = with_unquoted_token(request.position);
@@ -342,8 +342,7 @@ bool capture::read_change() {
         describe(operation, event["documentKey._id"]);
         const std::int64_t time = event["clusterTime"].number();
         ordinal_ = std::exchange(last_time_, time) == time ? ordinal_ + 1 : 0;
-        if (config_.change_timestamp && !reader_.head.metadata().get(broker::keys::timestamp))
-            reader_.head.time(broker::keys::timestamp, {time >> 32, 0});
+        if (!reader_.head.metadata().get(broker::keys::timestamp)) reader_.head.time(broker::keys::timestamp, {time >> 32, 0});
         if (config_.source_metadata)
             reader_.head.number("mqb.src.mongodb_cluster_time", time)
                 .number("mqb.src.mongodb_ordinal", ordinal_)
@@ -395,10 +394,10 @@ void capture::describe(std::string_view operation, value id) {
 }
 
 void capture::lose_history(const server_error& why) {
-    if (config_.on_history_lost == lost_history::fail)
+    if (config_.on_gap == lost_history::fail)
         throw sdk::bad_config("the changes of ", config_.name(), " since the stored position are lost: run `mqbridge checkpoint reset ",
                               context_.route,
-                              " ROUTE_FILE` to start over, or set on_history_lost: start_from_now. Neither delivers the lost changes, ",
+                              " ROUTE_FILE` to start over, or set on_gap: start_from_now. Neither delivers the lost changes, ",
                               "and documents that are read again overwrite any newer copies in the output; ", why.what());
     changes_.reset();
     read_ = position_now(*client_);

@@ -21,7 +21,7 @@ class capture final : public source {
 public:
     capture(const sdk::context& context, const config& with)
         : host_(context.host()), config_(with), context_(context),
-          saved_time_(context, sdk::join("the cursor ", with.cursor_id.value_or(""), " of ", with.name())) {}
+          saved_time_(context, sdk::join("the cursor ", with.group.value_or(""), " of ", with.name())) {}
 
     void open(const client& with) override;
     void close() noexcept override { rewind(), store_.reset(); }
@@ -90,7 +90,7 @@ private:
     std::int64_t oplog_mark_ = 0;
     bool can_read_oplog_ = true;         // on this connection
     bool has_reported_restore_ = false;  // and no change has been read since
-    bool lacks_snapshot_ = false;        // it began with capture_new; saved as the field `no_snapshot` of the position
+    bool lacks_snapshot_ = false;        // it began with `start: latest`; saved as the field `no_snapshot` of the position
     bool has_reported_unread_oplog_ = false;
     // Amazon DocumentDB has neither. Each is assumed until the server refuses it.
     bool has_start_after_ = true, has_index_bounds_ = true;

@@ -104,7 +104,7 @@ document change_mapper::parse(std::string_view json) {
 
 // The order of fields matters in an `_id` and differs between producers, so they are sorted.
 document change_mapper::id_of_key(const document& key) const {
-    if (config_.id_field.is(sdk::json_kind::text)) return {{"_id", key[config_.id_field.text.c_str()]}};
+    if (config_.key.is(sdk::json_kind::text)) return {{"_id", key[config_.key.text.c_str()]}};
     std::map<std::string_view, value> fields;
     value(key).each([&](std::string_view name, value field) { fields.emplace(name, field); });
     if (fields.empty()) return {};
@@ -117,39 +117,38 @@ document change_mapper::id_of_key(const document& key) const {
 document change_mapper::id_of(sdk::message_view message, const document& row, std::string_view key) {
     constexpr std::uint32_t max_id_bytes = 8 << 10;  // a write repeats it in its filter, and may exceed a document by only 16 KiB
     document id;
-    if (const auto number = config_.id_field.as_integer<std::uint32_t>()) {
+    if (const auto number = config_.key.as_integer<std::uint32_t>()) {
         std::string text;
-        if (!host_.render({number}, message.raw(), text))
-            throw sdk::rejected("id_field: ", host_.why_not_rendered({number}, message.raw()));
+        if (!host_.render({number}, message.raw(), text)) throw sdk::rejected("key: ", host_.why_not_rendered({number}, message.raw()));
         id.add("_id", text);
-    } else if (config::is_set(config_.id_field)) {
+    } else if (config::is_set(config_.key)) {
         id = id_of_key(row);
     } else if (key.empty() || change_.server == changes::origin::mongodb) {
         id.add("_id", row["_id"]);
     } else {
         id = id_of_key(parse(key));
         if (row["_id"].exists() && id != document{{"_id", row["_id"]}})
-            throw sdk::rejected("the field _id differs from the message's key; set id_field, or rename the field");
+            throw sdk::rejected("the field _id differs from the message's key; set the option key, or rename the field");
     }
     if (id.get()->len > max_id_bytes) throw sdk::rejected("the _id exceeds ", max_id_bytes, " bytes");
     if (!id.is_empty() && !id["_id"].is(BSON_TYPE_NULL)) return id;
-    if (config::is_set(config_.id_field)) throw sdk::rejected("id_field: the change has no \"", config_.id_field.text, '"');
-    throw sdk::rejected("the change has no key and no _id; give the source table a primary key, or set id_field");
+    if (config::is_set(config_.key)) throw sdk::rejected("key: the change has no \"", config_.key.text, '"');
+    throw sdk::rejected("the change has no key and no _id; give the source table a primary key, or set the option key");
 }
 
 // Empty if the `_id` does not depend on the key, or the key has not changed.
 document change_mapper::old_id_of(std::string_view old_key) {
     if (old_key.empty()) return {};
-    if (!config_.id_field.is(sdk::json_kind::number)) return id_of_key(parse(old_key));
+    if (!config_.key.is(sdk::json_kind::number)) return id_of_key(parse(old_key));
     if (change_.is_old_key_deleted) return {};
-    throw sdk::rejected("id_field: a template cannot name the old document of a key change; set split_key_change on the capture");
+    throw sdk::rejected("key: a template cannot name the old document of a key change; set split_key_change on the capture");
 }
 
 document change_mapper::deletion_filter(sdk::message_view message, const changes::row_values& values) {
     const document row = parse(values.row);
     const value key = row[single_key];
     const bool is_single_value = change_.action == changes::operation::tombstone && key.exists() && !key.is(BSON_TYPE_REGEX);
-    if (!is_single_value || config_.id_field.is(sdk::json_kind::number)) return filter_by_id(id_of(message, row, values.key));
+    if (!is_single_value || config_.key.is(sdk::json_kind::number)) return filter_by_id(id_of(message, row, values.key));
     if (key.is(BSON_TYPE_UTF8)) return filter_by_id({{"_id", key}});
     // The key 7 does not say whether the id is a number or a string.
     const std::string_view digits = json_.read(values.row).first_child().raw;
@@ -192,7 +191,7 @@ std::vector<change_write> change_mapper::replacement_writes(sdk::message_view me
                                                             const finder& find) {
     const document row = parse(values.row);
     const document id = id_of(message, row, values.key);
-    const bool has_old_field = config_.id_field.is(sdk::json_kind::text) && !values.before.empty();
+    const bool has_old_field = config_.key.is(sdk::json_kind::text) && !values.before.empty();
     const document old_id = old_id_of(has_old_field ? values.before : values.old_key);
     document replacement = document::copy_of(id);
     value(row).each([&](std::string_view name, value field) {

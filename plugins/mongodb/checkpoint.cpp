@@ -31,7 +31,7 @@ std::optional<collection_url> cursor_collection_of(const config& settings) {
         address.collection = text.substr(text.starts_with('/'));
     }
     const bool is_source = address.url.empty() && address.collection == settings.collection;
-    if (settings.cursor_id && (!is_collection_name(address.collection) || is_source))
+    if (settings.group && (!is_collection_name(address.collection) || is_source))
         throw sdk::bad_config("checkpoint_store: \"", address.collection,
                               "\" is not a valid collection name, or is the collection being read");
     return address;
@@ -128,7 +128,7 @@ void require_writable_checkpoint(sdk::host_ref host, const config& settings, con
 
 support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoint_context& context, const config& settings,
                                     const client& source) {
-    const std::string key = settings.name() + ':' + *settings.cursor_id;
+    const std::string key = settings.name() + ':' + *settings.group;
     support::checkpoint_source origin{"mongodb:" + settings.name()};
     const document server = source.read({{"isMaster", 1}});
     if (server["setName"].exists()) origin.identity = sdk::join("replica set ", server["setName"].bytes());

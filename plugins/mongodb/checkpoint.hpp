@@ -13,7 +13,7 @@ document decode_position(std::string_view text);
 
 // Throws bad_config.
 void check_checkpoint_store(const config& settings);
-// Requires `cursor_id`. `source` must outlive the result. Errors: as of client.
+// Requires `group`. `source` must outlive the result. Errors: as of client.
 support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoint_context& context, const config& settings,
                                     const client& source);
 // Throws bad_config if the position is kept in a collection that the user may not write.

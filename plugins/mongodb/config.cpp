@@ -18,6 +18,16 @@ bool asks_for_tls(std::string_view url) {
     return text.starts_with("mongodb+srv:") || has("?tls") || has("&tls") || has("?ssl") || has("&ssl");
 }
 
+void check_position(const config& settings) {
+    if (settings.start && settings.consume) throw sdk::bad_config("start: cannot be combined with consume; remove one of them");
+    if (settings.resume && settings.reading() == mode::queue) throw sdk::bad_config("resume: cannot be combined with consume: delete");
+    if (settings.resume == false && (settings.group || settings.checkpoint_store))
+        throw sdk::bad_config("resume: false cannot be combined with group or checkpoint_store; remove one of them");
+    if (settings.resume == true && !settings.group)
+        throw sdk::bad_config("resume: true cannot be combined with group: null; remove one of them");
+    if (settings.checkpoint_store && !settings.group) throw sdk::bad_config("checkpoint_store: needs group");
+}
+
 void check_capture_format(const config& settings) {
     const bool is_debezium = settings.format == form::debezium;
     if (settings.topic_prefix && !is_debezium) throw sdk::bad_config("topic_prefix: needs format: debezium");
@@ -39,7 +49,7 @@ void check_event_input(const config& settings) {
     if (settings.reading() == mode::queue) throw sdk::bad_config("format: change_event needs a capture, not consume: delete");
     if (settings.receive_query) throw sdk::bad_config("receive_query: use event_filter with format: change_event");
     if (settings.extended_json != json_style::exact) throw sdk::bad_config("extended_json: use event_json with format: change_event");
-    if (settings.event_filter && settings.reading() != mode::capture_new) throw sdk::bad_config("event_filter: needs consume: capture_new");
+    if (settings.event_filter && settings.reading() != mode::capture_new) throw sdk::bad_config("event_filter: needs start: latest");
     if (settings.full_document == "only" && settings.deletes.value_or("tombstone") != "tombstone")
         throw sdk::bad_config("deletes: must be tombstone or unset with full_document: only");
     (void)change_event_pipeline(settings);
@@ -50,8 +60,8 @@ void check_connector_output(const config& settings) {
     if (settings.id_from && !is_record) throw sdk::bad_config("id_from: needs format: connect");
     if (settings.overwrite_id && !is_record) throw sdk::bad_config("overwrite_id: needs format: connect");
     if (!settings.has_connector_format()) return;
-    if (settings.mirror || settings.on_truncate || config::is_set(settings.id_field))
-        throw sdk::bad_config("format: connect and change_event cannot be combined with mirror, on_truncate or id_field");
+    if (settings.mirror || settings.on_truncate || config::is_set(settings.key))
+        throw sdk::bad_config("format: connect and change_event cannot be combined with mirror, on_truncate or key");
     if (is_record && settings.on_delete == "delete" && !settings.takes_id_from_key())
         throw sdk::bad_config("on_delete: a tombstone has only a key, so set id_from to key or whole_key");
 }
@@ -61,7 +71,8 @@ void check_change_output(const config& settings) {
         settings.has_connector_format() ? "format: connect or change_event" : "mirror, on_delete or format: debezium";
     if (settings.on_truncate && !settings.applies_changes()) throw sdk::bad_config("on_truncate: needs ", modes);
     if (!settings.applies_changes()) return;
-    const bool wraps = settings.format == form::normal ? !settings.mirror : settings.format == form::json || settings.format == form::text;
+    const bool wraps = settings.format == form::envelope ? !settings.mirror
+                                                         : settings.format == form::envelope_json || settings.format == form::envelope_text;
     if (wraps) throw sdk::bad_config(settings.mirror ? "mirror" : "on_delete", ": needs format: raw or format: debezium");
     const std::pair<std::string_view, bool> conflicts[] = {
         {"find", config::is_set(settings.find)},
@@ -85,7 +96,7 @@ void check_time_series(const config& settings) {
     if (series.meta_field == series.time_field) throw sdk::bad_config("time_series: meta_field must differ from time_field");
     const bool skips_tombstones = settings.format == form::connect && settings.on_delete == "ignore";
     const std::pair<std::string_view, bool> conflicts[] = {
-        {"id_field", config::is_set(settings.id_field)},
+        {"key", config::is_set(settings.key)},
         {"mirror", settings.mirror},
         {"on_delete", settings.on_delete && !skips_tombstones},
         {"on_duplicate", settings.on_duplicate != duplicates::automatic},
@@ -118,7 +129,7 @@ void config::check(std::uint32_t side) const {
     if (side == MQB_SIDE_CONSUMER) {
         const document filter = filter_of(*this);
         if (reading() == mode::capture_new || reading() == mode::capture_all) (void)filter_of_changes(filter);
-        if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
+        check_position(*this);
         check_checkpoint_store(*this);
         check_capture_format(*this);
         check_event_input(*this);
@@ -132,13 +143,12 @@ void config::check(std::uint32_t side) const {
     if (is_set(update) && !is_set(find)) throw sdk::bad_config("update: needs find");
     if (version_field && !is_set(update)) throw sdk::bad_config("version_field: needs update, because an insert never replaces a document");
     if (version_field && version_field->starts_with('$')) throw sdk::bad_config("version_field: must be the name of a field, without $");
-    if (request_reply && is_set(id_field))
-        throw sdk::bad_config("id_field: cannot be combined with request_reply, which stores each attempt as a separate document");
+    if (request_reply && is_set(key))
+        throw sdk::bad_config("key: cannot be combined with request_reply, which stores each attempt as a separate document");
 }
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (!collection.is_set()) out.collection = made.route(), out.check(made.side());
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     warn_of_exposure(made.host(), "the server", broker::encryption_if(tls.is_on() || asks_for_tls(url)), false);
     return out;

@@ -13,7 +13,7 @@ namespace mqb::mongodb {
 
 namespace broker = sdk::broker;
 
-enum class form { normal, json, text, raw, debezium, change_event, connect };
+enum class form { envelope, envelope_json, envelope_text, raw, debezium, change_event, connect };
 enum class mode { queue, snapshot, capture_new, capture_all };
 enum class json_style { exact, relaxed, canonical, plain };
 enum class duplicates { automatic, ignore, refuse };
@@ -48,21 +48,24 @@ struct config : broker::settings {
     std::string url, database;
     sdk::name_field collection;
     std::uint32_t max_destinations;
-    std::optional<std::string> receive_query, cursor_id, meta_collection, update_batch_field, version_field;
+    std::optional<std::string> receive_query, group, version_field;
     std::optional<std::string> topic_prefix, deletes, on_delete, on_truncate;
     std::optional<std::string> full_document, event_json, event_filter, id_from;
     support::checkpoint_option checkpoint_store;
-    std::optional<mode> consume;
+    std::optional<mode> start, consume;
+    std::optional<bool> resume;
     form format;
     json_style extended_json;
     duplicates on_duplicate;
-    lost_history on_history_lost;
-    bool change_stream, change_timestamp, report_outcome, shared, pending_first, mirror, connect_schema, overwrite_id;
+    lost_history on_gap;
+    bool change_stream, report_outcome, shared, pending_first, mirror, connect_schema, overwrite_id;
     bool flattened, decode_values;
-    int polling_interval_ms, reply_polling_ms, lease_seconds;
-    std::optional<std::int64_t> ttl_seconds, capped_size_bytes;
+    int poll_interval_ms, reply_polling_ms;
+    std::chrono::seconds lease;
+    std::optional<std::chrono::seconds> ttl;
+    std::optional<std::int64_t> capped_size_bytes;
     std::optional<time_series_settings> time_series;
-    sdk::json_value id_field, find, aggregate_query, update;  // the number of a template; id_field may be a text
+    sdk::json_value key, find, aggregate_query, update;  // the number of a template; key may be a text
 
     static constexpr auto change_options() {
         using sdk::option;
@@ -121,7 +124,7 @@ struct config : broker::settings {
                      "decimals and bytes as strings."),
             option("event_filter", &config::event_filter)
                 .consumer_only()
-                .doc("With `format: change_event` and `consume: capture_new`, a `$match` condition for the events, as a "
+                .doc("With `format: change_event` and `start: latest`, a `$match` condition for the events, as a "
                      "string of Extended JSON."),
             option("id_from", &config::id_from)
                 .value("value")
@@ -148,26 +151,26 @@ struct config : broker::settings {
                             "option of libmongoc."),
                    option("database", &config::database).required().not_empty().address("scope").doc("The name of the database."),
                    option("collection", &config::collection)
+                       .required()
                        .not_empty()
                        .destination()
                        .address("name")
-                       .doc("The collection; the default is the route's name. An output takes a template."),
+                       .doc("The name of the collection. On an output, it can be a template."),
                    broker::max_destinations_option(&config::max_destinations),
                    option("format", &config::format)
-                       .by_default("normal")
-                       .value("normal", form::normal)
-                       .value("json", form::json)
-                       .value("text", form::text)
+                       .by_default("envelope")
+                       .value("text", form::envelope_text)
                        .value("raw", form::raw)
-                       .value("envelope", form::normal)
-                       .value("envelope_json", form::json)
-                       .value("envelope_text", form::text)
+                       .value("envelope", form::envelope)
+                       .value("envelope_json", form::envelope_json)
+                       .value("envelope_text", form::envelope_text)
                        .value("payload", form::raw)
                        .value("debezium", form::debezium)
                        .value("change_event", form::change_event)
                        .value("connect", form::connect)
-                       .doc("The form in which a message or a reply is stored. With `debezium`, a capture delivers Debezium's events, and "
-                            "an output applies them. `change_event` does so for MongoDB's own events, and `connect` stores Kafka Connect's "
+                       .doc("How an output stores a message, and an input a reply. `raw` stores the payload as the document, and the "
+                            "`envelope` formats add its metadata. With `debezium` or `change_event`, an input delivers Debezium's or "
+                            "MongoDB's change events instead of documents, and an output applies them. `connect` stores Kafka Connect's "
                             "records."),
                    option("extended_json", &config::extended_json)
                        .by_default("exact")
@@ -178,48 +181,56 @@ struct config : broker::settings {
                        .doc("How BSON types are written in the JSON payload. `exact` keeps every type, and `relaxed` and `canonical` are "
                             "MongoDB's styles. `plain` writes ObjectIds, UUIDs, dates, decimals and bytes as strings, for readers other "
                             "than MongoDB."),
+                   option("start", &config::start)
+                       .value("earliest", mode::capture_all)
+                       .value("latest", mode::capture_new)
+                       .consumer_only()
+                       .warns(R"([{"is":"latest","without":["group"],"loss":true,)"
+                              R"("text":"without group each run starts at the end of the change stream"}])")
+                       .doc("Where a capture without a saved position starts. `earliest`, the default, reads the existing documents, and "
+                            "then the changes. `latest` reads only the changes from now on."),
                    option("consume", &config::consume)
                        .value("delete", mode::queue)
                        .value("consumer", mode::queue)
                        .value("snapshot", mode::snapshot)
-                       .value("capture_new", mode::capture_new)
-                       .value("capture_all", mode::capture_all)
                        .consumer_only()
-                       .warns(
-                           R"([{"is":"capture_new","without":["cursor_id"],"loss":true,"text":"without cursor_id each run starts at the end of the change stream"}])")
-                       .doc("How the input reads the collection. The default is `capture_all`."),
+                       .doc("Reads the collection in another way than by capturing its changes. `snapshot` reads the documents once, and "
+                            "ends. `delete` uses the collection as a queue, and deletes each delivered document. `consumer` is an older "
+                            "spelling of `delete`."),
                    option("change_stream", &config::change_stream)
                        .by_default(false)
                        .consumer_only()
-                       .warns(
-                           R"([{"with":{"consume":"*"},"text":"has no effect, because consume is set"},)"
-                           R"({"is":"true","without":["consume","cursor_id"],"loss":true,"text":"without cursor_id each run starts at the end of the change stream"}])")
-                       .doc("An older spelling of `consume: capture_new`."),
-                   option("change_timestamp", &config::change_timestamp)
-                       .by_default(false)
-                       .consumer_only()
-                       .doc("Sets the metadata `timestamp` of a captured change to its cluster time, unless the document has one."),
+                       .warns(R"([{"with":{"consume":"*"},"text":"has no effect, because consume is set"},)"
+                              R"({"with":{"start":"*"},"text":"has no effect, because start is set"},)"
+                              R"({"is":"true","without":["start","consume","group"],"loss":true,)"
+                              R"("text":"without group each run starts at the end of the change stream"}])")
+                       .doc("An older spelling of `start: latest`."),
                    option("receive_query", &config::receive_query)
                        .consumer_only()
                        .doc("A MongoDB query that selects the documents to read, as a string of Extended JSON. A capture delivers deletes "
                             "regardless of it."),
-                   option("polling_interval_ms", &config::polling_interval_ms)
+                   option("poll_interval", &config::poll_interval_ms)
+                       .duration()
                        .by_default(100)
                        .at_least(1)
                        .consumer_only()
                        .doc("With `consume: delete`, how often an empty collection is polled."),
                    broker::pending_first_option(&config::pending_first)
-                       .warns(R"([{"without":["consume"],"text":"has no effect without consume: delete"}])"),
-                   option("lease_seconds", &config::lease_seconds)
-                       .by_default(60)
-                       .at_least(2)
+                       .warns(R"([{"without":["start","consume"],"text":"has no effect without consume: delete"}])"),
+                   option("lease", &config::lease)
+                       .by_default(std::chrono::minutes(1))
+                       .at_least(std::chrono::seconds(2))
                        .consumer_only()
                        .doc("With `consume: delete`, how long the input's claim on a document lasts. After a crash, the document is "
                             "delivered again when this time has passed."),
-                   option("cursor_id", &config::cursor_id)
+                   option("group", &config::group)
                        .not_empty()
                        .consumer_only()
-                       .doc("The name under which a snapshot or capture stores its position."),
+                       .doc("The name under which a capture or snapshot saves its position. Only one input at a time may use it."),
+                   option("resume", &config::resume)
+                       .consumer_only()
+                       .doc("Whether the input saves its position, and continues there after a restart. It does so unless this is `false`, "
+                            "or the route is a `transfer`."),
                    option("checkpoint_store", &config::checkpoint_store)
                        .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","mongodb","mongodb+srv"])")
                        .not_empty()
@@ -227,17 +238,18 @@ struct config : broker::settings {
                        .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
                        .doc("Where the position is stored: a collection, `file:///PATH` or a store. The default is the collection "
                             "`mqb_cursors_COLLECTION`."),
-                   option("on_history_lost", &config::on_history_lost)
+                   option("on_gap", &config::on_gap)
                        .by_default("fail")
                        .value("fail", lost_history::fail)
                        .value("start_from_now", lost_history::start_from_now)
                        .consumer_only()
                        .doc("What a capture does if the oplog no longer contains its saved position. `fail` stops the route. "
                             "`start_from_now` reports a gap, and continues without the lost changes."),
-                   option("id_field", &config::id_field)
+                   option("key", &config::key)
                        .schema(R"("type":"string","minLength":1,"x-mqb-template":"optional")")
                        .publisher_only()
-                       .doc("The payload field, or a template, that provides the `_id`."),
+                       .doc("The name of the payload field that becomes the `_id`, or a template for the `_id`. A message replaces the "
+                            "document with that `_id`."),
                    option("on_duplicate", &config::on_duplicate)
                        .by_default("auto")
                        .value("auto", duplicates::automatic)
@@ -245,16 +257,15 @@ struct config : broker::settings {
                        .value("refuse", duplicates::refuse)
                        .publisher_only()
                        .doc("What the output does if a document with the same `_id` exists: `ignore` counts the message as delivered, and "
-                            "`refuse` rejects it. `auto` rejects it only with `format: raw` and no `id_field`."),
+                            "`refuse` rejects it. `auto` rejects it only with `format: raw` and no `key`."),
                    option("report_outcome", &config::report_outcome)
                        .by_default(false)
                        .publisher_only()
                        .doc("Returns each message as a response, with the metadata `mongodb.outcome` set to `inserted` or `existed`."),
-                   option("ttl_seconds", &config::ttl_seconds)
-                       .at_least(0)
-                       .at_most(INT32_MAX)
+                   option("ttl", &config::ttl)
+                       .at_most(std::chrono::seconds(INT32_MAX))
                        .publisher_only()
-                       .warns(R"([{"above":0,"limit":true,"text":"the server removes documents after {} s, read or not"}])")
+                       .warns(R"([{"above":0,"limit":true,"text":"the server removes documents after {}, read or not"}])")
                        .doc("Creates a TTL index that removes documents this long after `created_at`. With `time_series`, the new "
                             "collection removes them this long after their time."),
                    option("capped_size_bytes", &config::capped_size_bytes)
@@ -287,36 +298,30 @@ struct config : broker::settings {
                        .publisher_only()
                        .doc("The name of a version field that `update` sets. The update is skipped if the stored document has the same or "
                             "a higher version."),
-                   option("reply_polling_ms", &config::reply_polling_ms)
+                   option("reply_polling", &config::reply_polling_ms)
+                       .duration()
                        .by_default(50)
                        .at_least(1)
                        .publisher_only()
                        .doc("With `request_reply`, how often the output looks for responses in the collection `COLLECTION_replies`."),
                    option("shared", &config::shared)
                        .by_default(true)
-                       .doc("Lets outputs with the same URL and credentials share a connection pool."),
-                   option("update_batch_field", &config::update_batch_field)
-                       .publisher_only()
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect. Each message is one update."),
-                   option("meta_collection", &config::meta_collection)
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
+                       .doc("Lets outputs with the same URL and credentials share a connection pool.")) +
                change_options() + connector_options() + login_options() + connection_options() + source_options() + request_options();
     }
 
-    // Both throw bad_config.
+    // Throws bad_config.
     void check(std::uint32_t side) const;
     config in_route(const sdk::context& made) const;
 
-    mode reading() const noexcept { return consume.value_or(change_stream ? mode::capture_new : mode::capture_all); }
+    mode reading() const noexcept { return consume.value_or(start.value_or(change_stream ? mode::capture_new : mode::capture_all)); }
     bool applies_changes() const noexcept { return mirror || on_delete || format == form::debezium || has_connector_format(); }
     bool has_connector_format() const noexcept { return format == form::change_event || format == form::connect; }
     bool takes_id_from_key() const noexcept { return id_from == "key" || id_from == "whole_key"; }
     bool has_tombstones() const noexcept { return deletes ? deletes != "event" : format == form::debezium; }
     bool looks_up() const noexcept { return is_set(find) || is_set(aggregate_query); }
     bool ignores_duplicates() const noexcept {
-        return on_duplicate == duplicates::automatic ? format != form::raw || is_set(id_field) : on_duplicate == duplicates::ignore;
+        return on_duplicate == duplicates::automatic ? format != form::raw || is_set(key) : on_duplicate == duplicates::ignore;
     }
     std::string name() const { return database + '.' + collection; }
     static bool is_set(const sdk::json_value& field) noexcept { return !field.is(sdk::json_kind::null); }

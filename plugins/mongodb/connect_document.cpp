@@ -45,7 +45,7 @@ public:
         if (!is_declared && !schema.type.empty()) reject_field(parent, "of its declared type, or is a map whose keys are not strings");
         document result = parent.is_array() ? document::array() : document();
         json::nodes children = children_of(parent);
-        // MongoDB compares embedded documents, such as an _id, in order. The connect middleware has already ordered a key.
+        // MongoDB compares embedded documents, such as an _id, in order. The connect step has already ordered a key.
         if (parent.is_object() && depth > 0 && !is_key_) connect::order_by_hash(children);
         std::size_t index = 0;
         for (const json::node& child : children) {

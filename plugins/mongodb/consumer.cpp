@@ -24,7 +24,7 @@ sdk::promises consumer::promise(const config& with) {
     }
     all.acknowledges(sdk::settles::prefix);
     if (with.reading() == mode::snapshot) all.finite();
-    return with.cursor_id ? all.keeps_position() : with.reading() == mode::capture_new ? all.clear(MQB_ACKNOWLEDGES) : all;
+    return with.group ? all.keeps_position() : with.reading() == mode::capture_new ? all.clear(MQB_ACKNOWLEDGES) : all;
 }
 
 sdk::status consumer::control(sdk::control_call& call) {

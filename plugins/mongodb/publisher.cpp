@@ -12,7 +12,7 @@ namespace {
 // Each bulk waits for the server's journal. It stays just under 4 MiB, because the library doubles its buffers.
 constexpr std::size_t bulk_bytes = 3900 << 10;
 constexpr std::size_t max_bulks = 256;
-constexpr std::int64_t life_of_replies = 3600;  // seconds: who has asked may be gone
+constexpr std::chrono::seconds life_of_replies{3600};  // who has asked may be gone
 
 parsed_json rendered(sdk::host_ref host, std::string_view field, const sdk::json_value& number, sdk::message_view message) try {
     std::string text;
@@ -31,7 +31,7 @@ sdk::promises publisher::promise(const config& with) {
     if (with.has_connector_format() && (!with.id_from || with.time_series))
         return all.ordered_retry();  // new ids and partial updates are not idempotent
     if (with.applies_changes()) return all.idempotent().ordered_retry();
-    if (config::is_set(with.id_field) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
+    if (config::is_set(with.key) && with.ignores_duplicates() && !with.looks_up()) all.idempotent();
     if (config::is_set(with.find) && !config::is_set(with.update)) all.idempotent();  // a pipeline may write
     if (with.version_field) all.idempotent();
     if (!with.request_reply && (!with.looks_up() || config::is_set(with.update))) all.orders_on_request();
@@ -63,10 +63,10 @@ void publisher::prepare_collection(const std::string& name) {
         if (failed.code != codes::namespace_exists) throw;
         check_existing_cap(name);
     }
-    if (config_.ttl_seconds) server().create_index(name, {{"created_at", 1}}, *config_.ttl_seconds);
+    if (config_.ttl) server().create_index(name, {{"created_at", 1}}, config_.ttl->count());
     if (!config_.request_reply) return;
     server().create_index(replies_, {{"metadata.correlation_id", 1}});
-    server().create_index(replies_, {{"created_at", 1}}, config_.ttl_seconds.value_or(life_of_replies));
+    server().create_index(replies_, {{"created_at", 1}}, config_.ttl.value_or(life_of_replies).count());
 }
 
 void publisher::check_existing_cap(const std::string& name) try {
@@ -119,7 +119,7 @@ void publisher::warn_of_wrapping(sdk::message_view message) {
     has_warned_of_wrapping_ = true;
     host().warn(
         "a message with the metadata correlation_id or reply_to is stored as {payload, metadata} despite format: raw; remove both with the "
-        "`metadata` middleware to store its fields");
+        "`metadata` step to store its fields");
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
@@ -296,7 +296,7 @@ void publisher::take_error(const std::string& collection, broker::ticket number,
 
 // The server names only one index that is violated. Where nobody has said what a duplicate is, another payload under that id is none.
 bool publisher::exists(const std::string& collection, broker::ticket number, value error) {
-    const bool compares = config_.on_duplicate == duplicates::automatic && !config::is_set(config_.id_field);
+    const bool compares = config_.on_duplicate == duplicates::automatic && !config::is_set(config_.key);
     if (!compares && error["keyPattern._id"].exists()) return true;
     const value ours = writer_.of(*message_of(number), nullptr);
     if (!ours["_id"].exists()) return false;
@@ -312,7 +312,7 @@ bool publisher::exists(const std::string& collection, broker::ticket number, val
 
 // A captured update or delete has the key of the document that it changes, so it looks like a duplicate.
 void publisher::report_unapplied_change(sdk::message_view duplicate) {
-    if (config_.format != form::raw && !config::is_set(config_.id_field)) return;
+    if (config_.format != form::raw && !config::is_set(config_.key)) return;
     auto operation = duplicate.metadata().get("mongodb.operation");
     if (!operation) operation = duplicate.metadata().get("postgres.operation");
     if (!operation) operation = duplicate.metadata().get("mysql.operation");

@@ -45,7 +45,7 @@ void queue::release(const document& ids) {
 }
 
 void queue::serve() {
-    if (!renewed_.is_due(std::chrono::milliseconds(std::chrono::seconds(config_.lease_seconds)) / 3)) return;
+    if (!renewed_.is_due(std::chrono::milliseconds(config_.lease) / 3)) return;
     in_commands(held_, [&](const document& ids) { client_->update_all(config_.collection, ours_among(ids), lease()); });
 }
 
@@ -59,7 +59,7 @@ bool queue::must_wait_for(value candidate) {
     if (!keeps_order_ || candidate["locked_until"].number() < now()) return false;
     if (!std::exchange(has_reported_wait_, true))
         host_.info("to keep the order, the input waits for documents that an earlier run or another input has claimed; the claim ends in ",
-                   candidate["locked_until"].number() - now() + 1, " s (lease_seconds)", broker::pending_first_advice);
+                   candidate["locked_until"].number() - now() + 1, " s (lease)", broker::pending_first_advice);
     return true;
 }
 
@@ -84,7 +84,7 @@ void queue::claim(std::uint32_t count) {
 }
 
 std::chrono::milliseconds queue::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
-    const std::chrono::milliseconds interval(config_.polling_interval_ms);
+    const std::chrono::milliseconds interval(config_.poll_interval_ms);
     if ((has_unclaimed_ = has_unclaimed_ && !held_.empty())) return interval;  // they would be found again
     if (was_empty_ && !polled_.is_due(interval)) return interval;
     claim(std::min(call.max_messages(), 2 * fitting_));

@@ -29,7 +29,7 @@ private:
     document free_ones() const;
     document ours_among(const document& ids) const { return {{"_id", document{{"$in", ids}}}, {"claim_token", token_}}; }
     document taken_among(const document& ids) const { return has_unclaimed_ ? document{{"_id", document{{"$in", ids}}}} : ours_among(ids); }
-    document lease() const { return {{"$set", document{{"locked_until", now() + config_.lease_seconds}, {"claim_token", token_}}}}; }
+    document lease() const { return {{"$set", document{{"locked_until", now() + config_.lease.count()}, {"claim_token", token_}}}}; }
     value let_go(receipt of) { return unflushed_.insert(held_.extract(of)).position->second["_id"]; }
     void release(const document& ids);
     document candidates() const;

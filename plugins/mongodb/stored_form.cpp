@@ -28,13 +28,13 @@ void require_size(std::size_t bytes, std::size_t limit) {
 value document_writer::of(sdk::message_view message, const broker::addressing* address) {
     const auto is_addressed = [&] { return message.metadata().get(keys::correlation_id) || message.metadata().get(keys::reply_to); };
     const bool is_bare = config_.format == form::raw && !address && (config_.time_series || !is_addressed());
-    const bool needs_json = is_bare || config_.id_field.is(sdk::json_kind::text);
+    const bool needs_json = is_bare || config_.key.is(sdk::json_kind::text);
     if (needs_json && broker::is_tombstone(message))
         throw sdk::rejected("the message is a tombstone; with format: raw, set on_delete to delete or ignore");
     require_size(message.payload().size(), 8 * largest_document);  // JSON may be that much longer
     std::optional<parsed_json> parsed;
     try {
-        if (needs_json || config_.format == form::json) parsed.emplace(message.text());
+        if (needs_json || config_.format == form::envelope_json) parsed.emplace(message.text());
     } catch (const sdk::failure&) {
         if (needs_json) throw;
     }
@@ -55,15 +55,15 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
 }
 
 void document_writer::add_id(sdk::message_view message, const std::optional<parsed_json>& parsed) {
-    if (const auto number = config_.id_field.as_integer<std::uint32_t>()) {
+    if (const auto number = config_.key.as_integer<std::uint32_t>()) {
         if (!host_.render({number}, message.raw(), text_)) {
             const std::string why = host_.why_not_rendered({number}, message.raw());
-            throw sdk::rejected("id_field: the message lacks a value that the template needs", why.empty() ? "" : ": ", why);
+            throw sdk::rejected("key: the message lacks a value that the template needs", why.empty() ? "" : ": ", why);
         }
         whole_.add("_id", text_);
-    } else if (config::is_set(config_.id_field)) {
-        const value id = parsed->object()[config_.id_field.text.c_str()];
-        if (!id.exists() || id.is(BSON_TYPE_NULL)) throw sdk::rejected("id_field: the payload has no \"", config_.id_field.text, '"');
+    } else if (config::is_set(config_.key)) {
+        const value id = parsed->object()[config_.key.text.c_str()];
+        if (!id.exists() || id.is(BSON_TYPE_NULL)) throw sdk::rejected("key: the payload has no \"", config_.key.text, '"');
         whole_.add("_id", id);
     }
 }
@@ -96,10 +96,10 @@ void document_writer::wrap(sdk::message_view message, const broker::addressing* 
     const std::optional<std::string> type = add_metadata(message, address);
     // The `type` of a message stays. What would be read back as something else beside it is stored as bytes.
     value payload = value::binary(message.payload());
-    if (config_.format == form::json && parsed && !parsed->get().is(BSON_TYPE_BINARY)) {
+    if (config_.format == form::envelope_json && parsed && !parsed->get().is(BSON_TYPE_BINARY)) {
         if (!type) metadata_.add(keys::type, "json");
         if (!type || type == "json" || !parsed->get().is(BSON_TYPE_UTF8)) payload = parsed->get();
-    } else if (config_.format == form::text && sdk::is_utf8(message.text())) {
+    } else if (config_.format == form::envelope_text && sdk::is_utf8(message.text())) {
         if (!type) metadata_.add(keys::type, "text");
         if (type != "json") payload = message.text();
     }

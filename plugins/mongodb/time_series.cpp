@@ -20,7 +20,7 @@ std::string time_series::difference(const client& server, const std::string& col
     const document wanted = collection_options();
     for (const char* name : {"timeField", "metaField", "granularity"})
         if (wanted[name].exists() && wanted[name].bytes() != existing["timeseries"][name].bytes()) return sdk::join("has another ", name);
-    if (config_.ttl_seconds && existing["expireAfterSeconds"].number() != config_.ttl_seconds) return "has another expireAfterSeconds";
+    if (config_.ttl && existing["expireAfterSeconds"].number() != config_.ttl->count()) return "has another expireAfterSeconds";
     return {};
 } catch (const server_error& error) {
     if (error.answer == sdk::status::disconnected) throw;
@@ -30,7 +30,7 @@ std::string time_series::difference(const client& server, const std::string& col
 bool time_series::prepare(const client& server, const std::string& collection) {
     if (server.type_of(collection).value_or("").empty()) {
         document command{{"create", collection}, {"timeseries", collection_options()}};
-        if (config_.ttl_seconds) command.add("expireAfterSeconds", config_.ttl_seconds.value());
+        if (config_.ttl) command.add("expireAfterSeconds", config_.ttl->count());
         try {
             server.write(command);
             return true;

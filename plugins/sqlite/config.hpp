@@ -67,8 +67,6 @@ struct queue_config {
                 .value("earliest", queue_start::earliest)
                 .value("latest", queue_start::latest)
                 .consumer_only()
-                .warns(R"([{"is":"latest","without":["delete_after_read"],"loss":true,)"
-                       R"("text":"each run starts at the end of the queue; set start: earliest or delete_after_read: true"}])")
                 .doc("Whether each run starts with the oldest message or with the next new one. With `delete_after_read`, it is always the "
                      "oldest."),
             option("delete_after_read", &queue_config::delete_after_read)

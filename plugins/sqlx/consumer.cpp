@@ -15,7 +15,7 @@ namespace {
 // A snapshot that is interrupted reads other rows when it resumes, so they have no stable position.
 bool reads_only_changes(const auto& settings) {
     if (settings.verify_interval_ms) return false;
-    return settings.consume == capture_mode::capture_new && settings.schema_change_policy() != schema_change_action::snapshot;
+    return settings.mode() == capture_mode::capture_new && settings.schema_change_policy() != schema_change_action::snapshot;
 }
 
 std::unique_ptr<carried_marks> marks_of(const sdk::context& context, const capture_config& settings) {
@@ -24,7 +24,7 @@ std::unique_ptr<carried_marks> marks_of(const sdk::context& context, const captu
 }
 
 std::unique_ptr<carried_marks> marks_of(const sdk::context& context, const mysql::capture_settings& settings) {
-    const std::string key = "mysql_cdc_marks:" + settings.cursor_id.value_or(std::string(context.route()));
+    const std::string key = "mysql_cdc_marks:" + settings.group.value_or(std::string(context.route()));
     return std::make_unique<carried_marks>(context, settings.checkpoint_store, key);
 }
 
@@ -36,9 +36,9 @@ consumer::consumer(const sdk::context& made, const endpoint_config& with)
     if (with.publication)
         source_ = std::make_unique<change_source>(made, with.as_capture());
     else if (with.cursor_column)
-        source_ = std::make_unique<cursor_source>(made, with);
+        source_ = std::make_unique<cursor_source>(made, with.for_side(MQB_SIDE_CONSUMER));
     else
-        source_ = std::make_unique<queue_source>(made, with);
+        source_ = std::make_unique<queue_source>(made, with.for_side(MQB_SIDE_CONSUMER));
     if (with.publication) marks_ = marks_of(made, with.as_capture());
 }
 
@@ -74,7 +74,7 @@ sdk::promises consumer::promise(const endpoint_config& with) {
         return queue_source::can_keep_order(with) ? all.orders_on_request() : all;
     }
     all.acknowledges(sdk::settles::prefix).stable_identity();
-    if (with.cursor_id) all.keeps_position();
+    if (with.group) all.keeps_position();
     const bool skips_late_commits =
         dialect_of(with.url).traits.writers == writer_detection::locking_read && !with.single_writer && !with.connect_record;
     return skips_late_commits ? all.clear(MQB_ACKNOWLEDGES) : all;
@@ -83,9 +83,9 @@ sdk::promises consumer::promise(const endpoint_config& with) {
 sdk::promises consumer::promise(const capture_config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
-    if (with.consume == capture_mode::snapshot || with.comparison) return all.finite();
-    if (!with.temporary_slot && !with.snapshot_at_start && reads_only_changes(with)) all.set(MQB_GIVES_STAMPS);
-    return with.temporary_slot ? all.clear(MQB_ACKNOWLEDGES) : all.keeps_position();
+    if (with.mode() == capture_mode::snapshot || with.comparison) return all.finite();
+    if (with.resume && !with.snapshot_at_start && reads_only_changes(with)) all.set(MQB_GIVES_STAMPS);
+    return with.resume ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
 }
 
 sdk::promises consumer::promise(const mysql::capture_settings& settings) {
@@ -93,8 +93,8 @@ sdk::promises consumer::promise(const mysql::capture_settings& settings) {
     all.acknowledges(sdk::settles::prefix).stable_identity();
     if (settings.comparison) return all.finite();
     // By default, the position belongs to one host and one route name. Another host or name would start at the end of the log.
-    if (reads_only_changes(settings) && settings.cursor_id && settings.checkpoint_store) all.set(MQB_GIVES_STAMPS);
-    return settings.consume == capture_mode::snapshot ? all.finite() : all.keeps_position();
+    if (reads_only_changes(settings) && settings.group && settings.checkpoint_store) all.set(MQB_GIVES_STAMPS);
+    return settings.mode() == capture_mode::snapshot ? all.finite() : all.keeps_position();
 }
 
 void consumer::open() {

@@ -16,26 +16,32 @@ void check_name_size(std::string_view name) {
 }
 
 void check_input(const endpoint_config& with) {
-    const bool is_queue = with.select_query || with.delete_after_read || with.auto_create_table;
+    const bool is_queue = with.select_query || with.delete_after_read || with.create;
     require_option(!with.read_once || !(is_queue || with.cursor_column || with.publication),
-                   "read_once: cannot be combined with cursor_column, publication, select_query, delete_after_read or auto_create_table; "
+                   "read_once: cannot be combined with cursor_column, publication, select_query, delete_after_read or create; "
                    "to read the result of a query, name a view as the table");
     require_option(!with.publication || !with.cursor_column, "publication: cannot be combined with cursor_column");
     require_option(!with.select_query || !(with.publication || with.cursor_column),
                    "select_query: applies only to a queue table; to filter a cursor, read from a view");
-    require_option(!with.auto_create_table || !(with.publication || with.cursor_column), "auto_create_table: creates only a queue table");
-    require_option(!with.reread_interval_ms || with.read_once, "reread_interval_ms: needs read_once");
+    require_option(!with.create || !(with.publication || with.cursor_column), "create: creates only a queue table");
+    require_option(!with.reread_interval_ms || with.read_once, "reread_interval: needs read_once");
     require_option(!with.connect_record || with.read_once || with.cursor_column, "connect_record: needs cursor_column or read_once");
+    require_option(!with.resume || with.cursor_column, "resume: needs cursor_column");
+    require_option(with.resume != false || !(with.group || with.checkpoint_store),
+                   "resume: false cannot be combined with group or checkpoint_store; remove one of them");
+    require_option(with.resume != true || with.group, "resume: true cannot be combined with group: null; remove one of them");
+    require_option(!with.publication || with.slot_name,
+                   "slot_name: is missing; name the slot, or use the input postgres_cdc, which also reads the existing rows");
     if (with.publication) return with.as_capture().check(MQB_SIDE_CONSUMER);
     require_option(!with.create_publication, "create_publication: needs publication");
-    require_option(!with.checkpoint_store || with.cursor_id, "checkpoint_store: needs cursor_id");
+    require_option(!with.checkpoint_store || with.group, "checkpoint_store: needs group");
     if (with.checkpoint_store) check_checkpoint_store(with);
 }
 
 void check_table_changes(const config& options) {
     if (!options.table_changes) return;
-    require_option(options.auto_create_table && options.columns && !options.mirror,
-                   "table_changes: needs auto_create_table and columns: auto, and cannot be combined with mirror");
+    require_option(options.create && options.columns && !options.mirror,
+                   "table_changes: needs create and columns: auto, and cannot be combined with mirror");
     for (const std::string& change : options.table_changes.value())
         require_option(change == "create" || change == "add_columns" || change == "widen",
                        "table_changes: may list create, add_columns and widen");
@@ -86,7 +92,7 @@ void check_output(const config& with) {
     require_option(with.table.has_tokens() || !with.quote_table,
                    "quote_table: applies only to a templated table; write a fixed name in double quotes");
     require_option(with.columns || !with.extra_column, "extra_column: needs columns: auto");
-    require_option(!with.auto_create_table || !looks_up, "auto_create_table: cannot create the table of a lookup_query");
+    require_option(!with.create || !looks_up, "create: cannot create the table of a lookup_query");
     require_option(!with.bulk_copy || dialect_of(with.url).traits.has_copy, "bulk_copy: requires PostgreSQL");
     require_option(!with.table.has_tokens() || !(inserts || looks_up), "table: cannot be a template with insert_query or lookup_query");
     if (inserts || looks_up) static_cast<void>(with.query());
@@ -110,11 +116,12 @@ capture_config endpoint_config::as_capture() const {
     capture_config out;
     static_cast<server_settings&>(out) = static_cast<const server_settings&>(*this);
     out.publication = publication.value_or("");
-    out.slot_name = slot_name;
+    out.slot_name = slot_name.value_or("");
+    out.start = capture_mode::capture_new;
     out.create_publication = create_publication;
-    out.publication_tables.emplace_back(std::string_view(table));
+    out.tables.emplace_back(std::string_view(table));
     out.has_table_option = true;
-    out.cursor_id = cursor_id;
+    out.cursor_id = group;
     out.checkpoint_store = checkpoint_store;
     out.timestamps = timestamps;
     out.source_types = source_types;

@@ -32,8 +32,8 @@ void warn_of_replaced_rows(sdk::host_ref host, query_client& client) {
 
 consumer::consumer(const sdk::context& context, const config& settings)
     : sdk::broker::consumer<row_receipt>(context), client_(context, settings) {
-    if (!settings.cursor_id) return;
-    const std::string& name = settings.cursor_id.value();
+    if (!settings.group) return;
+    const std::string& name = settings.group.value();
     const support::checkpoint_context place(context);
     auto storage = place.storage(settings.checkpoint_store, sdk::join(settings.table.text, ':', name));
     if (!storage) return;  // take() reports it, because `check --connect` has no state directory
@@ -50,7 +50,7 @@ consumer::~consumer() {
 sdk::promises consumer::promise(const config& settings) {
     sdk::promises promised;
     promised.acknowledges(sdk::settles::prefix).stable_identity();
-    if (settings.cursor_id) promised.keeps_position();
+    if (settings.group) promised.keeps_position();
     if (!settings.single_writer && settings.min_age_ms == 0) promised.clear(MQB_ACKNOWLEDGES);
     return promised;
 }
@@ -70,7 +70,7 @@ void consumer::open() {
     }
     start_reader();
     if (!has_opened_) warn_of_replaced_rows(host(), client_);
-    if (!has_opened_) log_start(host(), client_.settings().cursor_id, settled_.mark());
+    if (!has_opened_) log_start(host(), client_.settings().group, settled_.mark());
     has_opened_ = true;
 }
 
@@ -102,8 +102,8 @@ void consumer::poll(bool drains) {
         if (!reader_) start_reader();
         is_at_end_ = reader_->fetch(waiting_, drains);
         flush();
-        const milliseconds shortest(client_.settings().polling_interval_ms);
-        const milliseconds longest = std::max(shortest, milliseconds(client_.settings().max_polling_interval_ms));
+        const milliseconds shortest(client_.settings().poll_interval_ms);
+        const milliseconds longest = std::max(shortest, milliseconds(client_.settings().max_poll_interval_ms));
         interval_ = waiting_.empty() ? std::clamp(2 * interval_, shortest, longest) : shortest;
         next_poll_ = sdk::broker::clock::now() + (is_at_end_ ? interval_ : milliseconds(0));
     }
@@ -111,8 +111,8 @@ void consumer::poll(bool drains) {
 }
 
 void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, const sdk::receive_call& call) {
-    if (client_.settings().cursor_id && !checkpoint_)
-        throw sdk::bad_config("cursor_id: there is no state directory for the position; set checkpoint_store");
+    if (client_.settings().group && !checkpoint_)
+        throw sdk::bad_config("group: there is no state directory for the position; set checkpoint_store");
     if (waiting_.empty()) poll(call.drains());
     for (; !waiting_.empty() && messages.takes(call, waiting_.front().json.size()); waiting_.pop_front()) {
         auto& [json, mark] = waiting_.front();

@@ -39,7 +39,7 @@ table_queries::table_queries(const config& settings, std::string_view cursor_typ
     if (!is_time && !is_number && type.kind != type_kind::date && type.kind != type_kind::string)
         throw sdk::bad_config("cursor_column: its type ", type.name, " is not an integer, decimal, date, timestamp or string");
     if (settings.min_age_ms != 0 && !is_time)
-        throw sdk::bad_config("min_age_ms: cursor_column must be a DateTime or DateTime64, not ", type.name);
+        throw sdk::bad_config("min_age: cursor_column must be a DateTime or DateTime64, not ", type.name);
 
     // A local time can occur twice, so timestamps travel in UTC.
     const std::string utc_type = type.size == 32 ? "DateTime('UTC')" : sdk::join("DateTime64(", type.scale, ", 'UTC')");

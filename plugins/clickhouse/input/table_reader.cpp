@@ -98,7 +98,7 @@ bool table_reader::verify_position() {
         sdk::broker::report_gap(
             host_,
             sdk::join(missed, " rows of the table ", table_, " are not read, because their cursor value is null or they appeared below ",
-                      value, "; for a timestamp, set min_age_ms"),
+                      value, "; for a timestamp, set min_age"),
             missed);
     } else if (group.is_gone && page_.empty() && rows_below > 0 && rows_below != next.rows_below) {
         sdk::broker::report_gap(host_, sdk::join("the table ", table_, " now ends below the cursor value ", value,

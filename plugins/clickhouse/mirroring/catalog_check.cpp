@@ -18,7 +18,7 @@ void check_target(server& database, const incoming& item, const table_name& name
         return;
     }
     if (!editor.may_replace(*target)) editor.require_key_of(*target);
-    if (has_steps || settings.allows_change("add_columns") || settings.skip_unknown_fields) return;
+    if (has_steps || settings.allows_change("add_columns") || settings.ignores_unknown_fields()) return;
     for (const new_column& column : item.columns())
         if (target->find(column.name) == nullptr)
             throw sdk::rejected("the table ", name.text(), " has no writable column ", sdk::broker::quoted(column.name), "; add it");

@@ -20,7 +20,7 @@ public:
     void open();
     void interrupt() noexcept;
 
-    // These two are limited by request_timeout_ms.
+    // These two are limited by request_timeout.
     text_rows select(const std::string& sql);
     void insert(std::string sql);
     // For statements whose time depends on the size of a table.

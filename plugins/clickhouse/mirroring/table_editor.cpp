@@ -47,7 +47,8 @@ std::string work_default(server& database, const stored_table& work, const store
 }
 
 bool is_skipped(const config& settings, const stored_table* target, const std::string& field) {
-    return settings.skip_unknown_fields && !settings.allows_change("add_columns") && target != nullptr && target->find(field) == nullptr;
+    return settings.ignores_unknown_fields() && !settings.allows_change("add_columns") && target != nullptr &&
+           target->find(field) == nullptr;
 }
 
 void limit_columns(const config& settings, std::size_t count) {

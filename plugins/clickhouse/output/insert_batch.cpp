@@ -89,7 +89,7 @@ step insert_batch::reject_first(std::string_view reason) {
 }
 
 bool insert_batch::plan_change(std::uint32_t index) {
-    if (!sink_.settings.auto_create_table || (index == 0 && changes_ == max_changes)) return false;
+    if (!sink_.settings.create || (index == 0 && changes_ == max_changes)) return false;
     change_ = alter_statement(sink_.settings, sink_.reader.read(message(index)), sink_.description);
     return !change_.empty();
 }

@@ -101,11 +101,11 @@ bool row_encoder::append_payload_fields(std::string& body, sdk::message_view mes
             ++matches;
         } else if (field.value.is(sdk::json_kind::null) && settings_.allows_change("add_columns")) {
             continue;  // the column comes with its first value
-        } else if (settings_.skip_unknown_fields) {
+        } else if (settings_.ignores_unknown_fields()) {
             is_complete = false;
         } else {
             throw sdk::rejected("the table ", settings_.table.text, " has no writable column ", sdk::broker::quoted(field.name),
-                                "; add it, or set skip_unknown_fields");
+                                "; add it, or set on_unknown_field: ignore");
         }
     }
     // Rows with the default key would replace each other.

@@ -76,7 +76,7 @@ std::uint64_t captured_tables::estimate_rows(connection& database, const table_i
 }
 
 // Without a stream, only a snapshot that starts again is consistent.
-std::string captured_tables::load_progress() { return settings_.consume == capture_mode::snapshot ? "" : progress_.load(); }
+std::string captured_tables::load_progress() { return settings_.mode() == capture_mode::snapshot ? "" : progress_.load(); }
 
 // A large catalog is checked less often, so that the checks take a small share of the time.
 void captured_tables::check_if_due(snapshots::engine& engine, omission_report& omissions) {

@@ -94,7 +94,7 @@ replication_slot::state change_source::open_slot() {
     report_moved_slot(found);
     has_new_slot_ = found.is_created;
     if (found.needs_snapshot) has_start_snapshot_ = true;
-    has_pending_name_ = found.needs_snapshot && !config_.temporary_slot;
+    has_pending_name_ = found.needs_snapshot && config_.resume;
     return found;
 }
 
@@ -123,7 +123,7 @@ void change_source::start_engine(const replication_slot::state& slot) {
     snapshots::settings options;
     if (!is_finite() && !slot.is_created)
         options.past = slot.needs_snapshot ? snapshots::history::unfinished : snapshots::history::finished;
-    options.copies_all = config_.consume != capture_mode::capture_new;
+    options.copies_all = config_.mode() != capture_mode::capture_new;
     options.precedes_changes = is_finite() || config_.initial_snapshot == snapshot_timing::before_changes;
     options.start = lsn_text(slot.position);
     options.exported_snapshot = slot.exported_snapshot;
@@ -275,7 +275,7 @@ bool change_source::read_stream(const sdk::receive_call& call) {
         if (!has_sqlstate(error, "42704")) throw;
         throw sdk::bad_config(error.what(),
                               "; the slot cannot pass changes that were made while its publication was missing. Drop the slot, and accept "
-                              "the loss of all changes since its position with on_slot_lost: recreate");
+                              "the loss of all changes since its position with on_gap: recreate");
     }
 }
 

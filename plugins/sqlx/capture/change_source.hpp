@@ -21,14 +21,14 @@ public:
     void try_permissions() override;
     milliseconds take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override;
     bool is_drained() override;
-    bool is_finite() const noexcept override { return config_.consume == capture_mode::snapshot; }
+    bool is_finite() const noexcept override { return config_.mode() == capture_mode::snapshot; }
     bool gives_stamps() const noexcept override { return incarnations_ != nullptr; }
     bool record(const receipt& of) override;
     void give_back(const receipt& of) override;
     void flush() override;
     std::optional<std::string> lag() override;
     bool begins_with_full_copy() const noexcept override {
-        return is_finite() || (has_new_slot_ && config_.consume != capture_mode::capture_new);
+        return is_finite() || (has_new_slot_ && config_.mode() != capture_mode::capture_new);
     }
     std::string go_back(std::span<const sdk::position_gap> /*gaps*/) override { return "a replication slot cannot go back"; }
     sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override { return records_.handle(request); }

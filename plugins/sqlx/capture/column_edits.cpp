@@ -11,7 +11,7 @@ const numbered_column* find_number(const column_layout& layout, std::uint64_t nu
 
 std::string json_of_cell(value cell, const capture_config& settings) {
     constexpr std::string_view opening = "{\"\":";
-    row_encoder encoder(settings.timestamps == timestamp_format::rfc3339);
+    row_encoder encoder(settings.has_rfc3339_timestamps());
     encoder.clear();
     encoder.add("", cell);
     std::string_view json = encoder.finish();

@@ -33,8 +33,7 @@ constexpr omission secured_tables{"SELECT name FROM tables WHERE row_security_ac
 constexpr omission unpublished_tables{
     "SELECT c.oid::regclass::text FROM p, pg_class c WHERE NOT puballtables AND relkind IN ('r', 'p') AND relpersistence <> 't' "
     "AND c.oid >= 16384 AND CASE WHEN pubviaroot THEN NOT relispartition ELSE relkind = 'r' END AND c.oid NOT IN (TABLE captured)",
-    "the publication leaves out the tables ",
-    "; add them with ALTER PUBLICATION, or name the wanted tables with create_publication and publication_tables"};
+    "the publication leaves out the tables ", "; add them with ALTER PUBLICATION, or list the wanted ones in the option tables"};
 constexpr omission unidentified_tables{
     "SELECT t.oid::regclass::text FROM p, pg_class t WHERE (pubupdate OR pubdelete) AND relkind = 'r' AND relpersistence = 'p' "
     "AND (t.oid IN (TABLE captured) OR relispartition AND pg_partition_root(t.oid) IN (TABLE captured)) "
@@ -98,7 +97,7 @@ void require_replica_identities(connection& database, const capture_config& sett
 void omission_report::update(connection& database, std::span<const published_table> captured) {
     decltype(reported_) present;
     for (const omission& kind : known_omissions) {
-        if (settings_.consume == capture_mode::snapshot && !kind.affects_snapshot) continue;
+        if (settings_.mode() == capture_mode::snapshot && !kind.affects_snapshot) continue;
         if (settings_.repair && kind.is_repaired) continue;
         std::vector<std::string> subjects = find_subjects(database, settings_, captured, kind.query);
         for (const std::string& subject : subjects) present.emplace(kind.problem, subject);

@@ -36,7 +36,7 @@ void validate_layouts_record(const std::string& text) {
 
 capture_record::capture_record(const support::checkpoint_context& context, const capture_config& settings, std::string_view prefix,
                                support::checkpoint::validator validate, std::string_view default_file) {
-    if (settings.temporary_slot || settings.consume == capture_mode::snapshot) return;
+    if (!settings.resume || settings.mode() == capture_mode::snapshot) return;
     const std::string key = sdk::join(prefix, settings.cursor_id.value_or(settings.slot_name));
     auto storage = context.storage(settings.checkpoint_store, key, default_file);
     if (!storage) return;

@@ -28,7 +28,8 @@ bool replication_stream::read(change_encoder& encoder, const snapshots::engine& 
         const std::optional<std::string_view> message = replication_.next_copy_data();
         if (!message) {
             if (unanswered_since_ && broker::clock::now() - *unanswered_since_ > milliseconds(config_.query_timeout_ms))
-                throw sdk::disconnected("the server did not respond within query_timeout_ms (", config_.query_timeout_ms, " ms)");
+                throw sdk::disconnected("the server did not respond within request_timeout (",
+                                        sdk::detail::duration_text(config_.query_timeout_ms), ")");
             return false;
         }
         unanswered_since_.reset();

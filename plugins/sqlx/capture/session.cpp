@@ -19,7 +19,7 @@ std::string url_of_primary(const std::string& url) {
 // Without row_security, a policy that would hide rows is an error. A setting that the server lacks is skipped.
 std::unique_ptr<postgres> open_capture_session(const capture_config& settings, const std::string& url, postgres::role role,
                                                support::interrupter& cancellation) {
-    const bool needs_primary = settings.consume != capture_mode::snapshot;
+    const bool needs_primary = settings.mode() != capture_mode::snapshot;
     auto session = std::make_unique<postgres>(settings, needs_primary ? url_of_primary(url) : url, role, cancellation);
     std::string wanted =
         "statement_timeout=0 lock_timeout=0 idle_in_transaction_session_timeout=0 idle_session_timeout=0 transaction_timeout=0 "

@@ -13,7 +13,7 @@ std::unique_ptr<postgres> open_capture_session(const capture_config& settings, c
 // Throws bad_config, naming each server setting that rules out logical replication.
 void require_logical_replication(connection& database);
 
-// `status_interval_ms`, or less if the server's wal_sender_timeout needs that.
+// `status_interval`, or less if the server's wal_sender_timeout needs that.
 std::chrono::milliseconds status_interval(connection& database, const capture_config& settings);
 
 }  // namespace mqb::sqlx

@@ -13,19 +13,20 @@ enum class lost_slot_action : std::uint8_t { fail, recreate, repair };
 
 struct capture_config : server_settings, events::format_settings, snapshots::mirror_settings {
     std::string publication, slot_name;
-    snapshot_timing initial_snapshot = snapshot_timing::before_changes;
+    snapshot_timing initial_snapshot = snapshot_timing::beside_changes;
     unchanged_value_policy unchanged_values = unchanged_value_policy::fetch;
-    lost_slot_action on_slot_lost = lost_slot_action::fail;
-    capture_mode consume = capture_mode::capture_new;
-    bool create_slot = true, temporary_slot = false, create_publication = false, failover_slot = true, logical_messages = false;
+    lost_slot_action on_gap = lost_slot_action::fail;
+    capture_mode start = capture_mode::capture_all;
+    std::optional<capture_mode> consume;
+    bool create_slot = true, resume = true, create_publication = false, failover_slot = true, logical_messages = false;
     bool snapshot_at_start = false;
     bool publish_keyless_tables = true;
-    std::vector<std::string> publication_tables;
+    std::vector<std::string> tables;
     std::optional<std::string> cursor_id;
     std::optional<schema_change_action> on_schema_change;
     std::optional<sdk::json_value> checkpoint_store;
     int status_interval_ms = 10'000;
-    bool has_table_option = false;  // it stands for a sqlx input, whose `table` is in `publication_tables`
+    bool has_table_option = false;  // it stands for a sqlx input, whose `table` is in `tables`
 
     static constexpr auto options() {
         using sdk::option;
@@ -34,6 +35,7 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                    option("url", &self::url)
                        .required()
                        .not_empty()
+                       .comma_list()
                        .uri_driver()
                        .address("server")
                        .doc("The database to capture, as a `postgres://` URL."),
@@ -41,19 +43,21 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                        .required()
                        .not_empty()
                        .doc("The PostgreSQL publication that selects the tables to capture."),
+                   option("start", &self::start)
+                       .by_default("earliest")
+                       .value("earliest", capture_mode::capture_all)
+                       .value("latest", capture_mode::capture_new)
+                       .warns(R"([{"stamps":true,"needs":true,"text":"start: latest, a permanent slot and no snapshots"}])")
+                       .doc("Where the first run starts. `earliest` reads the existing rows and the changes. `latest` reads only the "
+                            "changes after the first start."),
                    option("consume", &self::consume)
-                       .by_default("capture_new")
-                       .value("capture_new", capture_mode::capture_new)
-                       .value("capture_all", capture_mode::capture_all)
                        .value("snapshot", capture_mode::snapshot)
-                       .warns(R"([{"stamps":true,"needs":true,"text":"consume: capture_new, a permanent slot and no snapshots"}])")
-                       .doc("What the input reads. `capture_new` reads the changes since the slot was created. `capture_all` first reads "
-                            "the existing rows. `snapshot` reads only the existing rows, without a slot, and ends."),
+                       .doc("With `snapshot`, the input reads only the existing rows, without a slot, and ends."),
                    option("initial_snapshot", &self::initial_snapshot)
-                       .by_default("before_changes")
+                       .by_default("beside_changes")
                        .value("before_changes", snapshot_timing::before_changes)
                        .value("beside_changes", snapshot_timing::beside_changes)
-                       .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"}])")
+                       .warns(R"([{"with":{"create_slot":"false"},"text":"has no effect without start: earliest"}])")
                        .doc("When the existing rows are first read. `before_changes` reads them in one transaction while the changes wait. "
                             "`beside_changes` reads them in short transactions while changes are delivered. An interrupted snapshot always "
                             "resumes beside the changes."),
@@ -61,16 +65,20 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                        .by_default(false)
                        .warns(R"([{"with":{"consume":"snapshot"},"text":"has no effect with consume: snapshot"}])")
                        .doc("Reads all rows again each time the route starts. Changes are delivered meanwhile."),
-                   option("slot_name", &self::slot_name).by_default("mq_bridge_slot").doc("The replication slot that keeps the position."),
+                   option("group", &self::slot_name)
+                       .alias("slot_name")
+                       .by_default("mq_bridge_slot")
+                       .doc("The replication slot that keeps the position."),
                    option("create_slot", &self::create_slot).by_default(true).doc("Creates the replication slot if it does not exist."),
-                   option("temporary_slot", &self::temporary_slot)
-                       .by_default(false)
-                       .warns(R"([{"is":"true","loss":true,"text":"changes made while the route is not connected are not captured"}])")
-                       .doc("Uses a temporary replication slot, which the server drops when the connection ends."),
+                   option("resume", &self::resume)
+                       .by_default(true)
+                       .warns(R"([{"is":"false","loss":true,"text":"changes made while the route is not connected are not captured"}])")
+                       .doc("Whether the input continues at its position after a restart. With `false`, it uses a temporary slot, which "
+                            "the server drops when the connection ends."),
                    option("failover_slot", &self::failover_slot)
                        .by_default(true)
                        .doc("On PostgreSQL 17 and later, creates the slot so that standbys can synchronize it."),
-                   option("on_slot_lost", &self::on_slot_lost)
+                   option("on_gap", &self::on_gap)
                        .by_default("fail")
                        .value("fail", lost_slot_action::fail)
                        .value("recreate", lost_slot_action::recreate)
@@ -81,25 +89,24 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                    option("create_publication", &self::create_publication)
                        .by_default(false)
                        .doc("Creates the publication if it does not exist."),
-                   option("publication_tables", &self::publication_tables)
+                   option("tables", &self::tables)
                        .by_default_json("[]")
-                       .warns(R"([{"without":["create_publication"],"text":"has no effect without create_publication"}])")
-                       .doc("With `create_publication`, the tables to capture. Other tables of an existing publication are skipped. The "
-                            "default is all tables."),
+                       .doc("The tables to capture; `[]` selects all. The input creates their publication if it is missing."),
                    option("publish_keyless_tables", &self::publish_keyless_tables)
                        .by_default(true)
                        .doc("Lets `create_publication` publish a table without a replica identity, whose updates and deletes the server "
                             "then refuses."),
                    option("cursor_id", &self::cursor_id)
                        .not_empty()
-                       .doc("The name under which the input saves its state in `checkpoint_store`. The default is `slot_name`."),
+                       .doc("The name under which the input saves its state in `checkpoint_store`. The default is the slot's name."),
                    option("checkpoint_store", &self::checkpoint_store)
                        .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                        .not_empty()
                        .doc("The file or store that records which slot and tables the route has read, and how far. The default is in the "
                             "state directory."),
                    portable_values_option(),
-                   option("status_interval_ms", &self::status_interval_ms)
+                   option("status_interval", &self::status_interval_ms)
+                       .duration()
                        .by_default(10'000)
                        .at_least(1)
                        .doc("How often an idle input reports its position to the server. The interval is at most a third of the server's "
@@ -118,16 +125,17 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                        .value("warn", schema_change_action::warn)
                        .value("fail", schema_change_action::fail)
                        .doc("What happens when `ALTER TABLE` changes existing rows, which the server does not log. `snapshot` reads the "
-                            "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`.")) +
+                            "table again, and is the default with `start: earliest`. Otherwise the default is `warn`.")) +
                postgres_format_options() + mirror_options() + server_options() + source_options();
     }
     // Throws bad_config.
     void check(std::uint32_t side) const;
-    // An element of `publication_tables` may hold several names, separated by commas.
+    // An element of `tables` may hold several names, separated by commas.
     std::vector<std::string> listed_tables() const;
-    bool names_tables() const noexcept { return (create_publication || has_table_option) && !publication_tables.empty(); }
+    bool names_tables() const noexcept { return (create_publication || has_table_option) && !tables.empty(); }
+    capture_mode mode() const noexcept { return consume.value_or(start); }
     schema_change_action schema_change_policy() const noexcept {
-        const bool can_reload = consume == capture_mode::capture_all && column_types;
+        const bool can_reload = mode() == capture_mode::capture_all;
         return on_schema_change.value_or(can_reload ? schema_change_action::snapshot : schema_change_action::warn);
     }
 };

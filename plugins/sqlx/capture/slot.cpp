@@ -119,9 +119,9 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     out.timeline = sdk::join(system[0], '/', system[1]);
     out.timeline_number = broker::number_in<std::uint32_t>(system[1]).value_or(0);
     out.place = place;
-    has_failover_ = config_.failover_slot && !config_.temporary_slot && major_version(database) >= 17;
+    has_failover_ = config_.failover_slot && config_.resume && major_version(database) >= 17;
     created_.clear();
-    if (config_.temporary_slot) return create(replication, out), out;
+    if (!config_.resume) return create(replication, out), out;
     const std::optional<listing> finished = find(database, config_.slot_name), pending = find(database, pending_name());
     const std::optional<listing>& found = finished ? finished : pending;
     if (finished && pending) retire_pending(replication);
@@ -130,9 +130,9 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
     const bool is_invalidated = found && found->is_invalidated;
     out.follows_loss = !loss.empty();
     out.was_invalidated = is_invalidated;
-    const bool can_repair = config_.on_slot_lost == lost_slot_action::repair && config_.repair && used_in_ == place;
-    if (!loss.empty() && config_.on_slot_lost != lost_slot_action::recreate && !can_repair) {
-        out.loss = sdk::join(loss, "; set on_slot_lost: recreate to continue with a new slot, ",
+    const bool can_repair = config_.on_gap == lost_slot_action::repair && config_.repair && used_in_ == place;
+    if (!loss.empty() && config_.on_gap != lost_slot_action::recreate && !can_repair) {
+        out.loss = sdk::join(loss, "; set on_gap: recreate to continue with a new slot, ",
                              "or accept this once: ", is_invalidated ? "drop the slot and " : "", "run `mqbridge checkpoint reset ", route_,
                              " ROUTE_FILE`. ", snapshots::restart_effect);
         return out;
@@ -149,7 +149,7 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
             database.rows(database.sql("SELECT 1 FROM pg_publication")).size() > 1)
             host_.warning(
                 "the default slot exists already; if it belongs to another publication, set slot_name, or that one's changes are lost");
-        out.needs_snapshot = !finished && config_.consume == capture_mode::capture_all;
+        out.needs_snapshot = !finished && config_.mode() == capture_mode::capture_all;
         if (!finished && !out.needs_snapshot) finish_snapshot(database, replication);
     } else {
         create(replication, out);
@@ -164,21 +164,21 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
 void replication_slot::create(postgres& replication, state& to) {
     if (!config_.create_slot)
         throw sdk::bad_config("the replication slot ", broker::quoted(config_.slot_name), " does not exist, and create_slot is false");
-    to.needs_snapshot = config_.consume == capture_mode::capture_all;
-    const std::string name = to.needs_snapshot && !config_.temporary_slot ? pending_name() : config_.slot_name;
+    to.needs_snapshot = config_.mode() == capture_mode::capture_all;
+    const std::string name = to.needs_snapshot && config_.resume ? pending_name() : config_.slot_name;
     to.is_created = true;
     for (capture_record* const record : {&records_.snapshot, &records_.schema}) {
         record->load();
         record->save({});
     }
     // With the progress of the former slot, another host would skip the snapshot of this one.
-    if (!config_.temporary_slot) support::await_state_upload(records_.directory);
+    if (config_.resume) support::await_state_upload(records_.directory);
     std::string options = to.needs_snapshot ? "EXPORT_SNAPSHOT" : "NOEXPORT_SNAPSHOT";
     if (has_failover_) options = sdk::join("(FAILOVER, SNAPSHOT '", to.needs_snapshot ? "export" : "nothing", "')");
     try {
         const std::vector<std::string> made = replication_command(
             replication,
-            sdk::join("CREATE_REPLICATION_SLOT \"", name, config_.temporary_slot ? "\" TEMPORARY" : "\"", " LOGICAL pgoutput ", options));
+            sdk::join("CREATE_REPLICATION_SLOT \"", name, config_.resume ? "\"" : "\" TEMPORARY", " LOGICAL pgoutput ", options));
         to.position = parse_lsn(made[1]).value_or(0);
         to.exported_snapshot = made[2];
     } catch (const sql_error& error) {
@@ -186,7 +186,7 @@ void replication_slot::create(postgres& replication, state& to) {
         if (!has_sqlstate(error, "42710")) throw;
         throw sdk::disconnected("another connection has the replication slot ", broker::quoted(name));
     }
-    if (!config_.temporary_slot) created_ = name;
+    if (config_.resume) created_ = name;
     if (!to.needs_snapshot) records_.snapshot.save(snapshots::progress_text({}));  // no table was copied
 }
 

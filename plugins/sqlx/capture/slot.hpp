@@ -1,6 +1,6 @@
 // Sets up the publication and the replication slot.
 //
-// While the snapshot of `capture_all` is unfinished, the slot is named NAME_snapshot. The server thus records that rows are missing,
+// While the snapshot of `start: earliest` is unfinished, the slot is named NAME_snapshot. The server thus records that rows are missing,
 // even if the route loses its checkpoints.
 #pragma once
 

@@ -23,7 +23,7 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
     // A migration may have replaced the tables of a mirror that has run before.
     const statement slot = database.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = ") << value{type::text, settings.slot_name};
     if (unpublished.size() == names.size() && (!settings.repair || database.rows(slot).empty()))
-        throw sdk::bad_config(problem, ", or capture all of its tables with postgres_cdc and no publication_tables");
+        throw sdk::bad_config(problem, ", or capture all of its tables with postgres_cdc and without the option tables");
     host.warning(problem);
 }
 

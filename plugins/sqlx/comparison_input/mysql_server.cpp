@@ -71,7 +71,7 @@ public:
     }
 
     std::optional<std::string> copy_progress() override {
-        if (settings_.consume != capture_mode::capture_all) return {};
+        if (settings_.mode() != capture_mode::capture_all) return {};
         return saved_progress_.load();
     }
 
@@ -111,7 +111,7 @@ public:
 private:
     // Returns why the log cannot be read from there.
     std::string load_start() {
-        if (settings_.consume == capture_mode::snapshot) return {};
+        if (settings_.mode() == capture_mode::snapshot) return {};
         start_ = route_position();
         if (!start_) return "the route has no saved position here; use its state directory, or run the route";
         try {

@@ -17,7 +17,7 @@ namespace {
 
 // With a temporary slot, a capture keeps its records in memory.
 capture_config without_records(capture_config settings) {
-    settings.temporary_slot = true;
+    settings.resume = false;
     settings.logical_messages = false;
     return settings;
 }
@@ -102,7 +102,7 @@ public:
     }
 
     std::optional<std::string> copy_progress() override {
-        if (settings_.consume != capture_mode::capture_all) return {};
+        if (settings_.mode() != capture_mode::capture_all) return {};
         std::string text = route_records_.snapshot.load();
         const std::optional<route_slot> slot = find_slot();
         const bool is_first_copy = slot && slot->name != settings_.slot_name;
@@ -154,7 +154,7 @@ private:
         bool is_active = false;
     };
 
-    bool has_log() const noexcept { return settings_.consume != capture_mode::snapshot; }
+    bool has_log() const noexcept { return settings_.mode() != capture_mode::snapshot; }
     std::string answer_to(std::string_view query) { return database_->rows(database_->sql(query)).at(0).at(0); }
 
     // The route can settle a commit that no query sees until a synchronous standby has confirmed it. Returns why one may remain.

@@ -155,7 +155,7 @@ public:
         return schema == "information_schema" || schema == "mysql" || schema == "sys" || schema == "performance_schema";
     }
 
-    std::string time_from_now(int seconds) const override { return sdk::join("NOW(3) + INTERVAL ", seconds, " SECOND"); }
+    std::string time_from_now(std::int64_t seconds) const override { return sdk::join("NOW(3) + INTERVAL ", seconds, " SECOND"); }
 
     // Writing rows
 
@@ -451,7 +451,7 @@ public:
         if (!needs_collation(wanted) || !wanted.collation.empty()) return wanted;
         // utf8mb4_bin ignores trailing spaces.
         wanted.collation = find_collation(database, "utf8mb4_0900_bin", "utf8mb4_nopad_bin");
-        if (wanted.collation.empty()) throw sdk::bad_config("auto_create_table: needs MySQL 8.0.17 or MariaDB 10.2, or a later version");
+        if (wanted.collation.empty()) throw sdk::bad_config("create: needs MySQL 8.0.17 or MariaDB 10.2, or a later version");
         return wanted;
     }
 

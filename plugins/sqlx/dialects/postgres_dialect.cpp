@@ -133,7 +133,7 @@ public:
 
     bool is_system_schema(std::string_view schema) const override { return schema == "information_schema" || schema.starts_with("pg_"); }
 
-    std::string time_from_now(int seconds) const override { return sdk::join("now() + interval '", seconds, " seconds'"); }
+    std::string time_from_now(std::int64_t seconds) const override { return sdk::join("now() + interval '", seconds, " seconds'"); }
 
     // Writing rows
 

@@ -69,7 +69,7 @@ void postgres_transaction::end_stalled_sessions() {
         " AND usename = current_user AND datname = current_database() AND wait_event_type = 'Client' "
         "AND state_change < clock_timestamp() - objid::bigint * interval '1 millisecond'");
     if (!database_.rows(database_.sql(query)).empty())
-        settings_.host.warn("rolled back the transaction of another connection, which was silent for longer than its stall_timeout_ms");
+        settings_.host.warn("rolled back the transaction of another connection, which was silent for longer than its stall_timeout");
 }
 
 }  // namespace mqb::sqlx

@@ -51,7 +51,7 @@ public:
     // It has none, and a template of `table` may not name those of MySQL either.
     bool is_system_schema(std::string_view schema) const override { return mariadb_dialect().is_system_schema(schema); }
 
-    std::string time_from_now(int seconds) const override {
+    std::string time_from_now(std::int64_t seconds) const override {
         return sdk::join("strftime('%Y-%m-%d %H:%M:%f', 'now', '+", seconds, " seconds')");
     }
 

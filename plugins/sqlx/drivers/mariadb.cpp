@@ -285,8 +285,8 @@ private:
     }
     sql_error timed_out() const {
         terminate_session();
-        sql_error error(sdk::status::disconnected,
-                        sdk::join("the server did not respond within query_timeout_ms (", settings_.query_timeout_ms, " ms)"));
+        sql_error error(sdk::status::disconnected, sdk::join("the server did not respond within request_timeout (",
+                                                             sdk::detail::duration_text(settings_.query_timeout_ms), ")"));
         error.is_excessive = true;
         return error;
     }

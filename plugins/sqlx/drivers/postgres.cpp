@@ -272,7 +272,8 @@ sql_error postgres::error_of(const PGresult* failed, bool has_only_values) const
 sql_error postgres::timed_out() const {
     terminate_session();
     ::shutdown(PQsocket(raw()), SHUT_RDWR);
-    sql_error error(sdk::status::disconnected, sdk::join("the server did not respond within query_timeout_ms (", timeout_.count(), " ms)"));
+    sql_error error(sdk::status::disconnected,
+                    sdk::join("the server did not respond within request_timeout (", sdk::detail::duration_text(timeout_.count()), ")"));
     error.is_excessive = true;
     return error;
 }

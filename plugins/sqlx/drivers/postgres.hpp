@@ -30,7 +30,7 @@ public:
 
     // Throws if the server has closed this idle connection. Does not wait.
     void require_alive();
-    // Replaces query_timeout_ms.
+    // Replaces request_timeout.
     void set_timeout(std::chrono::milliseconds limit) noexcept { timeout_ = limit; }
 
     struct warning {

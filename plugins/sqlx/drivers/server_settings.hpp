@@ -17,12 +17,13 @@ struct server_settings : broker::settings {
 
     static constexpr auto portable_values_option() {
         return sdk::option("portable_values", &server_settings::portable_values)
-            .by_default(false)
+            .by_default(true)
             .doc("Overrides the server's settings for the text of intervals, money, `CHAR` columns and empty strings.");
     }
     static constexpr auto server_options() {
         return login_options() + connection_options() +
-               sdk::options(sdk::option("query_timeout_ms", &server_settings::query_timeout_ms)
+               sdk::options(sdk::option("request_timeout", &server_settings::query_timeout_ms)
+                                .duration()
                                 .by_default(60'000)
                                 .at_least(1)
                                 .doc("How long the server may stay silent before the connection counts as lost."));

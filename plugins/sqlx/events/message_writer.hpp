@@ -56,7 +56,7 @@ private:
     stream_identity stream_;
     backlog& backlog_;
     sdk::metadata_block metadata_;
-    row_encoder row_{settings_.timestamps == timestamp_format::rfc3339};
+    row_encoder row_{settings_.has_rfc3339_timestamps()};
     std::string run_id_, identity_, order_, payload_, column_names_, gtid_place_;
     std::optional<std::string> last_position_;
     std::int64_t ordinal_ = 0;  // among the messages with the same position

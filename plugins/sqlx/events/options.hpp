@@ -47,7 +47,8 @@ struct format_settings {
                 .value("row", changes::format::row)
                 .value("debezium", changes::format::debezium)
                 .warns(capture_filter_warning)
-                .doc("The payload: the row as a JSON object, or Debezium's change event."),
+                .doc("The payload: the row as a JSON object, or Debezium's change event. A row has the metadata `cdc.table`, and "
+                     "`postgres.operation` or `mysql.operation`: `insert`, `update` or `delete`."),
             option("topic_prefix", &self::topic_prefix)
                 .not_empty()
                 .doc("The first part of the metadata `cdc.topic`, as Debezium's `topic.prefix`. The default is the database's name."),
@@ -94,7 +95,7 @@ struct format_settings {
                 .warns(needs_rows)
                 .doc("Adds the id of each change's transaction to the metadata."),
             option("timestamps", &self::timestamps)
-                .by_default("text")
+                .by_default("rfc3339")
                 .value("text", timestamp_format::text)
                 .value("rfc3339", timestamp_format::rfc3339)
                 .warns(needs_rows)
@@ -150,6 +151,7 @@ struct format_settings {
     }
 
     bool is_debezium() const noexcept { return format == changes::format::debezium; }
+    bool has_rfc3339_timestamps() const noexcept { return timestamps == timestamp_format::rfc3339 && !is_debezium(); }
     bool has_delete_events() const noexcept { return deletes != delete_form::tombstone; }
     bool has_tombstones() const noexcept { return deletes ? deletes != delete_form::event : is_debezium(); }
     bool has_truncate_events() const noexcept { return truncates ? truncates == truncate_form::event : !is_debezium(); }

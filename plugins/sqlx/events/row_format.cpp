@@ -47,7 +47,7 @@ row_format::row_format(std::shared_ptr<message_writer> writer, table_definition 
     if (!table().root_name.empty())
         table_metadata_.text(names_.prefix + "root_schema", table().root_schema).text(names_.prefix + "root_table", table().root_name);
     table_metadata_.append(table_metadata(settings_, writer_->stream(), table()).view());
-    if (settings_.encoding_warnings && settings_.timestamps == timestamp_format::rfc3339) warn_of_added_zones(*writer_, table());
+    if (settings_.encoding_warnings && settings_.has_rfc3339_timestamps()) warn_of_added_zones(*writer_, table());
     if (!settings_.source_types) return;
     row_type_ = captured_row_type(table(), writer_->stream().server, settings_.timestamps);
     notation_ = types::notation_of(row_type_);

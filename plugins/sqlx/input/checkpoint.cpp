@@ -103,7 +103,7 @@ std::string database_identity(connection& database) {
 // `command` is not set for a route.
 support::checkpoint cursor_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,
                                       support::interrupter& cancellation, std::optional<sdk::checkpoint_action> command) {
-    const std::string key = sdk::join(settings.table, ':', settings.cursor_id.value_or(""));
+    const std::string key = sdk::join(settings.table, ':', settings.group.value_or(""));
     support::checkpoint_source origin{sdk::join("sqlx:", settings.table, ':', settings.cursor_column.value_or(""))};
     // A checkpoint in the source database is copied and restored together with the rows.
     if (!is_checkpoint_in_source(settings)) origin.identity = database_identity(source);
@@ -153,7 +153,7 @@ void check_checkpoint_store(const config& settings) { static_cast<void>(cursor_t
 
 bool is_checkpoint_in_source(const config& settings) {
     const std::optional<cursor_table_address> address = cursor_table_of(settings);
-    return settings.cursor_id && address && address->url.empty();
+    return settings.group && address && address->url.empty();
 }
 
 support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,
@@ -163,7 +163,7 @@ support::checkpoint open_checkpoint(const support::checkpoint_context& context, 
 
 sdk::checkpoint_reports handle_cursor_checkpoint(const support::checkpoint_context& context, const config& settings,
                                                  sdk::checkpoint_request request) {
-    if (!settings.cursor_id) return {};
+    if (!settings.group) return {};
     if (is_integer_text(request.position)) request.position.insert(0, "int:");
     support::interrupter cancellation;
     const auto source = connect_to(settings, is_checkpoint_in_source(settings) ? access::write : access::read, cancellation);

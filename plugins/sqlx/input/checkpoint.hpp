@@ -12,7 +12,7 @@ namespace mqb::sqlx {
 void check_checkpoint_store(const config& settings);
 bool is_checkpoint_in_source(const config& settings);
 
-// Requires `cursor_id`. `source` and `cancellation` must outlive the result. Errors: as for connection.
+// Requires `group`. `source` and `cancellation` must outlive the result. Errors: as for connection.
 support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,
                                     support::interrupter& cancellation);
 

@@ -20,12 +20,12 @@ void prefer_index_order(connection& database) {
 }
 
 void log_cursor_start(sdk::host_ref host, const config& settings, const std::string& position) {
-    if (!settings.cursor_id)
+    if (!settings.group)
         host.info("starts at the first row, because it saves no position");
     else if (position.empty())
-        host.info("starts at the first row, because no position is saved as ", broker::quoted(settings.cursor_id.value()));
+        host.info("starts at the first row, because no position is saved as ", broker::quoted(settings.group.value()));
     else
-        host.info("continues from the saved position ", broker::quoted(settings.cursor_id.value()), ", after the cursor ",
+        host.info("continues from the saved position ", broker::quoted(settings.group.value()), ", after the cursor ",
                   broker::quoted(printable(decode_position(position).front().view())));
 }
 
@@ -53,7 +53,7 @@ void cursor_source::open() {
     choose_order(table, *cursor);
     if (is_distant_ && is_order_unique_) prefer_index_order(*database_);
     barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
-    if (config_.cursor_id) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
+    if (config_.group) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
     // After a failover, the server may lack the last rows and assign their numbers again. Its own copy of the cursor fits its rows.
     if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) settled_ = saved_ = checkpoint_->load().value_or("");
     if (const std::string problem = cursor_mismatch(*database_, table, *cursor, settled_); !problem.empty())

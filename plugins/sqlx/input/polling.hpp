@@ -12,7 +12,7 @@ namespace mqb::sqlx {
 class poll_timer {
 public:
     explicit poll_timer(const config& with) noexcept
-        : shortest_(with.polling_interval_ms), longest_(std::max(with.polling_interval_ms, with.max_polling_interval_ms.value_or(0))) {}
+        : shortest_(with.poll_interval_ms), longest_(std::max(with.poll_interval_ms, with.max_poll_interval_ms.value_or(0))) {}
 
     milliseconds remaining() const noexcept {
         return std::max(std::chrono::ceil<milliseconds>(due_ - broker::clock::now()), milliseconds{});

@@ -9,7 +9,7 @@ namespace mqb::sqlx {
 
 queue_source::queue_source(const sdk::context& made, const config& with)
     : host_(made.host()), config_(with), guarantee_(made), keeps_order_(made.requires_order() && can_keep_order(with)),
-      may_scan_(made.drains() && !with.delete_after_read && !with.select_query && !with.auto_create_table), polls_(with),
+      may_scan_(made.drains() && !with.delete_after_read && !with.select_query && !with.create), polls_(with),
       read_ahead_bytes_(broker::read_ahead_share(made.byte_budget())) {
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
 }
@@ -27,8 +27,8 @@ void queue_source::open() {
         }
         database_.reset();
     }
-    database_ = connect_to(config_, config_.auto_create_table ? access::create : access::write, cancellation_);
-    open_queue(config_.auto_create_table ? database_->create_queue_table(config_.table) : database_->require_table(config_.table));
+    database_ = connect_to(config_, config_.create ? access::create : access::write, cancellation_);
+    open_queue(config_.create ? database_->create_queue_table(config_.table) : database_->require_table(config_.table));
 }
 
 void queue_source::open_queue(const table_description& table) {
@@ -40,7 +40,7 @@ void queue_source::open_queue(const table_description& table) {
                               " is not a queue table: that needs the column id, and locked_until or delete_after_read; "
                               "set cursor_column to follow any other table, or read_once to read it once");
     if (keeps_rows && is_first_connection)
-        host_.warning("each row of ", broker::quoted(config_.table), " is delivered again every ", config_.lease_seconds,
+        host_.warning("each row of ", broker::quoted(config_.table), " is delivered again every ", config_.lease.count(),
                       " s; set delete_after_read: true, or cursor_column or read_once to read the table without changing it");
     rows_.open(*database_, table, "locked_until");
     if (config_.select_query) database_->use_server_sql_mode();
@@ -140,7 +140,7 @@ milliseconds queue_source::take(sdk::batch& to, std::vector<receipt>& receipts, 
         if (pending_id_ && held_.empty() && acknowledged_.empty() && returned_.empty()) watch_other_leases();
         database_->stream(fetch(std::min<std::size_t>(page_.rows(), call.max_messages())),
                           [&](columns names, values row) { return add_row(names, row, to, call); });
-        set_lease(database_->language.time_from_now(config_.lease_seconds), claimed_);
+        set_lease(database_->language.time_from_now(config_.lease.count()), claimed_);
     };
     has_leases_ ? database_->transaction(claim) : claim();
     if (!claimed_.empty()) others_.latest_end.reset();
@@ -186,11 +186,11 @@ void queue_source::set_lease(std::string_view until, const std::vector<owned_val
 }
 
 void queue_source::serve() {
-    if (!renewed_.is_due(milliseconds(config_.lease_seconds * std::int64_t{1000} / 3))) return;
+    if (!renewed_.is_due(milliseconds(config_.lease) / 3)) return;
     std::vector<owned_value> ids;
     ids.reserve(held_.size());
     for (const auto& [number, id] : held_) ids.push_back(id);
-    set_lease(database_->language.time_from_now(config_.lease_seconds), ids);
+    set_lease(database_->language.time_from_now(config_.lease.count()), ids);
 }
 
 void queue_source::release(const receipt& of, std::vector<owned_value>& to) {

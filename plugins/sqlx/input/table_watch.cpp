@@ -20,8 +20,8 @@ long double rank_of(const std::string& number) { return number.empty() ? -HUGE_V
 }  // namespace
 
 table_watch::table_watch(const support::checkpoint_context& context, const config& settings) : settings_(settings) {
-    if (!settings.cursor_id || context.directory.empty()) return;
-    const std::string key = sdk::join(settings.table, ':', *settings.cursor_id);
+    if (!settings.group || context.directory.empty()) return;
+    const std::string key = sdk::join(settings.table, ':', *settings.group);
     auto file = std::make_unique<support::checkpoint_file>(context.directory + "/tables.json", key);
     record_.emplace(context, key, std::move(file), support::checkpoint_source{"sqlx:" + settings.table});
 }

@@ -27,7 +27,7 @@ writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connectio
     locks_rows_ = writers == writer_detection::locking_read && with.connect_record && !with.single_writer;
     if (locks_rows_) database.language.check_share_locks(database, table, guarantee);
     if (locks_rows_ && !is_integer && !with.cursor_delay_ms)
-        guarantee.weakened("the cursor can skip the rows of a slow statement; set cursor_delay_ms above the duration of the longest write");
+        guarantee.weakened("the cursor can skip the rows of a slow statement; set cursor_delay above the duration of the longest write");
     if (!with.single_writer) writers_query_ = database.language.writers_query(database, table, cursor, guarantee);
 }
 

@@ -110,9 +110,9 @@ public:
         return true;
     }
 
-    bool is_finite() const noexcept override { return settings_.consume == capture_mode::snapshot; }
+    bool is_finite() const noexcept override { return settings_.mode() == capture_mode::snapshot; }
     bool begins_with_full_copy() const noexcept override {
-        return is_finite() || (has_created_position_ && settings_.consume != capture_mode::capture_new && !position_.has_rows);
+        return is_finite() || (has_created_position_ && settings_.mode() != capture_mode::capture_new && !position_.has_rows);
     }
 
     bool gives_stamps() const noexcept override { return incarnation_ != nullptr; }
@@ -262,7 +262,7 @@ private:
         position_.context = std::move(context);
     }
 
-    bool skips_existing_rows() const noexcept { return settings_.consume == capture_mode::capture_new && !position_.has_rows; }
+    bool skips_existing_rows() const noexcept { return settings_.mode() == capture_mode::capture_new && !position_.has_rows; }
 
     void log_start() const {
         if (is_fresh_)
@@ -323,7 +323,7 @@ private:
             .logs_cascades = false,
             .has_exact_views = false,
             .past = past,
-            .copies_all = settings_.consume != capture_mode::capture_new,
+            .copies_all = settings_.mode() != capture_mode::capture_new,
             .precedes_changes = is_finite() || settings_.initial_snapshot == snapshot_timing::before_changes,
             .start = position_.gtids.text(),
             .mirroring = static_cast<const snapshots::mirror_settings&>(settings_),
@@ -334,10 +334,10 @@ private:
     }
 
     void require_acceptable_loss() const {
-        if (settings_.on_history_lost == lost_history_action::start_from_now) return;
-        if (settings_.on_history_lost == lost_history_action::repair && settings_.repair && is_on_last_server()) return;
-        throw sdk::bad_config(loss_, "; to accept the gap, set on_history_lost: start_from_now, or run `mqbridge checkpoint reset ",
-                              context_.route, " ROUTE_FILE`. ", snapshots::restart_effect);
+        if (settings_.on_gap == lost_history_action::start_from_now) return;
+        if (settings_.on_gap == lost_history_action::repair && settings_.repair && is_on_last_server()) return;
+        throw sdk::bad_config(loss_, "; to accept the gap, set on_gap: start_from_now, or run `mqbridge checkpoint reset ", context_.route,
+                              " ROUTE_FILE`. ", snapshots::restart_effect);
     }
 
     void accept_loss() {

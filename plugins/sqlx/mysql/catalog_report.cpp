@@ -102,7 +102,7 @@ mirror::report report_catalog(session& link, const capture_settings& settings, m
         response.tables.push_back({.schema = name.database, .table = name.table, .definition = definition_json(kind, table->definition)});
     }
     if (!is_check) response.sequences = read_sequences(link);
-    if (is_check && settings.consume != capture_mode::snapshot) response.findings.push_back(log_retention(link, settings));
+    if (is_check && settings.mode() != capture_mode::snapshot) response.findings.push_back(log_retention(link, settings));
     return response;
 }
 

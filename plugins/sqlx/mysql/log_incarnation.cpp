@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::string_view stamps_key_prefix = "mysql_cdc_stamps:";
 
-// The lines of a record are a position, the name and, if it differs from the present one, the first cursor_id.
+// The lines of a record are a position, the name and, if it differs from the present one, the first group.
 position furthest_in(const std::string& record) {
     const std::size_t size = record.find('\n');
     if (size == std::string::npos) throw std::runtime_error("it has only one line");
@@ -22,7 +22,7 @@ std::string first_name(const position& start) { return std::to_string(mqb_get_le
 
 log_incarnation::log_incarnation(const support::checkpoint_context& context, const capture_settings& settings)
     : context_(context), settings_(settings), record_(context, settings, stamps_key_prefix, furthest_in),
-      last_cursor_(context, settings, "mysql_cdc_reader:", {}, context.route), cursor_(settings.cursor_id.value_or("")) {}
+      last_cursor_(context, settings, "mysql_cdc_reader:", {}, context.route), cursor_(settings.group.value_or("")) {}
 
 // Empty unless this stream would repeat transactions that the route has stamped under that name.
 std::string log_incarnation::record_of_previous_cursor(const session& link, const position& start, support::interrupter& cancellation) {

@@ -8,7 +8,7 @@ namespace mqb::sqlx::mysql {
 
 // Each origin of GTIDs is a log, so stamps survive a failover. The record has the incarnation's name and the furthest transaction that
 // was stamped, which can be ahead of the saved position. The name stays as long as the server has that transaction.
-// A route that goes back under a new cursor_id takes over the record of its previous one, and is a new reader of the same logs.
+// A route that goes back under a new group takes over the record of its previous one, and is a new reader of the same logs.
 // Threads: one. Errors: as for connection and support::checkpoint.
 class log_incarnation {
 public:

@@ -113,8 +113,8 @@ sdk::log_position position_ledger::floor(const binlog::gtid& id) const {
 
 saved_text::saved_text(const support::checkpoint_context& context, const capture_settings& settings, std::string_view prefix,
                        support::checkpoint::validator validate, std::string_view name) {
-    if (settings.consume == capture_mode::snapshot) return;
-    const std::string key = sdk::join(prefix, name.empty() ? settings.cursor_id.value_or(context.route) : std::string(name));
+    if (settings.mode() == capture_mode::snapshot) return;
+    const std::string key = sdk::join(prefix, name.empty() ? settings.group.value_or(context.route) : std::string(name));
     if (auto storage = context.storage(settings.checkpoint_store, key))
         checkpoint_.emplace(context, key, std::move(storage), support::checkpoint_source{"mysql_cdc"}, std::move(validate));
 }

@@ -9,7 +9,7 @@ class schema_changes {
 public:
     schema_changes(sdk::host_ref host, const capture_settings& settings, session& link, snapshots::engine& snapshot)
         : host_(host), snapshot_(snapshot), policy_(settings.schema_change_policy()),
-          copies_all_(settings.consume == capture_mode::capture_all), announces_keys_(settings.column_types && !settings.is_debezium()),
+          copies_all_(settings.mode() == capture_mode::capture_all), announces_keys_(settings.column_types && !settings.is_debezium()),
           has_default_policy_(!settings.on_schema_change) {
         if (settings.repair) migrations_.emplace(link, snapshot);
     }

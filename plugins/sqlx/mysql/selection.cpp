@@ -112,7 +112,7 @@ void selection::check() {
             return is_match(settings_, pattern, folded({name.database, pattern.table == "*" ? "*" : name.table}));
         };
         if (std::ranges::any_of(existing, matches)) continue;
-        if (settings_.consume == capture_mode::snapshot) throw sdk::bad_config("tables: there is no table ", pattern.text());
+        if (settings_.mode() == capture_mode::snapshot) throw sdk::bad_config("tables: there is no table ", pattern.text());
         warn_once(sdk::join("there is no table ", pattern.text(), "; it will be captured once it is created"));
     }
     for (const table_name& name : existing) inspect(database_, name);
@@ -132,10 +132,10 @@ std::optional<catalog_table> selection::inspect(connection& session, const table
 
 void selection::warn_of_limits(const table_name& name, const catalog_table& table) {
     if (!table.can_be_captured()) return warn_once(sdk::join(name.text(), " is not captured, because its type is ", table.table_type));
-    if (table.engine != "InnoDB" && settings_.consume != capture_mode::capture_new)
+    if (table.engine != "InnoDB" && settings_.mode() != capture_mode::capture_new)
         warn_once(
             sdk::join(name.text(), " uses ", table.engine, " instead of InnoDB, so its snapshot is exact only while it is not written"));
-    if (settings_.consume == capture_mode::snapshot) return;
+    if (settings_.mode() == capture_mode::snapshot) return;
     if (table.definition.key.empty())
         warn_once(name.text() + " has no primary key, so its changes have no key and its snapshot cannot resume; add one");
     for (const events::cascading_key& key : table.definition.foreign_keys)

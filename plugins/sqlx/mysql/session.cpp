@@ -7,7 +7,7 @@ namespace mqb::sqlx::mysql {
 session::session(sdk::host_ref host, const capture_settings& settings, const std::string& url, support::interrupter& cancellation)
     : database(connect_mariadb(settings, url, access::read, cancellation)), tables(host, settings, origin, *database), settings_(settings),
       url_(url) {
-    if (settings.consume != capture_mode::snapshot) origin.require_row_log(tables.databases());
+    if (settings.mode() != capture_mode::snapshot) origin.require_row_log(tables.databases());
 }
 
 std::unique_ptr<connection> session::connect(support::interrupter& cancellation) const {

@@ -10,7 +10,7 @@ namespace mqb::sqlx::mysql {
 void capture_settings::check(std::uint32_t /*side*/) const {
     if (dialect_of(url) != mariadb_dialect()) throw sdk::bad_config("url: must begin with mysql:// or mariadb://");
     check_server();
-    check_mirror_options(consume, *this, on_schema_change);
+    check_mirror_options(mode(), *this, on_schema_change);
     if (checkpoint_store && !support::is_host_store(checkpoint_store) && !support::checkpoint_path(checkpoint_store->text))
         throw sdk::bad_config("checkpoint_store: must be a path, file:///PATH or a store");
     for (const std::string& name : listed_tables()) {

@@ -13,11 +13,12 @@ enum class lost_history_action : std::uint8_t { fail, start_from_now, repair };
 struct capture_settings : server_settings, events::format_settings, snapshots::mirror_settings {
     std::vector<std::string> tables;
     snapshot_timing initial_snapshot = snapshot_timing::beside_changes;
-    lost_history_action on_history_lost = lost_history_action::fail;
-    std::optional<std::string> cursor_id, start_gtids;
+    lost_history_action on_gap = lost_history_action::fail;
+    std::optional<std::string> group, start_gtids;
     std::optional<schema_change_action> on_schema_change;
     std::optional<sdk::json_value> checkpoint_store;
-    capture_mode consume = capture_mode::capture_new;
+    capture_mode start = capture_mode::capture_all;
+    std::optional<capture_mode> consume;
 
     static constexpr auto options() {
         using sdk::option;
@@ -27,38 +28,41 @@ struct capture_settings : server_settings, events::format_settings, snapshots::m
                    option("url", &self::url)
                        .required()
                        .not_empty()
+                       .comma_list()
                        .uri_driver()
                        .address("server")
-                       .doc("The server to capture, as a `mysql://` or `mariadb://` URL."),
+                       .doc("A `mysql://` or `mariadb://` URL. The server needs GTIDs, `binlog_format = ROW` and `binlog_row_metadata = "
+                            "FULL`."),
                    option("tables", &self::tables)
                        .by_default_json("[]")
                        .doc("The tables to capture, as `NAME`, `DATABASE.NAME` or `DATABASE.*`. The default is all tables of the URL's "
                             "database. `*.*` selects all databases but the server's own."),
-                   option("consume", &self::consume)
-                       .by_default("capture_new")
-                       .value("capture_new", capture_mode::capture_new)
-                       .value("capture_all", capture_mode::capture_all)
-                       .value("snapshot", capture_mode::snapshot)
+                   option("start", &self::start)
+                       .by_default("earliest")
+                       .value("earliest", capture_mode::capture_all)
+                       .value("latest", capture_mode::capture_new)
                        .warns(R"([{"stamps":true,"needs":true,)"
-                              R"("text":"a cursor_id, a checkpoint_store that all hosts share, consume: capture_new and no )"
+                              R"("text":"a group, a checkpoint_store that all hosts share, start: latest and no )"
                               R"(snapshots"},)"
                               R"({"stamps":true,"depends":true,)"
-                              R"("text":"a host with another checkpoint_store or cursor_id starts at the end of the log, and misses )"
+                              R"("text":"a host with another checkpoint_store or group starts at the end of the log, and misses )"
                               R"(or repeats changes"}])")
-                       .doc("What the input reads. `capture_new` reads the changes since the route's first start. `capture_all` also reads "
-                            "the existing rows. `snapshot` reads only the existing rows, without the binary log, and ends."),
+                       .doc("Where the first run starts. `earliest` reads the existing rows and the changes. `latest` reads only the "
+                            "changes after the first start."),
+                   option("consume", &self::consume)
+                       .value("snapshot", capture_mode::snapshot)
+                       .doc("With `snapshot`, the input reads only the existing rows, without the binary log, and ends."),
                    option("initial_snapshot", &self::initial_snapshot)
                        .by_default("beside_changes")
                        .value("beside_changes", snapshot_timing::beside_changes)
                        .value("before_changes", snapshot_timing::before_changes)
-                       .warns(R"([{"without":["consume"],"text":"has no effect without consume: capture_all"},)"
-                              R"({"with":{"consume":"capture_new"},"text":"has no effect without consume: capture_all"}])")
-                       .doc("Whether changes are delivered while `capture_all` reads the existing rows, or wait for them."),
+                       .warns(R"([{"with":{"start":"latest"},"text":"has no effect without start: earliest"}])")
+                       .doc("Whether changes are delivered while `start: earliest` reads the existing rows, or wait for them."),
                    option("start_gtids", &self::start_gtids)
                        .warns(needs_log)
                        .doc("The GTID set after which the first run starts, without a snapshot, such as `gtids` of Debezium's offset. A "
                             "saved position takes precedence."),
-                   option("on_history_lost", &self::on_history_lost)
+                   option("on_gap", &self::on_gap)
                        .by_default("fail")
                        .value("fail", lost_history_action::fail)
                        .value("start_from_now", lost_history_action::start_from_now)
@@ -73,11 +77,12 @@ struct capture_settings : server_settings, events::format_settings, snapshots::m
                        .value("fail", schema_change_action::fail)
                        .warns(needs_log)
                        .doc("What happens if a statement such as `ALTER TABLE` changes rows without logging them. `snapshot` reads the "
-                            "table again, and is the default with `capture_all` and `column_types`. Otherwise the default is `warn`."),
-                   option("cursor_id", &self::cursor_id)
+                            "table again, and is the default with `start: earliest`. Otherwise the default is `warn`."),
+                   option("group", &self::group)
                        .not_empty()
                        .warns(needs_log)
-                       .doc("The name under which the input saves its state in `checkpoint_store`. The default is the route's name."),
+                       .doc("The name under which the input saves its state in `checkpoint_store`. The default is the route's name. With "
+                            "`exactly_once`, you must set it, so that renaming the route skips no change."),
                    option("checkpoint_store", &self::checkpoint_store)
                        .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                        .not_empty()
@@ -94,8 +99,9 @@ struct capture_settings : server_settings, events::format_settings, snapshots::m
     void check(std::uint32_t side) const;
     // An element of `tables` may hold several names, separated by commas.
     std::vector<std::string> listed_tables() const;
+    capture_mode mode() const noexcept { return consume.value_or(start); }
     schema_change_action schema_change_policy() const noexcept {
-        const bool can_reload = consume == capture_mode::capture_all && column_types;
+        const bool can_reload = mode() == capture_mode::capture_all;
         return on_schema_change.value_or(can_reload ? schema_change_action::snapshot : schema_change_action::warn);
     }
 };

@@ -41,7 +41,7 @@ struct config : server_settings {
     sdk::name_field table;
     std::uint32_t max_destinations, max_columns;
     sdk::json_value insert_query, lookup_query;
-    std::optional<std::string> select_query, cursor_column, cursor_id, columns, extra_column, publication;
+    std::optional<std::string> select_query, cursor_column, group, columns, extra_column, publication;
     std::optional<sdk::json_value> checkpoint_store, key;
     std::optional<std::string> version_column, date_order;
     std::optional<rounding_policy> on_rounding;
@@ -49,11 +49,12 @@ struct config : server_settings {
     bool flattened = false, encoding_warnings = false;
     sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
     std::optional<std::vector<std::string>> schemas;
-    std::string slot_name;
+    std::optional<std::string> slot_name;
+    std::optional<bool> resume;
     timestamp_format timestamps;
     changes::format format;
     invalid_value_policy on_invalid_value;
-    bool delete_after_read, auto_create_table, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
+    bool delete_after_read, create, bulk_copy, create_publication, single_writer, pending_first, read_once, mirror;
     bool trust_topic_order, quote_table, keep_order, stop_at_refusal, lowercase_columns, source_types;
     bool repair = false, drop_columns = false, drop_tables = false, save_rows = true;
     std::optional<std::vector<std::string>> other_writers;
@@ -70,11 +71,10 @@ struct config : server_settings {
     std::optional<std::vector<std::string>> table_changes;
     std::optional<std::vector<std::string>> init_statements;
     load_policy load_mode = load_policy::append;
-    int polling_interval_ms, lease_seconds, stall_timeout_ms;
-    std::optional<int> max_polling_interval_ms, cursor_delay_ms, reread_interval_ms;
-    std::optional<std::int64_t> max_connections, min_connections, acquire_timeout_ms, idle_timeout_ms, max_lifetime_ms;
+    int poll_interval_ms, stall_timeout_ms;
+    std::chrono::seconds lease;
+    std::optional<int> max_poll_interval_ms, cursor_delay_ms, reread_interval_ms;
     std::uint32_t pool_size = 0;
-    std::optional<bool> test_before_acquire, shared;
 
     static constexpr auto input_options() {
         using sdk::option;
@@ -83,7 +83,8 @@ struct config : server_settings {
                 .by_default(false)
                 .consumer_only()
                 .doc("Reads all rows of the table or view once, without changing it, and ends."),
-            option("reread_interval_ms", &config::reread_interval_ms)
+            option("reread_interval", &config::reread_interval_ms)
+                .duration()
                 .at_least(1)
                 .consumer_only()
                 .doc("With `read_once`, reads all rows again this long after each pass, instead of ending."),
@@ -93,9 +94,9 @@ struct config : server_settings {
                 .warns(R"([{"is":"true","with":{"cursor_column":"*"},"text":"has no effect with cursor_column"}])")
                 .doc("Deletes a row of a queue table when it is acknowledged. With `false`, the row stays, and is redelivered each time "
                      "its lease expires."),
-            option("lease_seconds", &config::lease_seconds)
-                .by_default(60)
-                .at_least(2)
+            option("lease", &config::lease)
+                .by_default(std::chrono::minutes(1))
+                .at_least(std::chrono::seconds(2))
                 .consumer_only()
                 .doc("How long the input's claim on rows of a queue table lasts. After a crash, the rows are redelivered when it expires."),
             broker::pending_first_option(&config::pending_first)
@@ -108,13 +109,17 @@ struct config : server_settings {
             option("cursor_column", &config::cursor_column)
                 .not_empty()
                 .consumer_only()
-                .doc("Reads rows in the order of this increasing column, and leaves the table unchanged."),
-            option("cursor_id", &config::cursor_id)
+                .doc("Reads rows in the order of this increasing column, and leaves the table unchanged. On MySQL and MariaDB it can miss "
+                     "a late commit: declare `single_writer`, or use `mysql_cdc`."),
+            option("group", &config::group)
                 .not_empty()
                 .consumer_only()
-                .warns(R"([{"stamps":true,"rereads":true,"text":"cursor_column and cursor_id"},)"
+                .warns(R"([{"stamps":true,"rereads":true,"text":"cursor_column and group"},)"
                        R"({"without":["cursor_column","publication"],"text":"has no effect without cursor_column"}])")
-                .doc("The name under which the cursor is saved. Without it, each run reads the whole table."),
+                .doc("The name under which the input saves its position."),
+            option("resume", &config::resume)
+                .consumer_only()
+                .doc("Whether the input saves its position and continues from it. The default is true, except in `transfer`."),
             option("checkpoint_store", &config::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","postgres","postgresql","mysql","mariadb"])")
                 .not_empty()
@@ -126,23 +131,26 @@ struct config : server_settings {
                 .by_default(false)
                 .consumer_only()
                 .doc("Declares that rows are committed in the order of `cursor_column`, so the cursor need not wait for other writers."),
-            option("cursor_delay_ms", &config::cursor_delay_ms)
+            option("cursor_delay", &config::cursor_delay_ms)
+                .duration()
                 .at_least(0)
                 .consumer_only()
                 .doc("How long the input waits before it reads newly found rows, so that earlier rows can still be committed. The default "
                      "is 100 ms for a PostgreSQL timestamp with fractional seconds. Otherwise it is 1 second for a column that is not "
                      "unique, and on MySQL and MariaDB without `single_writer`. In all other cases, there is no delay."),
-            option("polling_interval_ms", &config::polling_interval_ms)
+            option("poll_interval", &config::poll_interval_ms)
+                .duration()
                 .by_default(100)
                 .at_least(1)
                 .consumer_only()
                 .doc("How often a table without new rows is polled."),
-            option("max_polling_interval_ms", &config::max_polling_interval_ms)
+            option("max_poll_interval", &config::max_poll_interval_ms)
+                .duration()
                 .at_least(1)
                 .consumer_only()
                 .doc("The longest polling interval. While there are no new rows, the interval doubles up to this value."),
             option("timestamps", &config::timestamps)
-                .by_default("text")
+                .by_default("rfc3339")
                 .value("text", timestamp_format::text)
                 .value("rfc3339", timestamp_format::rfc3339)
                 .warns(R"([{"with":{"connect_record":"*"},"text":"has no effect with connect_record"}])")
@@ -156,7 +164,7 @@ struct config : server_settings {
                 .by_default(false)
                 .doc("Warns of columns without a time zone, whose values get the suffix `Z` with `timestamps: rfc3339`."),
             option("bits", &config::bits)
-                .by_default("base64")
+                .by_default("number")
                 .value("base64", bit_format::base64)
                 .value("number", bit_format::number)
                 .doc("The format of MySQL's `BIT` values in rows that are read. With `number`, `BIT(1)` is a boolean."),
@@ -178,10 +186,7 @@ struct config : server_settings {
                 .not_empty()
                 .consumer_only()
                 .doc("Captures the changes of `table` through this PostgreSQL publication, as `postgres_cdc` does."),
-            option("slot_name", &config::slot_name)
-                .by_default("mq_bridge_slot")
-                .consumer_only()
-                .doc("The replication slot for `publication`."),
+            option("slot_name", &config::slot_name).consumer_only().doc("The replication slot for `publication`, which requires it."),
             option("create_publication", &config::create_publication)
                 .by_default(false)
                 .consumer_only()
@@ -195,12 +200,12 @@ struct config : server_settings {
                 .value("auto")
                 .suggested("auto")
                 .publisher_only()
-                .doc("With `auto`, the output writes each JSON field to the column of the same name."),
+                .doc("With `auto`, the output writes each JSON field to the column of the same name. With `null`, it writes to a queue "
+                     "table."),
             option("key", &config::key)
                 .schema(R"("type":["string","array"],"minLength":1,"items":{"type":"string","minLength":1})")
                 .publisher_only()
-                .doc("The columns of a unique key, as a list or separated by commas, or `auto` for each table's primary key. A row with "
-                     "the same key is updated. Requires `columns: auto`."),
+                .doc("The columns of a unique key, or `auto` for the primary key. A message updates the row with its key."),
             option("key_from", &config::key_from)
                 .value("message_key", key_source::message_key)
                 .value("kafka_position", key_source::kafka_position)
@@ -215,12 +220,12 @@ struct config : server_settings {
                 .doc("The fields to write, besides those that `key` names. The default is all fields. Requires `columns: auto`."),
             option("table_changes", &config::table_changes)
                 .publisher_only()
-                .doc("The changes that `auto_create_table` may make, as a list of `create`, `add_columns` and `widen`. The default is all "
+                .doc("The changes that `create` may make, as a list of `create`, `add_columns` and `widen`. The default is all "
                      "three."),
             option("lowercase_columns", &config::lowercase_columns)
                 .by_default(false)
                 .publisher_only()
-                .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])")
+                .warns(R"([{"without":["create"],"text":"has no effect without create"}])")
                 .doc("Creates columns with lower-case names, which PostgreSQL finds without quotes."),
             option("keep_order", &config::keep_order)
                 .by_default(true)
@@ -264,7 +269,7 @@ struct config : server_settings {
                 .value("reject", changes::guess_policy::reject)
                 .publisher_only()
                 .doc("What happens to a value of a Debezium event whose time unit or scale is not stated. `guess` infers it from the "
-                     "column and logs a warning. If unset, the output guesses, but a mirror stops at a result that is probably wrong."),
+                     "column and logs a warning. The default is `guess`, or `reject` with `mirror`."),
             option("version_column", &config::version_column)
                 .not_empty()
                 .publisher_only()
@@ -279,18 +284,17 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("A column that receives the fields without a column of their own, as a JSON object. Requires `columns: auto`."),
             option("on_unknown_field", &config::on_unknown_field)
-                .schema(R"("type":"string","x-mqb-implied-default":"warn")")
+                .schema(R"("type":"string","x-mqb-implied-default":"reject")")
                 .value("warn")
                 .value("reject")
                 .publisher_only()
-                .doc("What happens to a field without a column. `warn` writes the row without it and counts `rows_with_lost_cells`. The "
-                     "default is `warn`, or `reject` with `mirror`."),
+                .doc(
+                    "What happens to a field without a column: `reject` rejects the message, and `warn` writes the row without the field."),
             option("on_rounding", &config::on_rounding)
                 .value("warn", rounding_policy::warn)
                 .value("reject", rounding_policy::reject)
                 .publisher_only()
-                .doc("What happens to a number or time with more digits than its column keeps. The default is `warn`, or `reject` with "
-                     "`mirror` or `auto_create_table` and for integer columns."),
+                .doc("What happens to a number or time with more digits than its column keeps."),
             option("on_invalid_value", &config::on_invalid_value)
                 .by_default("reject")
                 .value("reject", invalid_value_policy::reject)
@@ -310,8 +314,7 @@ struct config : server_settings {
                 .value("delete")
                 .value("ignore")
                 .publisher_only()
-                .doc("What an output with `key` or `mirror` does with a deletion. By default, it applies the deletes of an SQL capture. A "
-                     "tombstone deletes a row only if this is set to `delete`."),
+                .doc("What an output with `key` or `mirror` does with a captured delete or a tombstone."),
             option("on_truncate", &config::on_truncate)
                 .schema(R"("type":"string","x-mqb-implied-default":"reject")")
                 .value("reject")
@@ -342,16 +345,16 @@ struct config : server_settings {
                 .publisher_only()
                 .doc("A query to run for each message, with tokens such as `${payload:id}`. The output responds with the first row of the "
                      "result."),
-            option("auto_create_table", &config::auto_create_table)
+            option("create", &config::create)
                 .by_default(false)
-                .doc("Creates `table` if it does not exist. With `columns: auto`, it gets the columns of the messages, and new ones are "
-                     "added. Otherwise it is a queue table."),
+                .doc("Creates a missing table with the columns of the messages, and adds new columns. An input, or an output whose "
+                     "`columns` is not `auto`, creates a queue table."),
             option("max_columns", &config::max_columns)
                 .by_default(500)
                 .at_least(1)
                 .publisher_only()
-                .warns(R"([{"without":["auto_create_table"],"text":"has no effect without auto_create_table"}])")
-                .doc("How many columns `auto_create_table` may give a table. A message that needs more is rejected."),
+                .warns(R"([{"without":["create"],"text":"has no effect without create"}])")
+                .doc("How many columns `create` may give a table. A message that needs more is rejected."),
             option("pool_size", &config::pool_size)
                 .by_default(0)
                 .publisher_only()
@@ -374,7 +377,8 @@ struct config : server_settings {
                        R"("text":"a table or insert_query, and no lookup_query"}])")
                 .doc("With `require: [exactly_once]`, the name under which committed messages are recorded. The default is the route's "
                      "name."),
-            option("stall_timeout_ms", &config::stall_timeout_ms)
+            option("stall_timeout", &config::stall_timeout_ms)
+                .duration()
                 .by_default(default_stall_timeout_ms)
                 .at_least(1000)
                 .publisher_only()
@@ -382,19 +386,11 @@ struct config : server_settings {
                      "no effect on SQLite."),
             broker::max_destinations_option(&config::max_destinations));
     }
-    static constexpr auto pool_options() {
-        constexpr auto unused = [](std::string_view name, auto member) {
-            return sdk::option(name, member).without_effect().doc("Accepted for compatibility with mq-bridge and has no effect.");
-        };
-        return sdk::options(unused("max_connections", &config::max_connections), unused("min_connections", &config::min_connections),
-                            unused("acquire_timeout_ms", &config::acquire_timeout_ms), unused("idle_timeout_ms", &config::idle_timeout_ms),
-                            unused("max_lifetime_ms", &config::max_lifetime_ms),
-                            unused("test_before_acquire", &config::test_before_acquire), unused("shared", &config::shared));
-    }
     static constexpr auto options() {
         return sdk::options(sdk::option("url", &config::url)
                                 .required()
                                 .not_empty()
+                                .comma_list()
                                 .uri_driver()
                                 .address("server")
                                 .warns(R"([{"prefix":"m","with":{"cursor_column":"*"},"without":["single_writer","connect_record"],)"
@@ -408,9 +404,11 @@ struct config : server_settings {
                                 .destination(".")
                                 .address("name")
                                 .doc("The table, as `NAME` or `SCHEMA.NAME`. On an output, it can be a template.")) +
-               input_options() + output_options() + server_options() + source_options() + pool_options();
+               input_options() + output_options() + server_options() + source_options();
     }
 
+    // `bits` applies only to rows that become plain JSON. All other readers of a BIT value expect its bytes.
+    config for_side(std::uint32_t side) const;
     // The names in `key`, which may be just `auto`. Empty without the option.
     std::vector<std::string> key_columns() const;
     write_policy policy() const;

@@ -13,9 +13,7 @@ namespace mqb::sqlx {
 // clang-format off
 inline constexpr std::string_view capture_filter_warning = "["
     MQB_FILTER_RULE(R"("is":"row")") ","
-    MQB_FILTER_RULE(R"("unset":true,"without":["consume"])") ","
-    MQB_FILTER_RULE(R"("unset":true,"with":{"consume":"capture_new"})") ","
-    MQB_FILTER_RULE(R"("unset":true,"with":{"consume":"capture_all"})") "]";
+    MQB_FILTER_RULE(R"("unset":true,"without":["consume"])") "]";
 // clang-format on
 inline constexpr std::string_view publication_filter_warning = "[" MQB_FILTER_RULE(R"("unset":true,"with":{"publication":"*"})") "]";
 

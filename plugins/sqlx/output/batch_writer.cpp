@@ -193,7 +193,7 @@ void batch_writer::recover(const sql_error& error) {
     if (error.answer == sdk::status::disconnected) throw sql_error(error);
     for (const table_description* const table : tables_written_by(failed->rows())) {
         const std::optional<table_description> current = database_.describe(table->location.text());
-        if (!current && !config_.table.has_tokens() && !config_.auto_create_table) database_.require_table(config_.table);
+        if (!current && !config_.table.has_tokens() && !config_.create) database_.require_table(config_.table);
         const bool is_same = current && current->columns == table->columns && current->unique_keys == table->unique_keys;
         if (!is_same) throw sdk::disconnected("the definition of the table has changed");
     }

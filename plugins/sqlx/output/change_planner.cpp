@@ -112,7 +112,7 @@ void change_planner::plan_message(const outgoing& item) {
     notice_source_table(item);
     if (action == operation::remove && policy_.deletes == delete_policy::ignore) return;
     // A table that was created as the parent of a foreign key gets its primary key with its first change.
-    if (table_->key.empty() && config_.auto_create_table && !decode(item).key.empty()) assign_row(item);
+    if (table_->key.empty() && config_.create && !decode(item).key.empty()) assign_row(item);
     if (table_->key.empty()) return plan_without_key(item);
     if (action != operation::remove) return plan_new_row(item);
     const bool asks_for_deletes = policy_.deletes == delete_policy::apply || config_.mirror || config_.format == changes::format::debezium;

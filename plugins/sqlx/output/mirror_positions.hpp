@@ -55,7 +55,7 @@ private:
     struct progress {
         std::string first_position, last_position;
         std::string capture_position;  // the highest `cdc.position` of a Kafka partition; a space and its record_fingerprint() may follow
-        std::string message_id;        // of the last change; a middleware can make several messages of it
+        std::string message_id;        // of the last change; a step can make several messages of it
         std::int64_t newest_time = 0;
     };
     struct stream {

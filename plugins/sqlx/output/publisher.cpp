@@ -42,7 +42,7 @@ auto unwritten_outcome(const std::optional<sdk::message_view>& message) {
 }  // namespace
 
 publisher::publisher(const sdk::context& made, const config& with)
-    : ordered_publisher(made, with), config_(with), distance_(made), limit_(made.byte_budget()),
+    : ordered_publisher(made, with), config_(with.for_side(MQB_SIDE_PUBLISHER)), distance_(made), limit_(made.byte_budget()),
       probe_(host(), config_, made.requires_order()),
       reader_(
           with.format, [this](const std::string& text) { host().warn(text); }, event_settings_of(with)),
@@ -59,7 +59,7 @@ publisher::publisher(const sdk::context& made, const config& with)
     if (sdk::must_commit_stamps(made))
         scope_ = config_.exactly_once_scope.value_or(std::string(made.route()));
     else if (config_.exactly_once_scope || config_.stall_timeout_ms != config::default_stall_timeout_ms)
-        host().warning("exactly_once_scope and stall_timeout_ms have no effect without `require: [exactly_once]`");
+        host().warning("exactly_once_scope and stall_timeout have no effect without `require: [exactly_once]`");
     if (scope_) witness_.emplace(made, sdk::join(*scope_, '/', std::string_view(config_.table)), config_.accept_loss_until.value_or(""));
     if (positions_ && positions_->can_follow_logs() && config_.columns) {
         witness_.emplace(made, sdk::join("mirror ", made.route()), config_.accept_loss_until.value_or(""));
@@ -149,7 +149,7 @@ void publisher::connect_and_prepare() {
     if (stamps_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
     if (!pooled_ && !config_.mirror && !config_.portable_values) database_->language.use_server_interval_style(*database_);
     if (query_) {
-        if (config_.auto_create_table) database_->create_queue_table(config_.table);
+        if (config_.create) database_->create_queue_table(config_.table);
         database_->use_server_sql_mode();
         if (looks_up) return;
         warn_of_money(host(), *database_, config_.table);
@@ -157,7 +157,7 @@ void publisher::connect_and_prepare() {
         if (!names_column(query_->sql(), numbered_column_)) numbered_column_.clear();
         return;
     }
-    if (config_.mirror) database_->language.prepare_mirror_session(*database_, config_.auto_create_table);
+    if (config_.mirror) database_->language.prepare_mirror_session(*database_, config_.create);
     if (positions_) positions_->open(*database_);
     if (tables_) tables_->open({host(), config_, *database_, *writer_, positions_.get()});
     if (mirror_logs_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
@@ -224,7 +224,7 @@ void publisher::open_connection() {
         return warn_of_durability(pooled_->open(config_));
     }
     const bool looks_up = !config_.lookup_query.text.empty();
-    own_session_ = connect_to(config_, looks_up ? access::read : config_.auto_create_table ? access::create : access::write, cancellation_);
+    own_session_ = connect_to(config_, looks_up ? access::read : config_.create ? access::create : access::write, cancellation_);
     database_ = own_session_.get();
     if (!looks_up) warn_of_durability(database_->language.request_durable_commits(*database_, scope_.has_value()));
     if (!load_) return;
@@ -328,8 +328,8 @@ bool publisher::map(broker::ticket number, sdk::message_view message) {
         return true;
     }
     const changes::change& change = config_.columns ? reader_.read(message) : plain_record;
-    const bool follows_keys = config_.mirror && config_.auto_create_table && config_.format != changes::format::debezium &&
-                              change.server == changes::origin::mysql;
+    const bool follows_keys =
+        config_.mirror && config_.create && config_.format != changes::format::debezium && change.server == changes::origin::mysql;
     const bool is_marker = changes::is_marker(message) && !change.table.empty();
     if ((change.action == changes::operation::none && !follows_keys && !is_marker) || (config_.mirror && change.table.starts_with("mqb_")))
         return false;

@@ -15,7 +15,7 @@ table_mapper::table_mapper(const output_context& output, std::string name)
     connection& database = output_.writer.drain();
     if (!config_.policy().creates_tables)
         adopt(database.require_table(
-            name_, config_.table_changes ? "create it, or add create to table_changes" : "create it, or set auto_create_table: true"));
+            name_, config_.table_changes ? "create it, or add create to table_changes" : "create it, or set create: true"));
     else if (!config_.columns)
         adopt(database.create_queue_table(name_));
     else if (std::optional<table_description> description = database.describe(name_))
@@ -102,7 +102,7 @@ bool table_mapper::create_table(const outgoing& item) {
 }
 
 bool table_mapper::extend(const outgoing& item, field_span fields, std::string_view key) {
-    if (!config_.auto_create_table || !builder().extend(*table_, {item.message, item.change, fields, key, item.row_type})) return false;
+    if (!config_.create || !builder().extend(*table_, {item.message, item.change, fields, key, item.row_type})) return false;
     reload();
     return true;
 }
@@ -145,7 +145,7 @@ bool table_mapper::prepare(const outgoing& item) {
         has_cascading_key_.reset();
         return false;
     }
-    const bool has_source_key = config_.auto_create_table && !config_.key_from && item.change.action != changes::operation::record;
+    const bool has_source_key = config_.create && !config_.key_from && item.change.action != changes::operation::record;
     if (has_source_key && !std::exchange(prefers_own_key_, true)) adopt(static_cast<const table_description&>(*table_));
     return true;
 }

@@ -66,7 +66,7 @@ private:
     const output_context output_;
     const config& config_;
     std::string name_;
-    std::shared_ptr<const target_table> table_;  // null until auto_create_table has seen a row
+    std::shared_ptr<const target_table> table_;  // null until `create` has seen a row
     std::optional<planned_writes> writes_;
     std::optional<schema::table_builder> builder_;
     change_planner planner_;

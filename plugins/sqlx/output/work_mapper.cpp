@@ -33,7 +33,7 @@ void work_mapper::fit(field_span fields) {
 }
 
 bool work_mapper::extend(const outgoing& item, field_span fields, std::string_view key) {
-    if (config_.auto_create_table && builder_.extend(*original_->table(), {item.message, item.change, fields, key, item.row_type}))
+    if (config_.create && builder_.extend(*original_->table(), {item.message, item.change, fields, key, item.row_type}))
         original_->reload();
     if (work_.fits(*original_->table(), fields)) return false;
     fit(fields);

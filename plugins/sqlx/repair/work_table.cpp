@@ -80,7 +80,7 @@ std::unique_ptr<connection> connect_for_comparison(const config& options, suppor
     patient.query_timeout_ms = std::max(usual.query_timeout_ms, statement_timeout_ms);
     std::unique_ptr<connection> database = connect_to(patient, access::write, cancellation);
     syntax::of(database->language).prepare_session(*database, usual.query_timeout_ms);
-    database->language.prepare_mirror_session(*database, options.auto_create_table);
+    database->language.prepare_mirror_session(*database, options.create);
     database->language.request_durable_commits(*database, false);
     return database;
 }

@@ -78,7 +78,7 @@ table_id cascades::parent_in_target(const table_id& child, const table_id& sourc
         throw sdk::rejected("the source does not log the changes that cascade from ", broker::quoted(source_parent.name), " to ",
                             broker::quoted(change.table),
                             ", so the mirror needs that foreign key; use ${metadata:cdc.table} in `table` for tables of one database, "
-                            "or create both tables and set auto_create_table: false");
+                            "or create both tables and set create: false");
     table_id parent = child;
     parent.name.replace(start, source_name.size(), source_parent.name);
     check_table_id(database.language, parent);

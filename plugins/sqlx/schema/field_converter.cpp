@@ -202,7 +202,7 @@ value field_converter::to_scalar(value given, const target& to, std::string& scr
     if (declared_ != nullptr)
         if (const std::optional<value> typed = by_declared_type(given, to, scratch)) return *typed;
     const bool may_be_text = declared_ == nullptr || declared_->type.kind == types::type_kind::string || declared_->type.is_nested();
-    if (config_.auto_create_table && may_be_text && source_ == changes::origin::unknown && language_.traits.enforces_types &&
+    if (config_.create && may_be_text && source_ == changes::origin::unknown && language_.traits.enforces_types &&
         is_respelled(given, to.declared))
         warn_once(to, "converts a string such as \"007\" or \"no\" to its own type; to keep the spelling, alter it to text");
     if (to.kind == type::boolean) given = to_boolean(given, to);
@@ -382,7 +382,7 @@ void field_converter::check_affinity(std::string_view text, const target& to) {
 
 bool field_converter::rejects_rounding(const target& to) const {
     if (config_.on_rounding) return config_.on_rounding == rounding_policy::reject;
-    return to.declared.group == family::integer || config_.mirror || config_.auto_create_table || declared_ != nullptr;
+    return to.declared.group == family::integer || config_.mirror || config_.create || declared_ != nullptr;
 }
 
 void field_converter::report_rounding(std::string_view text, const target& to) {

@@ -108,7 +108,7 @@ public:
         if (!has_other_key()) return;
         if (!model_.policy.widens_columns)
             throw sdk::rejected("the source now identifies its rows by (", joined(model_.source.key), "); give ", table().sql_name,
-                                " that primary key, or set auto_create_table: true without table_changes");
+                                " that primary key, or set create: true without table_changes");
         const std::vector<std::string> former_key = table().primary_key;
         const std::optional<std::string> refusal = refusal_of([&] { set_key(); });
         if (refusal && violates_key()) {
@@ -196,7 +196,7 @@ private:
     }
 
     void add_cascades() {
-        if (!model_.predicts_rows || !model_.settings.auto_create_table || change_.server != changes::origin::mysql) return;
+        if (!model_.predicts_rows || !model_.settings.create || change_.server != changes::origin::mysql) return;
         const cascades keys{host_, model_.settings, database_, model_.source, change_};
         if (keys.follow(table())) migration_->refresh();
     }

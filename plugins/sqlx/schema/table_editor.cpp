@@ -128,9 +128,9 @@ void table_editor::report(const std::string& ddl, const std::function<void()>& e
         const std::string_view advice =
             cause == ddl_error_cause::size ? "; define the table yourself, with shorter key columns and TEXT for other strings" : "";
         throw sdk::failure(cause == ddl_error_cause::configuration ? failed.answer : sdk::status::rejected,
-                           sdk::join("auto_create_table: ", failed.what(), advice, ", in: ", ddl));
+                           sdk::join("create: ", failed.what(), advice, ", in: ", ddl));
     }
-    host_.info("auto_create_table: ", ddl);
+    host_.info("create: ", ddl);
 }
 
 }  // namespace mqb::sqlx::schema

@@ -24,7 +24,7 @@ struct target_checker {
 
     void check_creation(const table_id& table) {
         if (!model.policy.creates_tables)
-            return warn("the target has no such table, so a row would stop it; create it, or set auto_create_table: true");
+            return warn("the target has no such table, so a row would stop it; create it, or set create: true");
         check_table_id(database.language, table);
         const bool has_schema = table.schema.empty() || database.language.has_schema(database, table.schema);
         if (database.language != postgres_dialect()) return;
@@ -51,7 +51,7 @@ struct target_checker {
         if (settings.extra_column) return;
         const std::string title = "the column " + broker::quoted(field);
         if (!model.policy.adds_columns) {
-            if (model.policy.rejects_unknown_fields) fail(title + " is missing in the target; add it, or set auto_create_table: true");
+            if (model.policy.rejects_unknown_fields) fail(title + " is missing in the target; add it, or set create: true");
         } else if (const std::string_view problem = database.language.name_problem(field); !problem.empty()) {
             fail(sdk::join("the name of ", title, ' ', problem, "; rename the field, or set extra_column"));
         }
@@ -76,11 +76,11 @@ struct target_checker {
 
     void check_constraints(const table_description& table) {
         if (adapts) return;
-        const bool gains_key = table.primary_key.empty() && settings.auto_create_table && database.language.traits.alters_constraints;
+        const bool gains_key = table.primary_key.empty() && settings.create && database.language.traits.alters_constraints;
         if (model.has_other_key(table, false) && !gains_key) {
             const std::string problem =
                 sdk::join("the source identifies rows by (", joined(model.source.key), "); give the target that primary key, or set `key`");
-            if (table.unique_keys.empty() || settings.auto_create_table)
+            if (table.unique_keys.empty() || settings.create)
                 fail(problem);
             else
                 warn(problem);
@@ -108,7 +108,7 @@ struct target_checker {
             if (table || model.policy.adds_columns) check_addition(facts.name);
         }
         const std::size_t width = additions + (table ? table->columns.size() : 0);
-        if (additions > 0 && width > settings.max_columns && settings.auto_create_table && !settings.extra_column)
+        if (additions > 0 && width > settings.max_columns && settings.create && !settings.extra_column)
             fail(sdk::join("it needs ", width, " columns; raise max_columns"));
         if (table && model.predicts_rows) check_constraints(*table);
     }

@@ -6,15 +6,15 @@
 
 namespace mqb::sqlx::snapshots {
 
-void mirror_settings::check_mirror_options(capture_mode consume, const events::format_settings& format,
+void mirror_settings::check_mirror_options(capture_mode mode, const events::format_settings& format,
                                            std::optional<schema_change_action> on_schema_change) const {
     for (const std::string& pattern : exclude_tables) {
         const bool has_name = !pattern.empty() && !pattern.starts_with('.') && !pattern.ends_with('.');
         if (!has_name) throw sdk::bad_config("exclude_tables: '", pattern, "' is not a pattern for NAME or SCHEMA.NAME");
     }
-    require_option(!verify_interval_ms || consume != capture_mode::snapshot, "verify_interval: cannot be combined with consume: snapshot");
+    require_option(!verify_interval_ms || mode != capture_mode::snapshot, "verify_interval: cannot be combined with consume: snapshot");
     if (!repair) return;
-    require_option(consume == capture_mode::capture_all, "repair: needs the existing rows and the changes; set start: earliest");
+    require_option(mode == capture_mode::capture_all, "repair: needs the existing rows and the changes; set start: earliest");
     require_option(format.column_types, "repair: needs column_types: true");
     require_option(!on_schema_change || on_schema_change == schema_change_action::snapshot,
                    "repair: follows schema changes itself; remove on_schema_change");

@@ -25,13 +25,14 @@ struct mirror_settings {
                 .by_default_json("[]")
                 .doc("Tables to leave out, as `NAME` or `SCHEMA.NAME` with `*` and `?`. With `repair`, the work tables of gh-ost, "
                      "pt-online-schema-change and pg_repack are left out too."),
-            option("verify_interval_ms", &self::verify_interval_ms)
+            option("verify_interval", &self::verify_interval_ms)
+                .duration()
                 .at_least(1000)
                 .doc("The interval after which the input sends all rows again, so that the mirror output can compare them with its own. "
                      "With `repair`, differences are corrected."),
             option("verify_rows_per_second", &self::verify_rows_per_second)
                 .at_least(1)
-                .warns(R"([{"without":["verify_interval_ms"],"text":"has no effect without verify_interval"}])")
+                .warns(R"([{"without":["verify_interval"],"text":"has no effect without verify_interval"}])")
                 .doc("The maximum number of rows per second that a scheduled comparison reads."),
             option("comparison", &self::comparison)
                 .schema(R"("type":"object")")
@@ -39,7 +40,7 @@ struct mirror_settings {
     }
 
     // Throws bad_config.
-    void check_mirror_options(capture_mode consume, const events::format_settings& format,
+    void check_mirror_options(capture_mode mode, const events::format_settings& format,
                               std::optional<schema_change_action> on_schema_change) const;
     // By `exclude_tables` alone.
     bool excludes(std::string_view schema, std::string_view table) const;

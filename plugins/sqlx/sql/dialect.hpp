@@ -133,7 +133,7 @@ public:
     virtual bool is_system_schema(std::string_view schema) const = 0;
     // The schema as a parameter, or the connection's default if it is empty.
     void append_schema(statement& query, std::string_view schema) const;
-    virtual std::string time_from_now(int seconds) const = 0;
+    virtual std::string time_from_now(std::int64_t seconds) const = 0;
 
     // Writing rows. Names are quoted.
 

@@ -24,7 +24,7 @@ std::span<const json_field> json_fields::read_object(std::string_view json) try 
     }
     const json::node root = document_.try_read(text_);
     if (!root.exists()) throw sdk::rejected("the payload is not a JSON object: ", document_.fault());
-    if (root.is_array()) throw sdk::rejected("the payload is a JSON array; the `split` middleware makes a message of each element");
+    if (root.is_array()) throw sdk::rejected("the payload is a JSON array; the `split` step makes a message of each element");
     if (!root.is_object()) throw sdk::rejected("the payload is not a JSON object");
     for (const json::node& field : root) fields_.push_back({field.name, sql_value_of(field), field.raw});
     return fields_;

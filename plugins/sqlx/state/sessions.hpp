@@ -26,7 +26,8 @@ struct server_config : server_settings {
                                 .by_default(4)
                                 .at_least(1)
                                 .doc("The maximum number of connections that one process opens."),
-                            sdk::option("query_timeout_ms", &server_config::query_timeout_ms)
+                            sdk::option("request_timeout", &server_config::query_timeout_ms)
+                                .duration()
                                 .by_default(15'000)
                                 .at_least(1)
                                 .doc("How long the server may stay silent before the connection counts as lost.")) +
