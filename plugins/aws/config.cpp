@@ -27,10 +27,12 @@ void config::check_message_parameters() const {
     if (message_structure && !is_sns()) throw sdk::bad_config("message_structure: applies only to an SNS topic");
     if (message_structure && binary_payload_mode) throw sdk::bad_config("message_structure cannot be used with binary_payload_mode");
     if (trace_header.is_set() && is_sns()) throw sdk::bad_config("trace_header: applies only to an SQS queue");
-    if (!delay_seconds.is_set()) return;
-    if (is_sns()) throw sdk::bad_config("delay_seconds: applies only to an SQS queue");
-    if (destination().ends_with(".fifo")) throw sdk::bad_config(fifo_delay_error);
-    if (!delay_seconds.has_tokens() && !parse_delay(delay_seconds))
+    if (key && message_group_id) throw sdk::bad_config("key and message_group_id cannot both be set; remove one of them");
+    if (delay && delay_seconds.is_set()) throw sdk::bad_config("delay and delay_seconds cannot both be set; remove one of them");
+    if (delay_option().empty()) return;
+    if (is_sns()) throw sdk::bad_config(delay_option(), ": applies only to an SQS queue");
+    if (destination().ends_with(".fifo")) throw sdk::bad_config(delay_option(), ": ", fifo_delay_error);
+    if (!delay && !delay_seconds.has_tokens() && !parse_delay(delay_seconds))
         throw sdk::bad_config("delay_seconds: ", broker::quoted(delay_seconds), ' ', delay_rule);
 }
 

@@ -16,16 +16,18 @@ struct config : settings, broker::header_settings {
     sdk::name_field queue, topic_arn, delay_seconds, subject, trace_header;
     std::optional<std::string> message_structure;
     std::map<std::string, std::string> attribute_types;
-    sdk::template_field message_group_id, deduplication_id;
-    int max_messages, wait_time_seconds;
-    std::uint32_t max_requests, max_destinations;
+    sdk::template_field key, message_group_id, deduplication_id;
+    int max_messages;
+    std::chrono::seconds wait_time;
+    std::optional<std::chrono::seconds> delay;
+    std::uint32_t concurrency, max_destinations;
     bool binary_payload_mode;
     std::string id_retention = support::default_id_retention;
 
     static constexpr auto options() {
         using sdk::option;
         return sdk::options(
-                   option("queue_url", &config::queue_url).not_empty().address("path").doc("The URL of the SQS queue."),
+                   option("queue_url", &config::queue_url).alias("url").not_empty().address("path").doc("The URL of the SQS queue."),
                    option("queue", &config::queue)
                        .address("name")
                        .not_empty()
@@ -44,10 +46,9 @@ struct config : settings, broker::header_settings {
                        .at_most(10)
                        .consumer_only()
                        .doc("The maximum number of messages that one request receives."),
-                   option("wait_time_seconds", &config::wait_time_seconds)
-                       .by_default(20)
-                       .at_least(0)
-                       .at_most(20)
+                   option("wait_time", &config::wait_time)
+                       .by_default(std::chrono::seconds(20))
+                       .at_most(std::chrono::seconds(20))
                        .consumer_only()
                        .doc("How long one request waits for messages."),
                    support::id_retention_option(&config::id_retention),
@@ -55,6 +56,10 @@ struct config : settings, broker::header_settings {
                        .by_default(false)
                        .publisher_only()
                        .doc("Sends the payload as base64, with the attribute `aws_binary_encoded`. An input decodes such messages."),
+                   option("key", &config::key)
+                       .or_field_name()
+                       .publisher_only()
+                       .doc("The message group: a field of the payload, or a template."),
                    option("message_group_id", &config::message_group_id)
                        .publisher_only()
                        .doc("A template for the message group. For a FIFO queue or topic, the default is the metadata `key`, or else one "
@@ -63,6 +68,10 @@ struct config : settings, broker::header_settings {
                        .publisher_only()
                        .doc("A template for the deduplication id of a FIFO queue or topic. The default is a hash of the message id and the "
                             "payload."),
+                   option("delay", &config::delay)
+                       .at_most(std::chrono::minutes(15))
+                       .publisher_only()
+                       .doc("How long a standard SQS queue hides each message, at most `15m`."),
                    option("delay_seconds", &config::delay_seconds)
                        .not_empty()
                        .publisher_only()
@@ -81,7 +90,7 @@ struct config : settings, broker::header_settings {
                        .publisher_only()
                        .doc("The types of message attributes by name: `String`, `Number` or `Binary`, optionally with a label, as in "
                             "`String.Array`."),
-                   option("max_requests", &config::max_requests)
+                   option("concurrency", &config::concurrency)
                        .by_default(8)
                        .at_least(1)
                        .at_most(256)
@@ -93,6 +102,12 @@ struct config : settings, broker::header_settings {
     // Throws bad_config.
     void check(std::uint32_t side) const;
     bool is_sns() const noexcept { return topic_arn.is_set(); }
+    const sdk::template_field& message_group() const noexcept { return key ? key : message_group_id; }
+    // Empty if messages are not delayed.
+    std::string_view delay_option() const noexcept {
+        if (delay) return "delay";
+        return delay_seconds.is_set() ? "delay_seconds" : "";
+    }
     // The option that names the destination; the string is empty for a template.
     sdk::name_field destination() const;
 

@@ -93,7 +93,7 @@ void consumer::check_identity_after_pause() {
 void consumer::start_polls(bool drains) {
     check_identity_after_pause();
     if (broker::clock::now() < next_poll_ || (drains && is_empty_)) return;
-    const int wait = drains ? 1 : config_.wait_time_seconds;
+    const int wait = drains ? 1 : static_cast<int>(config_.wait_time.count());
     while (polls_.size() < wanted_polls_) {
         request receive = sqs_request("ReceiveMessage", {{"QueueUrl", queue_url_},
                                                          {"MaxNumberOfMessages", config_.max_messages},
@@ -125,8 +125,8 @@ void consumer::finish_poll(service::call& done) {
         backlog_.emplace_back(received_++, message);
     }
     is_empty_ = messages.empty() && backlog_.empty();
-    wanted_polls_ = messages.empty() ? 1 : std::min<std::size_t>(wanted_polls_ + 1, config_.max_requests);
-    if (messages.empty() && config_.wait_time_seconds == 0) next_poll_ = broker::clock::now() + tick;
+    wanted_polls_ = messages.empty() ? 1 : std::min<std::size_t>(wanted_polls_ + 1, config_.concurrency);
+    if (messages.empty() && config_.wait_time.count() == 0) next_poll_ = broker::clock::now() + tick;
 }
 
 // Messages that a crashed consumer has left invisible will return, and a FIFO queue withholds a group while one of its messages is held.
@@ -221,7 +221,7 @@ void consumer::run_batches(std::string_view action, json::array entries) {
         json::array again;
         std::deque<std::pair<std::size_t, service::call>> running;  // by first entry
         for (std::size_t next = 0; next < entries.size() || !running.empty(); running.pop_front()) {
-            for (; next < entries.size() && running.size() < config_.max_requests; next += batch_size) {
+            for (; next < entries.size() && running.size() < config_.concurrency; next += batch_size) {
                 json::array some(entries.begin() + next, entries.begin() + std::min(next + batch_size, entries.size()));
                 for (std::size_t i = 0; i < some.size(); ++i) some[i].as_object()["Id"] = std::to_string(i);
                 running.emplace_back(next, service_->start(sqs_request(action, {{"QueueUrl", queue_url_}, {"Entries", std::move(some)}})));

@@ -83,7 +83,7 @@ entry::entry(std::uint64_t number, sdk::message_view message, const config& with
     if (bytes > max_bytes)
         throw sdk::rejected("the message has ", bytes, " bytes with its attributes, and the service accepts ", max_bytes);
     set_parameters(message, with, is_fifo, host);
-    if (with.message_group_id) group = rendered(host, "message_group_id", with.message_group_id, message);
+    if (with.message_group()) group = rendered(host, with.key ? "key" : "message_group_id", with.message_group(), message);
     if (!is_fifo) return;
     const auto key = message.metadata().get(broker::keys::key);
     if (group.empty()) group = key && !key->value().empty() ? as_identifier(sdk::text_form(*key)) : "mqbridge";
@@ -96,8 +96,12 @@ void entry::set_parameters(sdk::message_view message, const config& settings, bo
     subject = text_parameter(host, "subject", settings.subject, message);
     trace_header = text_parameter(host, "trace_header", settings.trace_header, message);
     structure = settings.message_structure.value_or("");
-    if (!settings.delay_seconds.is_set()) return;
-    if (is_fifo) throw sdk::rejected(fifo_delay_error);
+    if (settings.delay_option().empty()) return;
+    if (is_fifo) throw sdk::rejected(settings.delay_option(), ": ", fifo_delay_error);
+    if (settings.delay) {
+        delay_seconds = static_cast<int>(settings.delay->count());
+        return;
+    }
     broker::destination delay(host, "delay_seconds", settings.delay_seconds);
     delay_seconds = parse_delay(delay.of(message));
     if (!delay_seconds) delay.reject(delay_rule);

@@ -11,7 +11,7 @@ inline constexpr std::string_view attribute_type_prefix = "aws.type.";
 
 inline constexpr std::string_view delay_rule = "is not a whole number of seconds from 0 to 900";
 inline constexpr std::string_view fifo_delay_error =
-    "delay_seconds: a FIFO queue cannot delay single messages; set the queue's attribute DelaySeconds instead";
+    "a FIFO queue cannot delay single messages; set the queue's attribute DelaySeconds instead";
 
 // The characters that XML 1.0 allows.
 bool is_allowed_text(std::string_view text) noexcept;

@@ -76,16 +76,16 @@ const std::string& publisher::address_of(sdk::message_view message) {
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     constexpr std::size_t max_entries = 10, max_batch_bytes = 256 << 10;
-    if (failure_ || batches_.size() > 2 * std::size_t{config_.max_requests}) return false;
+    if (failure_ || batches_.size() > 2 * std::size_t{config_.concurrency}) return false;
     const std::string& address = address_of(message);
     entry one(number, message, config_, is_fifo(address), host(), left_out_);
     const auto last = std::find_if(batches_.rbegin(), batches_.rend(), [&](const batch& other) { return other.address == address; });
     const bool fits =
         last != batches_.rend() && !last->is_closed && last->entries.size() < max_entries && last->bytes + one.bytes <= max_batch_bytes;
     std::pair group(message.lane(), one.group);
-    const bool has_group = config_.message_group_id || message.metadata().get(broker::keys::key);
+    const bool has_group = config_.message_group() || message.metadata().get(broker::keys::key);
     if (is_order_required() && !has_group && !std::exchange(has_warned_of_group_, true))
-        host().warn("messages without a key share one group, so an ordered route sends one per request; set message_group_id");
+        host().warn("messages without a key share one group, so an ordered route sends one per request; set key");
     batch& to = fits && !last->groups.contains(group) ? *last : batches_.emplace_back(batch{address});
     if (is_order_required()) to.groups.insert(std::move(group));
     to.bytes += one.bytes;
@@ -98,7 +98,7 @@ void publisher::flush() {
     std::set<std::string_view> busy;
     for (batch& one : batches_) {
         const bool must_wait = is_fifo(one.address) && !busy.insert(one.address).second;
-        if (one.call || must_wait || failure_ || running >= config_.max_requests) continue;
+        if (one.call || must_wait || failure_ || running >= config_.concurrency) continue;
         one.call =
             service_->start(config_.is_sns() ? publish_batch(one.address, one.entries) : send_message_batch(one.address, one.entries));
         one.is_closed = true;

@@ -70,7 +70,7 @@ void channel::refresh_secrets() {
 
 void channel::warn_of_risks() const {
     const client_target target = client_target::parse(settings_.url, settings_.tls);
-    const bool has_credentials = settings_.bearer_token || settings_.api_key;
+    const bool has_credentials = settings_.token || settings_.api_key;
     net::settings security;
     security.tls = settings_.tls;
     security.warn_of_risks(host_, target.host, target.has_tls, has_credentials);

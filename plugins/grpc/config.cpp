@@ -34,7 +34,7 @@ void check_subscribers(const std::vector<std::string>& names) {
     if (names.empty() || names.size() > config::max_subscribers)
         throw sdk::bad_config("subscribers: list at least one name and at most ", config::max_subscribers);
     for (const std::string& name : names)
-        if (name.empty() || name.size() > 1024) throw sdk::bad_config("subscribers: each name must be a consumer_id of 1 to 1024 bytes");
+        if (name.empty() || name.size() > 1024) throw sdk::bad_config("subscribers: each name must have 1 to 1024 bytes");
 }
 
 }  // namespace
@@ -45,7 +45,7 @@ std::chrono::milliseconds config::request_timeout() const noexcept {
 
 transport_options config::transport() const {
     using std::chrono::milliseconds;
-    return {.max_receive_bytes = max_decoding_message_size,
+    return {.max_receive_bytes = max_message_bytes,
             .stream_window = initial_stream_window_size,
             .connection_window = initial_connection_window_size,
             .max_concurrent_calls = concurrency_limit_per_connection,
@@ -71,13 +71,13 @@ void config::check(std::uint32_t /*side*/) const {
 
 header_list config::headers() const {
     header_list list;
-    for (const auto& [name, value] : metadata) add_text_header(list, "metadata", name, value);
+    for (const auto& [name, value] : metadata) add_text_header(list, "headers", name, value);
     for (const auto& [name, bytes] : binary_metadata) {
         std::string value;
         sdk::append_base64(value, std::string(bytes.begin(), bytes.end()));
         list.emplace_back(checked_header_name("binary_metadata", name, true), std::move(value));
     }
-    if (bearer_token) add_text_header(list, "bearer_token", "authorization", "Bearer " + bearer_token.value());
+    if (token) add_text_header(list, "token", "authorization", "Bearer " + token.value());
     if (api_key) add_text_header(list, "api_key", api_key_name, api_key.value());
     return list;
 }

@@ -7,6 +7,7 @@ formats::format_options body_format::layer_options() const {
     options.format = format.value_or("raw");
     options.plugin_options = format_options;
     options.csv = csv;
+    options.on_unknown_field = on_unknown_field;
     options.delimiter = delimiter;
     options.record_start = record_start;
     options.encoding = encoding;

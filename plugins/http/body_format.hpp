@@ -10,11 +10,12 @@ struct body_format {
     sdk::json_value format_options;
     formats::csv_config csv;
     std::string compression_name;  // empty if unset
+    std::string on_unknown_field;
     bool source_types = false;
 
     // There are no envelope formats, because they would let a caller set any metadata.
     static constexpr std::string_view schema =
-        R"("type":"object","x-mqb-formats":{"built_in":["csv","tsv","jsonl","json_array","raw"],"compression":"compression"})";
+        R"("type":"object","x-mqb-formats":{"built_in":["csv","tsv","jsonl","json_array","lines","raw"],"compression":"compression"})";
 
     static constexpr auto body_options() {
         // Servers have query parameters with these names, so in a URI the option is `option.NAME`.
@@ -28,13 +29,14 @@ struct body_format {
             shared_option("format", &body_format::format)
                 .not_empty()
                 .warns(R"([{"stamps":true,"records":true,"matches":"?*","text":"http_stream_index"}])")
-                .doc("The record format of bodies: `csv`, `tsv`, `jsonl`, `json_array`, `raw` for lines, or a plugin such as `parquet`. An "
+                .doc("The record format of bodies: `csv`, `tsv`, `jsonl`, `json_array`, `lines`, or a plugin such as `parquet`. An "
                      "input makes each record of a body a message, and an output sends a batch as one body."),
             sdk::option("format_options", &body_format::format_options)
                 .schema(schema)
                 .doc("The options of a format that a plugin provides, such as the `schema` of `parquet`."),
             formats::format_options::source_types_option(&body_format::source_types),
             shared_option("csv", &body_format::csv).warns(needs_format).doc("Options for `format: csv` and `format: tsv`, as on `file`."),
+            formats::format_options::unknown_field_option(&body_format::on_unknown_field).warns(needs_format),
             shared_option("delimiter", &body_format::delimiter)
                 .warns(needs_format)
                 .doc("The bytes that end a record of `format`, as on the `file` endpoint."),

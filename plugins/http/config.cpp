@@ -14,12 +14,13 @@ void config::check(std::uint32_t side) const {
     if (is_input && url.has_tokens()) throw sdk::bad_config("url: templates are supported only on outputs");
     if (method && !net::is_token(*method)) throw sdk::bad_config("method: expected a method such as POST");
     if (!message_id_header.empty() && !net::is_token(message_id_header)) throw sdk::bad_config("message_id_header: expected a header name");
+    if (!is_input && concurrency > 10000U) throw sdk::bad_config("concurrency: must be at most 10000");
     if (path) net::check_path(*path);
     for (const auto& [name, value] : custom_headers) {
         if (!is_input && net::equals_ignoring_case(name, "expect"))
-            throw sdk::bad_config("custom_headers: ", name, " is set by the endpoint; remove it and set `expect_continue: true`");
+            throw sdk::bad_config("headers: ", name, " is set by the endpoint; remove it and set `expect_continue: true`");
         net::check_custom_header(name, value);
-        if (is_input && value.has_tokens()) throw sdk::bad_config("custom_headers.", name, ": templates are supported only on outputs");
+        if (is_input && value.has_tokens()) throw sdk::bad_config("headers.", name, ": templates are supported only on outputs");
     }
     check_format(side);
     if (stream_format == "lines" && mode == input_mode::sse) throw sdk::bad_config("stream_format: lines needs mode: poll or a listener");
@@ -37,8 +38,8 @@ void config::check(std::uint32_t side) const {
 
 void config::check_format_conflicts(bool is_input) const {
     if (is_input) {
-        if (pages) throw sdk::bad_config("format cannot be used with pages; use pages.items or the split middleware");
-        if (mode == input_mode::sse) throw sdk::bad_config("format cannot be used with mode: sse; use the split middleware");
+        if (pages) throw sdk::bad_config("format cannot be used with pages; use pages.items or the split step");
+        if (mode == input_mode::sse) throw sdk::bad_config("format cannot be used with mode: sse; use the split step");
         if (receive_streamable) throw sdk::bad_config("format and receive_streamable both split a body; remove one of them");
         return;
     }
@@ -50,17 +51,17 @@ void config::check_format_conflicts(bool is_input) const {
 
 void config::check_listener() const {
     tls.check_server(address().has_tls_scheme);
-    check_access(hmac.has_value());
+    (void)authorizations();
     if (hmac && receive_streamable)
         throw sdk::bad_config(
             "hmac cannot be used with receive_streamable, because items would be delivered before the signature is "
-            "verified. Use the split middleware instead");
+            "verified. Use the split step instead");
 }
 
 void config::check_pages() const {
     if (mode != input_mode::poll) throw sdk::bad_config("pages: needs mode: poll");
     if (path) throw sdk::bad_config("path cannot be used with pages; put the path into url");
-    if (receive_streamable) throw sdk::bad_config("receive_streamable cannot be used with pages; use pages.items or the split middleware");
+    if (receive_streamable) throw sdk::bad_config("receive_streamable cannot be used with pages; use pages.items or the split step");
     listing_of(*this).check();
 }
 

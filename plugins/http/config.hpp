@@ -50,7 +50,8 @@ struct hmac_settings {
                 .value("hex")
                 .value("base64")
                 .doc("With `scheme: body`, the encoding of the signature."),
-            option("tolerance_ms", &self::tolerance_ms)
+            option("tolerance", &self::tolerance_ms)
+                .duration()
                 .by_default(300000)
                 .doc("How far a signed timestamp may differ from the current time."));
     }
@@ -62,28 +63,26 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     std::map<std::string, sdk::name_field> custom_headers;
     std::string message_id_header;
     std::vector<std::string> keep_names;
+    std::optional<std::uint32_t> concurrency;
     bool pass_through_status = false, compression_enabled = false;
 
     input_mode mode = input_mode::listen;
     protocols server_protocol = protocols::both;
     std::optional<hmac_settings> hmac;
     std::optional<std::vector<std::string>> forward_headers;
-    bool fire_and_forget = false, receive_streamable = false, inline_response_fast_path = false, reconnect_after_204 = false;
+    bool fire_and_forget = false, receive_streamable = false, reconnect_after_204 = false;
     std::optional<bool> answer_head_and_options;
-    std::uint32_t internal_buffer_size = 0, concurrency_limit = 0, max_connections = 0, workers = 0;
-    std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, interval_ms = 0;
+    std::uint32_t internal_buffer_size = 0, max_connections = 0;
+    std::uint32_t header_read_timeout_ms = 0, idle_timeout_ms = 0, poll_interval_ms = 0;
     bool follow_redirects = true;
-    bool limit_read_ahead = false;
-    std::uint64_t max_body_bytes = 0;
+    std::uint64_t max_message_bytes = 0;
     std::optional<http_pages::settings> pages;
+    std::optional<std::string> group;  // the surface copies it to pages.group
 
-    std::optional<std::uint32_t> batch_concurrency;
-    bool forward_method = false;
-    std::optional<bool> forward_credentials;
+    bool forward_method = false, forward_credentials = false;
     batch_format batch = batch_format::none;
-    bool metadata_headers = false, allow_metadata_override = false, ignore_response = false, shared = false;
+    bool metadata_headers = false, allow_metadata_override = false, ignore_response = false;
     bool reply_needs_address = false;
-    bool fast_https = false;
     sdk::child_field stream_response_to;
     sdk::name_field url_from;
     std::vector<std::string> allowed_hosts;
@@ -104,19 +103,21 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .required()
                 .not_empty()
                 .url()
+                .comma_list()
+                .consumer_alias("listen")
                 .uri_driver()
                 .suggested("http://127.0.0.1:8080/")
                 .warns(url_rules.text())
-                .doc("The URL to request, or a listener's address, such as `0.0.0.0:8080`. On an output, it can be a template or a list of "
-                     "equivalent servers."),
+                .doc("The URL to request. On an output, it can be a template or a list of equivalent servers. As `listen`, it is the "
+                     "address on which an input accepts connections, such as `0.0.0.0:8080`. A request's metadata is its headers in lower "
+                     "case, `http_method`, `http_path` and `http_query`; `parseQuery(meta.http_query).id` is one parameter."),
             option("path", &config::path)
                 .warns(net::path_pattern_warnings)
                 .doc("The path that a listener accepts. `*` matches one segment, and a final `**` matches the rest. For a client, it is "
                      "the path to request if `url` has none."),
             option("method", &config::method)
-                .doc("The only method that a listener accepts, or the method to send. The default is GET on an input. An output uses the "
-                     "metadata `http_method`, or else POST."),
-            option("custom_headers", &config::custom_headers)
+                .doc("The only method that a listener accepts, or the method to send. A poll sends GET, and an output usually POST."),
+            option("headers", &config::custom_headers)
                 .secret()
                 .doc("Headers that are added to each request or, on a listener, to each response. On an output, the values can be "
                      "templates."),
@@ -126,11 +127,17 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
             option("keep_names", &config::keep_names)
                 .doc("Received headers and query parameters to keep as they are. Others are masked or renamed if they look like "
                      "credentials, or can delete or expire data. A final `*` matches any ending."),
-            option("request_timeout_ms", &config::request_timeout_ms)
+            option("request_timeout", &config::request_timeout_ms)
+                .duration()
                 .by_default(30000)
                 .at_least(1)
                 .doc("How long a listener waits for the route, or a client for the response. For a stream it limits the time without "
                      "progress."),
+            option("concurrency", &config::concurrency)
+                .at_least(1)
+                .warns(listener_only)
+                .doc("The maximum number of requests in flight. For a listener, the default is 100. On an output, it adapts between 20 and "
+                     "128 if unset, and 1 sends the requests in order."),
             option("pass_through_status", &config::pass_through_status)
                 .by_default(false)
                 .warns(listener_only)
@@ -164,7 +171,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                     R"({"is":"sse","local_state":true,"text":"the last event id is saved in the state directory"}])")
                 .doc("How the input gets its messages. `listen` accepts requests, `poll` requests `url` at an interval, and `sse` reads "
                      "server-sent events from `url`."),
-            option("interval_ms", &config::interval_ms)
+            option("poll_interval", &config::poll_interval_ms)
+                .duration()
                 .by_default(3000)
                 .at_least(100)
                 .consumer_only()
@@ -175,11 +183,12 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .warns(http_pages::paging_limit)
                 .doc("Makes each poll read a listing to its last page, and saves the position. `url` can then contain `{cursor}`, "
                      "`{limit}` and `{since}`."),
+            option("group", &config::group).not_empty().consumer_only().doc("The name under which `pages` saves the position."),
             option("follow_redirects", &config::follow_redirects)
                 .by_default(true)
                 .consumer_only()
                 .warns(client_only)
-                .doc("Follows up to ten redirects. Credentials and `custom_headers` are not sent to another origin."),
+                .doc("Follows up to ten redirects. Credentials and `headers` are not sent to another origin."),
             option("reconnect_after_204", &config::reconnect_after_204)
                 .by_default(false)
                 .consumer_only()
@@ -204,51 +213,37 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .doc("Responds with 202 as soon as a request is queued, without waiting for the output. Delivery is then at most once."),
             listener_option("hmac", &config::hmac).doc("Requires a webhook signature on each request."),
             listener_option("answer_head_and_options", &config::answer_head_and_options)
-                .doc("Responds to HEAD and OPTIONS without creating a message. By default, a listener with `method` does so for OPTIONS, "
-                     "and for HEAD if its method is GET."),
+                .doc("Responds to HEAD and OPTIONS without creating a message. It is on, except in a proxy. A proxy with `method` does so "
+                     "for OPTIONS, and for HEAD if its method is GET."),
             listener_option("server_protocol", &config::server_protocol)
                 .by_default("auto")
                 .value("auto", protocols::both)
                 .value("http1_only", protocols::http1)
                 .value("http2_only", protocols::http2)
                 .doc("The HTTP versions to accept. Without TLS, an HTTP/2 client needs prior knowledge."),
-            listener_option("concurrency_limit", &config::concurrency_limit)
-                .by_default(100)
-                .at_least(1)
-                .doc("The maximum number of a listener's requests that the route processes at once."),
             listener_option("internal_buffer_size", &config::internal_buffer_size)
                 .by_default(100)
                 .at_least(1)
                 .doc("How many requests may wait for the route. A further request gets 503 if no room becomes free within a second."),
-            listener_option("limit_read_ahead", &config::limit_read_ahead)
-                .by_default(false)
-                .doc("Stops reading request bodies while the waiting ones take half of the route's memory budget. It applies only to a "
-                     "budget below 64 MiB."),
-            listener_option("max_body_bytes", &config::max_body_bytes)
+            listener_option("max_message_bytes", &config::max_message_bytes)
                 .by_default("256 MiB")
                 .size()
                 .at_least(1)
                 .doc("The maximum size of a request body, or of one item of a stream, both before and after decompression."),
-            listener_option("header_read_timeout_ms", &config::header_read_timeout_ms)
+            listener_option("header_read_timeout", &config::header_read_timeout_ms)
+                .duration()
                 .by_default(10000)
                 .at_least(1)
                 .doc("The time limit for the TLS handshake and for the header of a request."),
-            listener_option("idle_timeout_ms", &config::idle_timeout_ms)
+            listener_option("idle_timeout", &config::idle_timeout_ms)
+                .duration()
                 .by_default(120000)
                 .at_least(1)
                 .doc("Closes a connection that sends no request, or does not read its response, for this long."),
             listener_option("max_connections", &config::max_connections)
                 .by_default(16384)
                 .at_least(1)
-                .doc("The maximum number of connections to a listener. Requests on further connections get 503."),
-            option("workers", &config::workers)
-                .consumer_only()
-                .without_effect()
-                .doc("Accepted for compatibility with mq-bridge and has no effect. One thread serves each port."),
-            option("inline_response_fast_path", &config::inline_response_fast_path)
-                .consumer_only()
-                .without_effect()
-                .doc("Accepted for compatibility with mq-bridge and has no effect. Every request passes through the route."));
+                .doc("The maximum number of connections to a listener. Requests on further connections get 503."));
     }
 
     static constexpr auto client_options() {
@@ -263,10 +258,6 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
         using sdk::option;
         const auto output_option = [](std::string_view name, auto member) { return option(name, member).publisher_only(); };
         return sdk::options(
-            output_option("batch_concurrency", &config::batch_concurrency)
-                .at_least(1)
-                .at_most(10000)
-                .doc("The maximum number of requests in flight. With 1, they are sent in order. If unset, it adapts between 20 and 128."),
             output_option("batch_format", &config::batch)
                 .by_default("none")
                 .value("none", batch_format::none)
@@ -287,9 +278,6 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
             output_option("expect_continue", &config::expect_continue)
                 .by_default(false)
                 .doc("Sends `Expect: 100-continue`, and waits up to a second for the server's consent before it sends the body."),
-            output_option("fast_https", &config::fast_https)
-                .by_default(false)
-                .doc("Parses HTTP/1 responses over TLS with the parser that is used for plain HTTP, which is faster and stricter."),
             output_option("metadata_headers", &config::metadata_headers)
                 .by_default(true)
                 .doc("Sends a message's metadata as request headers."),
@@ -309,8 +297,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .warns(R"([{"with":{"method":"*"},"without":["allow_metadata_override"],"text":"has no effect with method"}])")
                 .doc("Takes the request method from the metadata `http_method`, which a listener sets, if `method` is not configured."),
             output_option("forward_credentials", &config::forward_credentials)
-                .doc("Sends the headers and query parameters that the route's listener has masked. By default only an output that forwards "
-                     "the path does so, with a warning."),
+                .by_default(false)
+                .doc("Sends the headers and query parameters that the route's listener has masked."),
             output_option("reject_statuses", &config::reject_statuses)
                 .at_least(300)
                 .at_most(599)
@@ -327,10 +315,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                      "does not apply while the caller of a listener waits for the result."),
             output_option("stream_response_to", &config::stream_response_to)
                 .child_publisher()
-                .doc("An endpoint that receives the items of NDJSON and SSE responses."),
-            output_option("shared", &config::shared)
-                .without_effect()
-                .doc("Accepted for compatibility with mq-bridge and has no effect. Each endpoint has its own connection pool."));
+                .doc("An endpoint that receives the items of NDJSON and SSE responses."));
     }
 
     static constexpr auto options() {
@@ -344,7 +329,9 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     net::listen_address address() const;
 
     // For the bodies that a listener is receiving, has queued or is sending.
-    std::uint64_t memory_budget() const noexcept { return std::max<std::uint64_t>(max_body_bytes, 64 << 20); }
+    std::uint64_t memory_budget() const noexcept { return std::max<std::uint64_t>(max_message_bytes, 64 << 20); }
+    std::uint32_t listener_concurrency() const noexcept { return concurrency.value_or(100); }
+    bool limits_read_ahead() const noexcept { return !fire_and_forget; }
     bool joins_messages() const noexcept { return format || batch != batch_format::none; }
     bool returns_responses() const noexcept { return !joins_messages() && !ignore_response; }
     http_sink::server server() const;

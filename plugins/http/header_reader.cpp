@@ -132,7 +132,7 @@ void header_reader::add_url(sdk::metadata_block& metadata, std::string_view name
 void header_reader::warn_of_reply_address() {
     if (net::is_listed("reply_to", kept_names_) || std::exchange(has_warned_of_reply_address_, true)) return;
     host_.warn(
-        "the header \"reply_to\" lets a caller choose where a broker's consumer sends its reply. Remove it with the middleware "
+        "the header \"reply_to\" lets a caller choose where a broker's consumer sends its reply. Remove it with the step "
         "`metadata: {remove: [reply_to]}`, or add it to keep_names if callers are trusted; this is reported once");
 }
 

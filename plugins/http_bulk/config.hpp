@@ -16,6 +16,8 @@ struct config : http_sink::settings, write_settings, change_settings {
     std::optional<query_settings> query;
     std::optional<read_settings> read;
     std::optional<std::uint32_t> concurrency;
+    std::optional<std::string> group;  // in http_bulk itself, the surface copies it to read.group
+    std::optional<bool> resume;        // only the surface reads it
 
     // Only presets change these.
     std::string scheme = "http-bulk";  // SCHEME:// means http://, and SCHEME+https:// means https://
@@ -26,11 +28,20 @@ struct config : http_sink::settings, write_settings, change_settings {
         return sdk::options(
             sdk::option("url", &config::url)
                 .required()
+                .comma_list()
                 .uri_driver()
                 .warns(
                     R"([{"limit":true,"sides":["publisher"],"without":["query"],"text":"order holds unless the server applies a request )"
                     R"(late, after a timeout or a crash; only a server that checks document versions prevents that"}])")
                 .doc("The server's URL, which may end with a base path. On an output, commas separate the nodes of a cluster."));
+    }
+    static constexpr auto group_option() {
+        return sdk::option("group", &config::group).not_empty().consumer_only().doc("The name under which the position is saved.");
+    }
+    static constexpr auto resume_option() {
+        return sdk::option("resume", &config::resume)
+            .consumer_only()
+            .doc("Whether the input saves its position and continues from it. The default is true, except in `transfer`.");
     }
     static constexpr auto shared_options() { return change_settings::options() + output_options() + client_options(); }
 
@@ -43,14 +54,15 @@ struct config : http_sink::settings, write_settings, change_settings {
                                 .consumer_only()
                                 .warns(http_pages::paging_limit)
                                 .doc("The request that lists documents. An input needs it."),
+                            group_option(), resume_option(),
                             option("auth", &config::auth)
                                 .doc("The authentication method: one of `oauth2`, `aws_sigv4` and `login`. It replaces an `Authorization` "
-                                     "header in `headers`.")) +
+                                     "header in `headers`."),
+                            oauth2_option()) +
                credential_options() + shared_options();
     }
 
     http_sink::server server() const;
-    read_settings reading(std::string_view /*route*/) const { return read.value(); }
     void check(std::uint32_t side) const;
 };
 

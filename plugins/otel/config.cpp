@@ -58,7 +58,7 @@ std::string url_from_environment(std::vector<std::string>& warnings) {
     }
     if (exporter_setting("PROTOCOL") == "grpc") {
         warnings.emplace_back(
-            "nothing is traced: OTEL_EXPORTER_OTLP_PROTOCOL is grpc, but only http/protobuf is supported; set endpoint to the collector's "
+            "nothing is traced: OTEL_EXPORTER_OTLP_PROTOCOL is grpc, but only http/protobuf is supported; set url to the collector's "
             "HTTP port");
         return {};
     }
@@ -77,6 +77,8 @@ double ratio_from_environment(std::vector<std::string>& warnings) {
 }  // namespace
 
 void config::check(std::uint32_t /*side*/) const {
+    if (ca_file && tls.ca_file)
+        throw sdk::bad_config("tls.ca_file: is another name for \"ca_file\", which is also set; remove one of them");
     std::vector<std::string> ignored;
     where(ignored);
 }
@@ -84,10 +86,10 @@ void config::check(std::uint32_t /*side*/) const {
 destination config::where(std::vector<std::string>& warnings) const {
     destination out;
     if (variable_is("OTEL_SDK_DISABLED", "true") || variable_is("OTEL_TRACES_EXPORTER", "none")) return out;
-    if (endpoint && !is_http_url(*endpoint)) throw sdk::bad_config("endpoint: must begin with http:// or https://");
-    out.url = endpoint ? traces_url(*endpoint) : url_from_environment(warnings);
+    if (url && !is_http_url(*url)) throw sdk::bad_config("url: must begin with http:// or https://");
+    out.url = url ? traces_url(*url) : url_from_environment(warnings);
     if (out.url.empty()) return out;
-    out.ca_file = ca_file.value_or(exporter_setting("CERTIFICATE"));
+    out.ca_file = tls.ca_file.value_or(ca_file.value_or(exporter_setting("CERTIFICATE")));
     if (!read_pairs(headers.value_or(exporter_setting("HEADERS")), out.headers)) {
         if (headers) throw sdk::bad_config("headers: must have the form NAME=VALUE,NAME=VALUE");
         warnings.emplace_back("OTEL_EXPORTER_OTLP_HEADERS or its form for traces has an entry that is not NAME=VALUE, which is ignored");

@@ -21,8 +21,19 @@ struct sampler {
     bool follows_parent = true;
 };
 
+struct tls_settings {
+    std::optional<std::string> ca_file;
+
+    static constexpr auto options() {
+        return sdk::options(sdk::option("ca_file", &tls_settings::ca_file)
+                                .not_empty()
+                                .doc("A PEM file with the CA certificates that verify the collector."));
+    }
+};
+
 struct config {
-    std::optional<std::string> endpoint, service_name, headers, ca_file;
+    std::optional<std::string> url, service_name, headers, ca_file;
+    tls_settings tls;
     std::optional<double> sample_ratio;
     std::optional<bool> parent_based;
     bool propagate = true;
@@ -31,7 +42,7 @@ struct config {
     static constexpr auto options() {
         using sdk::option;
         return sdk::options(
-            option("endpoint", &config::endpoint)
+            option("url", &config::url)
                 .not_empty()
                 .doc("The URL of the OpenTelemetry collector, such as `http://HOST:4318`. If neither this option nor the environment sets "
                      "one, nothing is traced."),
@@ -40,6 +51,7 @@ struct config {
             option("ca_file", &config::ca_file)
                 .not_empty()
                 .doc("A PEM file with the CA certificates that verify the collector. The default is the system's trust store."),
+            option("tls", &config::tls).doc("TLS settings, of which there is only `ca_file`. The scheme of `url` enables TLS."),
             option("sample_ratio", &config::sample_ratio)
                 .at_least(0)
                 .at_most(1)

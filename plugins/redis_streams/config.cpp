@@ -47,20 +47,19 @@ void config::check(std::uint32_t side) const {
     static_cast<void>(servers());
     broker::check_name_field(name_option(), stream, side);
     if (payload_field == id_field) throw sdk::bad_config("payload_field: ", id_field, " holds the message id; choose another name");
-    if (start && read_from_start) throw sdk::bad_config("start: cannot be combined with read_from_start");
+    if (start && read_from_start == true) throw sdk::bad_config("start: cannot be combined with read_from_start");
     static_cast<void>(start_id());
 }
 
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (!stream.is_set()) out.stream = made.route();
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
     warn_of_server_risks(made.host());
     return out;
 }
 
 std::string config::start_id() const {
-    std::string text = start.value_or(read_from_start ? "earliest" : "latest");
+    std::string text = start.value_or(read_from_start.value_or(true) ? "earliest" : "latest");
     if (text == "earliest" || text == "latest") return text == "latest" ? "$" : "0-0";
     if (entry_id::parse(text)) return text;
     const auto time = broker::parse_rfc3339(text);

@@ -29,7 +29,8 @@ struct server_settings : broker::settings {
 
     static constexpr auto server_options() {
         return login_options() + connection_options() +
-               sdk::options(sdk::option("command_timeout_ms", &server_settings::command_timeout_ms)
+               sdk::options(sdk::option("request_timeout", &server_settings::command_timeout_ms)
+                                .duration()
                                 .by_default(20'000)
                                 .at_least(1)
                                 .doc("How long the server may stay silent before the connection counts as lost."));
@@ -48,16 +49,18 @@ struct config : server_settings, broker::header_settings {
     list_end push = list_end::right;
     std::string payload_field;
     std::optional<std::string> group, consumer_name, start;
-    bool pending_first, subscriber_mode, read_from_start, approx_trim, accept_replication;
+    bool pending_first, resume, approx_trim, accept_replication;
+    std::optional<bool> read_from_start;
     int block_ms;
     std::int64_t redelivery_timeout_ms;
     std::uint32_t max_destinations;
-    std::optional<std::int64_t> maxlen, internal_buffer_size, reader_connections;
+    std::optional<std::int64_t> maxlen;
 
     static constexpr auto url_option() {
         return sdk::option("url", &config::url)
             .required()
             .not_empty()
+            .comma_list()
             .uri_driver()
             .address("server")
             .doc(
@@ -73,14 +76,15 @@ struct config : server_settings, broker::header_settings {
     }
     static constexpr auto options() {
         using sdk::option;
-        constexpr std::string_view only_for_groups = R"([{"with":{"subscriber_mode":"true"},"text":"has no effect with subscriber_mode"}])";
+        constexpr std::string_view only_for_groups = R"([{"with":{"resume":"false"},"text":"has no effect with resume: false"}])";
         return sdk::options(
                    url_option(),
                    option("stream", &config::stream)
+                       .required()
                        .not_empty()
                        .destination()
                        .address("name")
-                       .doc("The key of the stream; the default is the route's name. On an output, it can be a template."),
+                       .doc("The key of the stream. On an output, it can be a template."),
                    option("payload_field", &config::payload_field)
                        .by_default("payload")
                        .not_empty()
@@ -89,40 +93,43 @@ struct config : server_settings, broker::header_settings {
                        .not_empty()
                        .consumer_only()
                        .warns(only_for_groups)
-                       .doc("The consumer group. The default is `mq-bridge-STREAM`."),
+                       .doc("The consumer group. The default is the route's name."),
                    option("consumer_name", &config::consumer_name)
                        .not_empty()
                        .consumer_only()
                        .warns(only_for_groups)
                        .doc("This input's name within the consumer group. The default is derived from the machine, the state directory and "
                             "the route."),
-                   option("subscriber_mode", &config::subscriber_mode)
-                       .by_default(false)
+                   option("resume", &config::resume)
+                       .by_default(true)
                        .consumer_only()
-                       .warns(R"([{"is":"true","loss":true,"text":"a subscriber has no saved position"}])")
-                       .doc("Reads the stream without a consumer group, and does not acknowledge entries."),
+                       .warns(R"([{"is":"false","loss":true,"text":"a subscriber has no saved position"}])")
+                       .doc("Whether the input continues at its position after a restart. With `false`, it reads without a consumer group, "
+                            "and saves no position."),
                    option("start", &config::start)
                        .consumer_only()
-                       .doc("Where a new group or a subscriber begins: `earliest`, `latest` (the default), an RFC 3339 time, or the entry "
+                       .doc("Where a new group or a subscriber begins: `earliest` (the default), `latest`, an RFC 3339 time, or the entry "
                             "id to continue after."),
                    option("read_from_start", &config::read_from_start)
-                       .by_default(false)
                        .consumer_only()
-                       .doc("Starts at the oldest entry of the stream, like `start: earliest`."),
-                   option("block_ms", &config::block_ms)
+                       .doc("`true` is the same as `start: earliest`, and `false` as `start: latest`."),
+                   option("block", &config::block_ms)
+                       .duration()
                        .by_default(5000)
                        .at_least(1)
                        .consumer_only()
                        .doc("How long one read waits for new entries."),
                    broker::pending_first_option(&config::pending_first),
-                   option("redelivery_timeout_ms", &config::redelivery_timeout_ms)
+                   option("redelivery_timeout", &config::redelivery_timeout_ms)
+                       .duration()
                        .by_default(60'000)
                        .at_least(0)
                        .at_most(INT32_MAX)
                        .consumer_only()
                        .warns(only_for_groups)
-                       .doc("How long another consumer may be silent before this input takes over its unacknowledged entries. With 0, it "
-                            "never does."),
+                       .doc(
+                           "How long another consumer may be silent before this input takes over its unacknowledged entries. With `0s`, it "
+                           "never does."),
                    option("maxlen", &config::maxlen)
                        .at_least(1)
                        .publisher_only()
@@ -133,15 +140,7 @@ struct config : server_settings, broker::header_settings {
                        .publisher_only()
                        .warns(R"([{"without":["maxlen"],"text":"has no effect without maxlen"}])")
                        .doc("Lets the server keep somewhat more than `maxlen` entries, which is faster."),
-                   broker::max_destinations_option(&config::max_destinations), replication_option(),
-                   option("internal_buffer_size", &config::internal_buffer_size)
-                       .consumer_only()
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect."),
-                   option("reader_connections", &config::reader_connections)
-                       .consumer_only()
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
+                   broker::max_destinations_option(&config::max_destinations), replication_option()) +
                server_options() + source_options() + header_options();
     }
 

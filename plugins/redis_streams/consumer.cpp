@@ -41,22 +41,22 @@ consumer::consumer(const sdk::context& made, const config& with)
       window_(
           {.initial = 1, .max_messages = 16'384, .max_bytes = max_backlog_bytes_, .deadline = milliseconds(with.redelivery_timeout_ms)}),
       guarantee_(made), last_read_(with.start_id()), gaps_(made, config_, group_) {
-    if (!config_.subscriber_mode && sdk::must_give_stamps(made)) stamper_.emplace(made, config_.stream, group_);
+    if (config_.resume && sdk::must_give_stamps(made)) stamper_.emplace(made, config_.stream, group_);
 }
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.stable_identity().takes(MQB_ACK);
     // The default name changes with the machine, and the entries of another name are taken over only after the timeout.
-    if (!with.subscriber_mode && (!with.consumer_name || !with.pending_first)) {
+    if (with.resume && (!with.consumer_name || !with.pending_first)) {
         all.redelivers_late();
         if (with.pending_first && with.redelivery_timeout_ms > 0) all.orders_on_request();
     }
-    return with.subscriber_mode ? all : all.acknowledges(sdk::settles::message).keeps_position().set(MQB_GIVES_STAMPS);
+    return with.resume ? all.acknowledges(sdk::settles::message).keeps_position().set(MQB_GIVES_STAMPS) : all;
 }
 
 sdk::status consumer::control(sdk::control_call& call) {
-    if (call.name() == sdk::checkpoint_control::name && !config_.subscriber_mode) return gaps_.control(call);
+    if (call.name() == sdk::checkpoint_control::name && config_.resume) return gaps_.control(call);
     return broker::log_consumer<entry_id>::control(call);
 }
 
@@ -65,7 +65,7 @@ void consumer::open() {
     commands_ = connection::to_primary(config_, commands_cancellation_);
     reads_ = std::make_unique<connection>(config_, commands_->peer(), reads_cancellation_);
     if (only_observes_) return;
-    if (config_.subscriber_mode) {
+    if (!config_.resume) {
         const server_reply newest = commands_->command({"XREVRANGE", config_.stream, "+", "-", "COUNT", last_read_ == "$" ? "1" : "0"});
         if (const std::string_view id = reply_view(newest.get())[0][0].text(); last_read_ == "$") last_read_ = id.empty() ? "0-0" : id;
         if (std::exchange(has_logged_start_, true)) return;
@@ -131,7 +131,7 @@ void consumer::require_group() {
 void consumer::log_saved_position(std::string_view last_delivered) {
     if (std::exchange(has_logged_start_, true)) return;
     const std::string entry = last_delivered.empty() ? "from" : sdk::join("after the entry ", last_delivered, ',');
-    const bool has_start = config_.start || config_.read_from_start;
+    const bool has_start = config_.start || config_.read_from_start == true;
     host().info("continues ", entry, " the saved position of the group \"", group_, '"',
                 has_start ? "; start: " + config_.start.value_or("earliest") + " applies only to a new group" : "");
 }
@@ -146,7 +146,7 @@ void consumer::finish_at_stop() noexcept {
 }
 
 void consumer::close() noexcept {
-    if (why_closed() == nullptr && !config_.subscriber_mode && !only_observes_) finish_at_stop();
+    if (why_closed() == nullptr && config_.resume && !only_observes_) finish_at_stop();
     if (commands_) settlements_.complete_confirmed(commands_->posted_items());
     if (why_closed() != nullptr) settlements_.fail(*why_closed());
     commands_.reset();
@@ -162,7 +162,7 @@ void consumer::close() noexcept {
 }
 
 void consumer::try_permissions() {
-    if (config_.subscriber_mode) return;
+    if (!config_.resume) return;
     const std::string beyond_all = entry_id{UINT64_MAX, 0}.text();
     commands_->command({"XREADGROUP", "GROUP", group_, name_, "STREAMS", config_.stream, beyond_all});
     commands_->command({"XACK", config_.stream, group_, beyond_all});
@@ -221,7 +221,7 @@ void consumer::serve() {
     if (!is_asked()) poll_round();
     const bool is_recovering = own_pending_ || claim_until_;  // a page released now would arrive after later entries
     const bool is_stalled = backlog_.age() > std::chrono::seconds(1) + 8 * window_.round_trip();
-    if (!config_.subscriber_mode && is_stalled && !is_recovering) return_prefetched();
+    if (config_.resume && is_stalled && !is_recovering) return_prefetched();
     if (round_.reads != 0 && round_.blocks && !is_asked() && held_.empty()) unblock_read();
     // While the route takes nothing, no read looks for gaps.
     if (has_begun_reading_ && !is_asked() && !round_.is_open() && checked_.is_due(std::chrono::seconds(1))) gaps_.check(*commands_);
@@ -272,7 +272,7 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
     if (to.size() == 0) return;
     if (stamper_) stamper_->finish_batch();
     batch_entries_[&to] = receipts;
-    if (config_.subscriber_mode) last_read_ = receipts.back().text();
+    if (!config_.resume) last_read_ = receipts.back().text();
     read_count_ = std::clamp<std::size_t>(wanted_bytes / (to.payload_bytes() / to.size() + 1), 1,
                                           std::min<std::size_t>(4 * read_count_, call.max_messages()));
     window_.note_progress(to.size(), broker::clock::now());
@@ -285,7 +285,7 @@ void consumer::fetch(const sdk::receive_call& call) {
     if (claim_until_) return claim_in_order(std::to_string(count));
     if (own_pending_)
         read_own_pending(std::to_string(count));
-    else if (!config_.subscriber_mode && broker::clock::now() >= next_reclaim_)
+    else if (config_.resume && broker::clock::now() >= next_reclaim_)
         reclaim(std::to_string(count));
     else
         return start_round(count, !call.drains());
@@ -293,7 +293,7 @@ void consumer::fetch(const sdk::receive_call& call) {
 }
 
 void consumer::read_ahead(std::size_t count) {
-    if (config_.subscriber_mode || round_.is_open() || !may_be_behind_) return;
+    if (!config_.resume || round_.is_open() || !may_be_behind_) return;
     const auto now = broker::clock::now();
     if (claim_until_ || own_pending_ || now >= next_reclaim_) return;
     if (window_.room(backlog_.size(), now) >= std::max(count, backlog_.size())) start_round(count, false);
@@ -323,7 +323,7 @@ void consumer::claim_in_order(const std::string& count) {
     if (ids.empty()) {
         if (!std::exchange(has_logged_wait_, true))
             host().info("to keep the order, waiting until the member ", broker::quoted(rows[0][1].text()),
-                        " acknowledges its entries or redelivery_timeout_ms passes", broker::pending_first_advice);
+                        " acknowledges its entries or redelivery_timeout passes", broker::pending_first_advice);
         return;
     }
     server_reply found = commands_->command({"XCLAIM", config_.stream, group_, name_, "0"}, ids);
@@ -359,14 +359,14 @@ void consumer::start_round(std::size_t count, bool may_block) {
     constexpr std::size_t max_reads = 256, max_entries_ahead = 64;
     const bool is_first_round = round_.count == 0;
     // Trimming is most likely to overtake a reader that is behind, so its last check must be recent.
-    const bool is_behind = may_be_behind_ && !config_.subscriber_mode;
+    const bool is_behind = may_be_behind_ && config_.resume;
     const milliseconds max_check_age = (is_behind ? milliseconds(10) : tick) + std::chrono::floor<milliseconds>(3 * window_.round_trip());
-    if (!config_.subscriber_mode && (checked_.is_due(max_check_age) || is_first_round)) gaps_.check(*commands_);
+    if (config_.resume && (checked_.is_due(max_check_age) || is_first_round)) gaps_.check(*commands_);
     if (claims_in_order_ && gaps_.has_seen_competitor() && !std::exchange(has_warned_of_competitor_, true))
         host().warn(sdk::join("another member reads the group ", broker::quoted(group_),
                               ", so entries are not delivered in order; for order, make the route exclusive",
                               broker::pending_first_advice));
-    has_begun_reading_ = !config_.subscriber_mode;
+    has_begun_reading_ = config_.resume;
     const std::size_t room = is_behind ? window_.room(backlog_.size(), broker::clock::now()) : 0;
     round_.reads = std::clamp<std::size_t>((room + count / 2) / count, 1, max_reads);
     round_.count = count;
@@ -378,10 +378,9 @@ void consumer::start_round(std::size_t count, bool may_block) {
     round_.reads *= parts;
     std::vector<std::string> arguments{"COUNT", std::to_string((count + parts - 1) / parts)};
     if (round_.blocks) arguments.insert(arguments.end(), {"BLOCK", std::to_string(config_.block_ms)});
-    arguments.insert(arguments.end(),
-                     {"STREAMS", std::string(std::string_view(config_.stream)), config_.subscriber_mode ? last_read_ : ">"});
+    arguments.insert(arguments.end(), {"STREAMS", std::string(std::string_view(config_.stream)), config_.resume ? ">" : last_read_});
     for (std::size_t i = 0; i < round_.reads; ++i)
-        config_.subscriber_mode ? reads_->queue({"XREAD"}, arguments) : reads_->queue({"XREADGROUP", "GROUP", group_, name_}, arguments);
+        config_.resume ? reads_->queue({"XREADGROUP", "GROUP", group_, name_}, arguments) : reads_->queue({"XREAD"}, arguments);
     if (round_.awaits_check) gaps_.queue_request(*reads_);
     reads_->flush();
     is_read_unblocked_ = false;
@@ -437,8 +436,7 @@ void consumer::adopt(server_reply owner, reply_view entries, bool are_consecutiv
         if (entries[i][1].size() == 0) {
             acknowledged_.push_back(id->text());
             ++deleted;
-        } else if (const std::size_t before = held_.size();
-                   config_.subscriber_mode || (held_.insert(held_.end(), *id), held_.size() > before)) {
+        } else if (const std::size_t before = held_.size(); !config_.resume || (held_.insert(held_.end(), *id), held_.size() > before)) {
             fresh.push_back({*id, entries[i][1], predecessor});
         }
         if (are_consecutive) predecessor = id;
@@ -475,7 +473,7 @@ sdk::added_message consumer::add_message(entry_id id, reply_view fields, sdk::ba
 bool consumer::is_drained() {
     if (is_caught_up_) hurry(milliseconds(10));
     if (is_caught_up_ && has_begun_reading_) gaps_.check(*commands_);
-    if (!is_caught_up_ || config_.subscriber_mode || config_.redelivery_timeout_ms == 0) return is_caught_up_;
+    if (!is_caught_up_ || !config_.resume || config_.redelivery_timeout_ms == 0) return is_caught_up_;
     const server_reply pending = commands_->command({"XPENDING", config_.stream, group_});
     return std::cmp_less_equal(reply_view(pending.get())[0].integer(), held_.size());
 }
@@ -546,7 +544,7 @@ std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::comm
 }
 
 std::optional<std::uint64_t> consumer::lag() {
-    if (config_.subscriber_mode) return {};
+    if (!config_.resume) return {};
     commands_->queue({"XINFO", "GROUPS", config_.stream});
     const server_reply groups = commands_->await_reply();
     const reply_view unread = find_group(groups, group_).find("lag");

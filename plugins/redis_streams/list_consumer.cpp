@@ -71,7 +71,7 @@ redis_streams::reply list_consumer::run_script(std::string_view body, std::span<
     auto result = commands_->command({"EVAL", script, "3", config_.stream, readers_key_, pending_key_, head, lease}, arguments);
     if (result->type == REDIS_REPLY_NIL)
         throw sdk::disconnected(
-            "this reader's elements were returned to the list: it was silent for redelivery_timeout_ms, "
+            "this reader's elements were returned to the list: it was silent for redelivery_timeout, "
             "or another host has the same machine name, state directory and route");
     return result;
 }
@@ -82,7 +82,7 @@ void list_consumer::enter() {
     awaits_others_ = keeps_order_;
     maintain();
     if (awaits_others_)
-        host().info("to keep the order, waiting until other readers acknowledge their elements or redelivery_timeout_ms passes",
+        host().info("to keep the order, waiting until other readers acknowledge their elements or redelivery_timeout passes",
                     broker::pending_first_advice);
 }
 

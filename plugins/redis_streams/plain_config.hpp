@@ -23,7 +23,8 @@ struct list_config : config {
                                 .value("left", list_end::left)
                                 .doc("The end of the list at which elements are added: `right` for `RPUSH`, `left` for `LPUSH`. An input "
                                      "reads from the other end."),
-                            option("redelivery_timeout_ms", &config::redelivery_timeout_ms)
+                            option("redelivery_timeout", &config::redelivery_timeout_ms)
+                                .duration()
                                 .by_default(60'000)
                                 .at_least(1000)
                                 .at_most(INT32_MAX)

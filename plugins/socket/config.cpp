@@ -45,7 +45,7 @@ void config::check(std::uint32_t side) const {
     refuse(place.has_datagrams && side == MQB_SIDE_CONSUMER && !bind, "url: only a listener receives datagrams; write `listen` instead");
     refuse(place.has_datagrams && record_start,
            "record_start: datagrams are not joined; `format: datagram` keeps the lines of one together");
-    refuse(place.has_datagrams && idle_timeout_ms, "idle_timeout_ms: datagrams have no connection; remove it");
+    refuse(place.has_datagrams && idle_timeout_ms, "idle_timeout: datagrams have no connection; remove it");
     refuse(place.has_datagrams && on_partial_record != "fail", "on_partial_record: datagrams have no connection; remove it");
     refuse(max_connections && (place.has_datagrams || !bind), "max_connections: needs a listener that accepts connections; remove it");
     if (!place.has_tls) return;

@@ -26,11 +26,12 @@ struct config : formats::format_options {
             option("url", &config::url)
                 .required()
                 .not_empty()
+                .consumer_alias("listen")
                 .uri_driver()
                 .suggested("tcp://127.0.0.1:5140")
                 .warns(R"([{"listens":true,"matches":"t*","with":{"bind":"true"}}])")
-                .doc(
-                    "The socket's address: `tcp://HOST:PORT`, `tls://HOST:PORT`, `udp://HOST:PORT`, `unix:///PATH` or `unixgram:///PATH`."),
+                .doc("The socket's address: `tcp://HOST:PORT`, `tls://HOST:PORT`, `udp://HOST:PORT`, `unix:///PATH` or `unixgram:///PATH`. "
+                     "As `listen`, it is the address on which an input listens."),
             option("bind", &config::bind).by_default(false).consumer_only().doc("Listens on `url` instead of connecting to it."),
             option("format", &config::format_name)
                 .by_default("lines")
@@ -48,8 +49,8 @@ struct config : formats::format_options {
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
             with_prefixes(option("length_prefix", &config::length_prefix)),
             option("length_includes_rdw", &config::length_includes_rdw)
-                .by_default(true)
-                .doc("Whether the length of a record with `format: rdw` counts its prefix."),
+                .doc("Whether the length of a record with `format: rdw` counts its prefix, as on z/OS but not in GnuCOBOL. The default is "
+                     "true, except with a `uint` prefix."),
             option("max_message_bytes", &config::max_record_bytes)
                 .by_default(1 << 20)
                 .size()
@@ -68,11 +69,13 @@ struct config : formats::format_options {
                 .at_least(1)
                 .consumer_only()
                 .doc("The maximum number of connections that a listener reads at once. Further ones wait. The default is 256."),
-            option("idle_timeout_ms", &config::idle_timeout_ms)
+            option("idle_timeout", &config::idle_timeout_ms)
+                .duration()
                 .at_least(1)
                 .consumer_only()
                 .doc("Closes a connection after this time without data. The default is 10 minutes for a listener, and none for a client."),
-            option("connect_timeout_ms", &config::connect_timeout_ms)
+            option("connect_timeout", &config::connect_timeout_ms)
+                .duration()
                 .by_default(5000)
                 .at_least(1)
                 .warns(R"([{"with":{"bind":"true"},"text":"has no effect on a listener"}])")

@@ -245,7 +245,7 @@ private:
 
     void decorate(beast::http::fields& headers, bool has_subprotocol) const {
         if (has_subprotocol) headers.set(beast::http::field::sec_websocket_protocol, settings_.subprotocol.value_or(""));
-        for (const auto& [name, value] : settings_.custom_headers) headers.set(name, value);
+        for (const auto& [name, value] : settings_.headers) headers.set(name, value);
     }
 
     void on_open() {

@@ -22,15 +22,15 @@ struct heartbeat_settings {
         using self = heartbeat_settings;
         return sdk::options(
             option("message", &self::message).required().doc("The text message to send as a heartbeat."),
-            option("interval_ms", &self::interval_ms).required().at_least(100).doc("The time between two heartbeats."),
+            option("interval", &self::interval_ms).duration().required().at_least(100).doc("The time between two heartbeats."),
             option("reply", &self::reply).doc("The other side's response to a heartbeat. A received message that equals it is discarded."));
     }
 };
 
 struct config : net::settings {
-    std::string url, mode, message_id_header, execution_mode;
+    std::string url, mode, message_id_header;
     std::optional<std::string> path, subprotocol;
-    std::map<std::string, std::string> custom_headers;
+    std::map<std::string, std::string> headers;
     std::vector<std::string> on_connect, allowed_origins, keep_names;
     std::optional<heartbeat_settings> heartbeat;
     bool wait_for_pong = false;
@@ -49,10 +49,12 @@ struct config : net::settings {
                    option("url", &config::url)
                        .required()
                        .not_empty()
+                       .consumer_alias("listen")
                        .uri_driver()
                        .suggested("ws://127.0.0.1:8080/")
                        .warns(listens)
-                       .doc("For a server, its address, such as `0.0.0.0:8080`. For a client, the `ws://` or `wss://` URL to connect to."),
+                       .doc("The `ws://` or `wss://` URL to connect to. As `listen`, it is the address on which an input accepts "
+                            "connections, such as `0.0.0.0:8080`."),
                    option("mode", &config::mode)
                        .by_default("listen")
                        .value("listen")
@@ -65,17 +67,19 @@ struct config : net::settings {
                             "is the path to connect to if `url` has none."),
                    option("subprotocol", &config::subprotocol)
                        .doc("The subprotocol that a client requests, or that a server confirms if it is requested."),
-                   option("custom_headers", &config::custom_headers)
+                   option("headers", &config::headers)
                        .secret()
                        .doc("Headers that a client adds to its handshake request, or a server to its handshake response."),
                    option("on_connect", &config::on_connect)
                        .doc("Text messages that are sent first on each connection, such as a subscription."),
                    option("heartbeat", &config::heartbeat).doc("Sends a text message on each connection at a fixed interval."),
-                   option("ping_interval_ms", &config::ping_interval_ms)
+                   option("ping_interval", &config::ping_interval_ms)
+                       .duration()
                        .by_default(30000)
                        .at_least(200)
                        .doc("A connection that is silent for this long is pinged. After twice as long it is closed."),
-                   option("connect_timeout_ms", &config::connect_timeout_ms)
+                   option("connect_timeout", &config::connect_timeout_ms)
+                       .duration()
                        .by_default(10000)
                        .at_least(1)
                        .doc("The time limit for opening a connection, including both handshakes."),
@@ -121,14 +125,7 @@ struct config : net::settings {
                        .at_least(1)
                        .consumer_only()
                        .warns(server_only)
-                       .doc("The maximum number of new connections that wait in the kernel until the server accepts them."),
-                   option("execution_mode", &config::execution_mode)
-                       .value("auto")
-                       .value("direct_only")
-                       .value("routed")
-                       .consumer_only()
-                       .without_effect()
-                       .doc("Accepted for compatibility with mq-bridge and has no effect. Every message passes through the route.")) +
+                       .doc("The maximum number of new connections that wait in the kernel until the server accepts them.")) +
                net::settings::options();
     }
 

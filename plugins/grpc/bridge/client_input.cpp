@@ -16,7 +16,7 @@ namespace {
 class client_input final : public input {
 public:
     client_input(const sdk::context& context, const config& settings)
-        : host_(context.host()), settings_(settings), consumer_(settings.consumer_id.value_or(sdk::broker::unique_name())),
+        : host_(context.host()), settings_(settings), consumer_(settings.group.value_or(sdk::broker::unique_name())),
           max_queued_bytes_(queue_limit(context, settings)), guarantee_(context), queue_(host_),
           channel_(host_, settings, [this](net::clock::time_point now) { tick(now); }) {}
     ~client_input() override { channel_.stop(); }
@@ -65,7 +65,7 @@ private:
     // A server may discard what an anonymous subscriber does not take, so only a named one follows the route's budget.
     static std::uint64_t queue_limit(const sdk::context& context, const config& settings) {
         constexpr std::uint64_t max_bytes = 16U << 20;
-        return settings.consumer_id ? std::clamp<std::uint64_t>(context.byte_budget() / 2, 64U << 10, max_bytes) : max_bytes;
+        return settings.group ? std::clamp<std::uint64_t>(context.byte_budget() / 2, 64U << 10, max_bytes) : max_bytes;
     }
 
     bool is_full() const noexcept { return queue_.bytes() >= max_queued_bytes_; }
@@ -104,10 +104,10 @@ private:
 
     // Throws bad_config if the route requires more than the server offers.
     void report_losses(const ack_response& server) {
-        if (settings_.consumer_id && !server.is_durable)
+        if (settings_.group && !server.is_durable)
             guarantee_.weakened(
                 "the server does not declare this subscription durable, so it may lose messages while this input is disconnected. "
-                "Subscribe to a grpc output that lists this consumer_id in `subscribers`, or let the sender publish to an input with "
+                "Subscribe to a grpc output that lists this group in `subscribers`, or let the sender publish to an input with "
                 "server_mode");
         const bool was_interrupted = stream_ != nullptr;
         if (server.is_discarded)
@@ -141,7 +141,7 @@ private:
         if (queue_.size() > 0) last_activity_ = now;
         if (now - last_activity_ < std::chrono::milliseconds(settings_.idle_stream_timeout_ms.value())) return;
         stream_->cancel();
-        queue_.set_failure("the subscription was silent for idle_stream_timeout_ms");
+        queue_.set_failure("the subscription was silent for idle_stream_timeout");
     }
 
     void advance(std::uint64_t id) {
@@ -208,7 +208,7 @@ std::unique_ptr<input> make_client_input(const sdk::context& context, const conf
 
 // A server redelivers by the subscriber's name, and mq-bridge only at the next subscription, so NACK is not offered.
 sdk::promises client_input_promises(const config& settings) {
-    if (!settings.consumer_id) return sdk::promises().takes(MQB_ACK);
+    if (!settings.group) return sdk::promises().takes(MQB_ACK);
     return sdk::promises().acknowledges(sdk::settles::message).keeps_position().stable_identity();
 }
 

@@ -18,7 +18,7 @@ struct publication {
     std::string id, response;
     std::size_t size = 0;
     std::chrono::steady_clock::time_point deadline;
-    std::string_view reason_at_deadline = "the route did not deliver the message within request_timeout_ms";
+    std::string_view reason_at_deadline = "the route did not deliver the message within request_timeout";
     std::optional<sdk::message_id> route_id;  // while the route has the message
 
     bool is_answered() const noexcept { return stream == nullptr; }

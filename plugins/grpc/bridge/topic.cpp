@@ -20,7 +20,7 @@ bool topic::admits(const header_list& headers) const {
         return {};
     };
     if (settings_.api_key && !net::equals_secret(value_of(settings_.api_key_name), settings_.api_key.value())) return false;
-    return !settings_.bearer_token || net::is_authorized(value_of("authorization"), {"Bearer " + settings_.bearer_token.value()});
+    return !settings_.token || net::is_authorized(value_of("authorization"), {"Bearer " + settings_.token.value()});
 }
 
 void topic::tick(std::chrono::steady_clock::time_point now) {

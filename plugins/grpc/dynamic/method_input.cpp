@@ -126,12 +126,12 @@ private:
         };
         if (now - started_ > settings_.transport().connect_timeout + std::chrono::seconds(1)) report_recovery();
         if (has_passed(started_, settings_.overall_timeout_ms)) {
-            failure_ = sdk::rejected("the call did not end within overall_timeout_ms");
+            failure_ = sdk::rejected("the call did not end within overall_timeout");
             return end_after_buffered_responses(phase::failed);
         }
         if (!receive_ || !method_->streams_responses() || !has_passed(last_activity_, settings_.idle_stream_timeout_ms)) return;
         if (receive_->drains()) return end_call(phase::ended);
-        fail(sdk::retry_later("the server sent nothing within idle_stream_timeout_ms"));
+        fail(sdk::retry_later("the server sent nothing within idle_stream_timeout"));
     }
 
     void report_recovery() {

@@ -29,7 +29,7 @@ public:
         : host_(host), settings_(std::move(settings)), has_callers_(has_callers),
           channel_(host, settings_, [this](net::clock::time_point now) { tick(now); }), method_(host, channel_, settings_) {
         if (method_.is_known()) check_method();
-        if (settings_.idle_stream_timeout_ms) host.warning("idle_stream_timeout_ms has no effect on an output with method_name");
+        if (settings_.idle_stream_timeout_ms) host.warning("idle_stream_timeout has no effect on an output with method_name");
     }
     ~method_output() override { channel_.stop(); }
 
@@ -242,7 +242,7 @@ private:
         }
         const auto& limit = settings_.overall_timeout_ms;
         if (send_ && limit && now - started_ >= std::chrono::milliseconds(*limit))
-            end_send(sdk::status::retry, "the batch was not sent within overall_timeout_ms");
+            end_send(sdk::status::retry, "the batch was not sent within overall_timeout");
     }
 
     void end_send(sdk::status result, std::string_view text) {

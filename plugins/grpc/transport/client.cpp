@@ -91,7 +91,7 @@ client_target client_target::parse(std::string_view url, const net::tls_settings
     if (!is_known || parsed->encoded_host().empty())
         throw sdk::bad_config("url: expected the server's address, such as http://localhost:50051");
     if (parsed->has_userinfo() || parsed->has_query() || parsed->encoded_path().size() > 1)
-        throw sdk::bad_config("url: a gRPC address has no credentials, path or query; use bearer_token, service_name and method_name");
+        throw sdk::bad_config("url: a gRPC address has no credentials, path or query; use token, service_name and method_name");
     const bool has_tls = has_tls_scheme || tls.required;
     if (!has_tls && (tls.ca_file || tls.cert_file))
         throw sdk::bad_config("tls is configured but not enabled; use https:// or set tls.required");

@@ -202,7 +202,7 @@ void connection::abandon() {
 void connection::tick(net::clock::time_point now) {
     if (is_closed()) return;
     if (now >= deadline_) {
-        if (phase_ < phase::established) return close("no HTTP/2 connection was established within connect_timeout_ms");
+        if (phase_ < phase::established) return close("no HTTP/2 connection was established within connect_timeout");
         return close(phase_ == phase::established ? "the peer did not answer a keepalive PING" : "the connection was closed");
     }
     bool is_in_use = !waiters_.empty();

@@ -83,7 +83,7 @@ void frame_reader::trim() {
 void frame_reader::check_size(std::size_t size) const {
     if (size <= max_message_bytes_) return;
     throw framing_error(status_code::out_of_range,
-                        "received a message larger than max_decoding_message_size (" + std::to_string(max_message_bytes_) + " bytes)");
+                        "received a message larger than max_message_bytes (" + std::to_string(max_message_bytes_) + " bytes)");
 }
 
 void frame_reader::decompress(std::string_view message) {

@@ -42,7 +42,6 @@ private:
         request.keeps_headers = needs_response() || request.is_stream;
         if (sink_.builder_->link_hosts()) return request_link();
         request.may_leave_curl = true;
-        request.may_leave_curl_with_tls = sink_.session_.settings().fast_https;
         return step::send();
     }
 
@@ -177,9 +176,9 @@ void request_sink::report_partial_response() {
 }
 
 http_sink::policy request_sink::policy(const config& settings) {
-    return {.concurrency = settings.batch_concurrency.value_or(20),
+    return {.concurrency = settings.concurrency.value_or(20),
             .responds = settings.returns_responses(),
-            .max_concurrency = settings.batch_concurrency.value_or(128),
+            .max_concurrency = settings.concurrency.value_or(128),
             .starts_inline = !settings.format && !settings.stream_response_to};
 }
 

@@ -69,9 +69,8 @@ request_builder::request_builder(sdk::host_ref host, const config& with, const n
         is_path_open_ = is_path_open_ || (!with.path && url->encoded_path().size() <= 1);
         is_query_open_ = is_query_open_ || !url->has_query();
     }
-    forwards_credentials_ = with.forward_credentials.value_or(is_path_open_);
     for (const auto& [name, value] : with.custom_headers) {
-        custom_headers_.push_back({{}, "/custom_headers/" + name, {host, "custom_headers." + name, value}});
+        custom_headers_.push_back({{}, "/headers/" + name, {host, "headers." + name, value}});
         net::assign_lower_case(custom_headers_.back().name, name);
     }
 }
@@ -116,13 +115,13 @@ bool request_builder::selects_target(sdk::message_view message) const noexcept {
 }
 
 bool request_builder::selects_credentials(sdk::message_view message) const noexcept {
-    if (settings_.oauth2 || settings_.bearer_token || !settings_.basic_auth.is(sdk::json_kind::null)) return false;
+    if (settings_.oauth2 || settings_.token || settings_.basic_username || !settings_.basic_auth.is(sdk::json_kind::null)) return false;
     const auto is_credential = [](std::string_view name) { return net::is_credential_header(name) || net::is_credential_name(name); };
     for (const custom_header& header : custom_headers_)
         if (is_credential(header.name)) return header.value.is_templated();
     for (const sdk::metadata_entry entry : message.metadata())
         if (settings_.metadata_headers && !is_own_key(entry.key()) && is_credential(entry.key())) return true;
-    return forwards_credentials_ && message.metadata().get(keys::path);
+    return settings_.forward_credentials && message.metadata().get(keys::path);
 }
 
 bool request_builder::is_method_open() const noexcept {
@@ -143,8 +142,8 @@ void request_builder::set_target(sdk::message_view message, http_client::request
     for (auto& [name, pointer, value] : custom_headers_) {
         std::string text = value.of(message);
         if (value.is_templated()) secrets_.update_rendered(pointer, text);
-        if (!net::is_header_value(text)) throw sdk::rejected("custom_headers.", name, ": the value contains a control character");
-        if (text.size() > (32U << 10)) throw sdk::rejected("custom_headers.", name, ": the value exceeds 32 KiB");
+        if (!net::is_header_value(text)) throw sdk::rejected("headers.", name, ": the value contains a control character");
+        if (text.size() > (32U << 10)) throw sdk::rejected("headers.", name, ": the value exceeds 32 KiB");
         to.headers.text(name, text);
     }
 }
@@ -189,10 +188,9 @@ void request_builder::remove_other_hosts(std::string& url) {
 // The listener's query is used only if no middleware has changed it.
 std::string request_builder::query_for(sdk::metadata_view metadata) {
     const std::string_view query = net::value_of(metadata, keys::query);
-    const std::string_view original = forwards_credentials_ ? net::value_of(metadata, keys::unmasked_query) : std::string_view();
+    const std::string_view original = settings_.forward_credentials ? net::value_of(metadata, keys::unmasked_query) : std::string_view();
     const bool is_masked = !original.empty() && query.find(net::masked_value) != std::string_view::npos;
     if (!is_masked || net::masked_query(original) != net::masked_query(query)) return net::without_masked_parameters(query);
-    warn_of_forwarding();
     return net::without_masked_parameters(original);
 }
 
@@ -222,26 +220,17 @@ sdk::metadata_block request_builder::metadata_headers(sdk::message_view message)
         if (is_custom(header.key())) continue;
         if (settings_.plain_headers && sdk::broker::describes_http_response(header.key(), metadata)) continue;
         const bool is_masked = header.value() == net::masked_value && net::is_credential_name(header.key());
-        const bool restores_url = forwards_credentials_ && header.value().find("=***") != std::string_view::npos &&
+        const bool restores_url = settings_.forward_credentials && header.value().find("=***") != std::string_view::npos &&
                                   metadata.get(sdk::join(keys::credential_prefix, header.key()));
         if (!is_masked && !restores_url) {
             headers.entry(header);
             continue;
         }
         const auto original = metadata.get(sdk::join(keys::credential_prefix, header.key()));
-        if (!forwards_credentials_ || !original || original->value() == net::masked_value) continue;
-        warn_of_forwarding();
+        if (!settings_.forward_credentials || !original || original->value() == net::masked_value) continue;
         add_checked_header(headers, header.key(), *original, left_out_);
     }
     return headers;
-}
-
-void request_builder::warn_of_forwarding() {
-    if (settings_.forward_credentials.has_value() || has_warned_of_forwarding_) return;
-    has_warned_of_forwarding_ = true;
-    host_.warn(
-        "the output acts as a proxy and forwards a caller's credential in the query or a header; set forward_credentials to false to drop "
-        "it, or to true to accept that");
 }
 
 void request_builder::add_metadata(sdk::message_view message, sdk::metadata_block headers, http_client::request& to) {

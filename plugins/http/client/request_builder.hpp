@@ -57,7 +57,6 @@ private:
     bool is_method_open() const noexcept;
     sdk::metadata_block metadata_headers(sdk::message_view message);
     void add_metadata(sdk::message_view message, sdk::metadata_block headers, http_client::request& to);
-    void warn_of_forwarding();
     std::uint32_t join_payloads(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, const http_client::request& first,
                                 std::string& to);
     std::uint32_t append_messages(const sdk::send_call& call, std::uint32_t begin, std::uint32_t end, const http_client::request& first,
@@ -71,7 +70,6 @@ private:
     const std::string method_, fixed_url_;
     std::string id_header_;
     bool is_path_open_ = false, is_query_open_ = false;
-    bool forwards_credentials_ = false, has_warned_of_forwarding_ = false;
     sdk::broker::destination url_, link_;
     std::optional<allowed_hosts> link_hosts_;
     std::vector<custom_header> custom_headers_;

@@ -23,7 +23,7 @@ class url_source final : public source, private authenticated_call {
 public:
     url_source(const sdk::context& made, const config& with)
         : host_(made.host()), is_sse_(with.mode == input_mode::sse), drains_(made.drains()),
-          max_queued_bytes_(http_pages::stream_read_ahead(made.byte_budget())), interval_(with.interval_ms), position_(made, with),
+          max_queued_bytes_(http_pages::stream_read_ahead(made.byte_budget())), interval_(with.poll_interval_ms), position_(made, with),
           target_(with.tls.cert_file.has_value()), headers_(made.host(), with.keep_names), queue_([this] {
               if (is_paused_.exchange(false)) session_.post([this] { resume(); });
           }),

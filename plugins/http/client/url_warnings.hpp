@@ -23,9 +23,9 @@ public:
 private:
     static constexpr std::string_view listeners[] = {R"("input_without":["method","mode"],)",
                                                      R"("input_without":["method"],"input_with":{"mode":"listen"},)"};
-    static constexpr std::string_view own_targets[] = {R"("matches":"*://*[/@?]?*",)",    R"("with":{"path":"*"},)",
-                                                       R"("with":{"bearer_token":"*"},)", R"("with":{"basic_auth":"*"},)",
-                                                       R"("with":{"oauth2":"*"},)",       R"("with":{"custom_headers":"*"},)"};
+    static constexpr std::string_view own_targets[] = {
+        R"("matches":"*://*[/@?]?*",)", R"("with":{"path":"*"},)",   R"("with":{"token":"*"},)",  R"("with":{"basic_auth":"*"},)",
+        R"("with":{"username":"*"},)",  R"("with":{"oauth2":"*"},)", R"("with":{"headers":"*"},)"};
 
     constexpr void append_rule(std::string_view input, std::string_view listener, std::string_view target) {
         append(R"(,{"sides":["publisher"],"without":["method","forward_method","batch_format","format"],)");
@@ -40,7 +40,7 @@ private:
         for (const char c : text) text_.at(size_++) = c;
     }
 
-    std::array<char, 10240> text_{};
+    std::array<char, 12288> text_{};
     std::size_t size_ = 0;
 };
 

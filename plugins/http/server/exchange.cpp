@@ -24,7 +24,7 @@ void exchange::tick(net::clock::time_point now) {
     if (owner_->is_route_blocked() && is_waiting_for_route())
         return finish(unavailable("The route cannot deliver messages at the moment; the message may still be delivered"));
     if (now < deadline_) return;
-    if (owner_->settings().limit_read_ahead && is_paused() && !is_waiting_for_route()) return finish(service::overloaded());
+    if (owner_->settings().limits_read_ahead() && is_paused() && !is_waiting_for_route()) return finish(service::overloaded());
     if (is_waiting_for_route()) owner_->warn_of_timeout();
     finish(is_waiting_for_route() ? text_response(504, "The route did not finish in time; the message may still be delivered")
                                   : text_response(408, "The request body arrived too slowly"));
@@ -73,7 +73,7 @@ bool exchange::reserve(std::size_t bytes) {
 
 void exchange::collect(std::string& body, std::string_view data, std::uint64_t announced_bytes) {
     const std::size_t size = body.size() + data.size();
-    if (size > owner_->settings().max_body_bytes) return finish(owner_->too_large());
+    if (size > owner_->settings().max_message_bytes) return finish(owner_->too_large());
     if (!reserve(size)) return;
     if (size > slice_bytes) body.reserve(announced_bytes);
     body += data;

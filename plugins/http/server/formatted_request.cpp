@@ -22,7 +22,7 @@ private:
     void complete() override {
         const std::string_view refusal = owner_->access().verify_signature(headers_.view(), body_);
         if (!refusal.empty()) return finish(text_response(401, refusal));
-        body_reader::settings options{"the request body", std::move(message_.metadata), owner_->settings().max_body_bytes, coding_};
+        body_reader::settings options{"the request body", std::move(message_.metadata), owner_->settings().max_message_bytes, coding_};
         reader_ = std::make_unique<body_reader>(format_, std::exchange(body_, {}), std::move(options));
         advance();
     }

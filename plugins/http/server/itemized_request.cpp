@@ -46,8 +46,8 @@ void itemized_request::add_outcome(std::uint64_t index, outcome result) {
     if (status >= 300) ++rejected_;
     if (result.is_reply) {
         reply_bytes_ += result.answer.body.size() + bytes_per_reply;
-        if (reply_bytes_ > owner_->settings().max_body_bytes)
-            return finish(text_response(500, "The replies exceed the limit max_body_bytes"));
+        if (reply_bytes_ > owner_->settings().max_message_bytes)
+            return finish(text_response(500, "The replies exceed the limit max_message_bytes"));
         replies_.emplace(index, std::move(result.answer.body));
     }
     defer();

@@ -23,8 +23,8 @@ const std::string_view* alpn_list(protocols accepted) {
 std::string_view port_conflict(const config& first, const config& second) {
     if (first.tls.cert_file != second.tls.cert_file || first.tls.ca_file != second.tls.ca_file) return "tls";
     if (first.server_protocol != second.server_protocol) return "server_protocol";
-    if (first.header_read_timeout_ms != second.header_read_timeout_ms) return "header_read_timeout_ms";
-    if (first.idle_timeout_ms != second.idle_timeout_ms) return "idle_timeout_ms";
+    if (first.header_read_timeout_ms != second.header_read_timeout_ms) return "header_read_timeout";
+    if (first.idle_timeout_ms != second.idle_timeout_ms) return "idle_timeout";
     return first.max_connections != second.max_connections ? "max_connections" : "";
 }
 

@@ -112,7 +112,7 @@ sdk::promises request_source_promises(const config& with) {
     all.takes(MQB_ACK).emptied_at_stop();
     if (with.fire_and_forget) return all;
     all.acknowledges(sdk::settles::message).keeps_position().returns_failures().takes(MQB_REJECT).takes(MQB_REPLY);
-    return with.receive_streamable || with.format ? all : all.unsettled(with.concurrency_limit, 0);
+    return with.receive_streamable || with.format ? all : all.unsettled(with.listener_concurrency(), 0);
 }
 
 std::unique_ptr<source> make_request_source(const sdk::context& made, const config& with) {

@@ -20,7 +20,7 @@ service::service(const sdk::context& context, config with)
     : host_(context.host()), settings_(std::move(with)), route_(context.route()), path_(settings_.address().path),
       method_(net::upper_case(settings_.method.value_or(""))), access_(settings_, [this](std::string_view text) { warn(text); }),
       headers_(host_, settings_.keep_names, settings_.forward_headers), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)),
-      read_ahead_bytes_(settings_.limit_read_ahead ? listener_read_ahead(context.byte_budget()) : SIZE_MAX) {
+      read_ahead_bytes_(settings_.limits_read_ahead() ? listener_read_ahead(context.byte_budget()) : SIZE_MAX) {
     net::assign_lower_case(id_header_, settings_.message_id_header);
 }
 
@@ -183,7 +183,7 @@ std::optional<response> service::refusal(const request_head& head, bool is_strea
     constexpr std::string_view multipart = "multipart/";
     if (format_ && net::equals_ignoring_case(net::value_of(headers, "content-type").substr(0, multipart.size()), multipart))
         return text_response(415, "Send the file as the body, not as a part of a form");
-    if (!is_stream && head.content_length > settings_.max_body_bytes) return too_large();
+    if (!is_stream && head.content_length > settings_.max_message_bytes) return too_large();
     if (is_refusing_) return not_delivering();
     if (is_overloaded()) return overloaded();
     return std::nullopt;
@@ -272,7 +272,7 @@ void service::warn_of_garbage() {
 void service::warn_of_timeout() {
     if (format_ && !std::exchange(has_warned_of_timeout_, true))
         warn(
-            "an upload got 504, so its client may repeat records; request_timeout_ms must exceed the time for which the output holds "
+            "an upload got 504, so its client may repeat records; request_timeout must exceed the time for which the output holds "
             "messages, such as rolling.every");
 }
 
@@ -281,7 +281,7 @@ response service::undecodable(codec::compression coding, const std::exception& e
 }
 
 response service::too_large() const {
-    return text_response(413, sdk::join("The body exceeds the limit of ", settings_.max_body_bytes, " bytes"));
+    return text_response(413, sdk::join("The body exceeds the limit of ", settings_.max_message_bytes, " bytes"));
 }
 
 }  // namespace mqb::http

@@ -12,7 +12,7 @@ class streamed_request final : public itemized_request {
 public:
     streamed_request(setup with, const request_head& head, item_format format)
         : itemized_request(std::move(with), head, name_of(format), format),
-          splitter_(std::in_place, format, owner_->settings().max_body_bytes) {
+          splitter_(std::in_place, format, owner_->settings().max_message_bytes) {
         if (coding_ != codec::compression::none) decoder_ = std::make_unique<body_decoder>(coding_);
     }
 

@@ -103,7 +103,7 @@ private:
         std::string().swap(message_.payload);
     }
 
-    std::uint64_t limit() const noexcept { return owner_->settings().max_body_bytes; }
+    std::uint64_t limit() const noexcept { return owner_->settings().max_message_bytes; }
 
     const std::uint64_t announced_;
     sdk::metadata_block headers_;  // only to verify a signature

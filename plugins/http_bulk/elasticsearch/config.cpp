@@ -16,7 +16,7 @@ bool is_index_name(std::string_view name) noexcept {
 
 http_sink::server config::server() const {
     http_sink::server destination = http_sink::parse_servers(url);
-    for (const std::string scheme : {"elasticsearch", "opensearch"}) {  // of a URI for `copy`
+    for (const std::string scheme : {"elasticsearch", "opensearch"}) {  // of a URI for `transfer`
         if (url.starts_with(scheme + "://")) destination.url.replace(0, scheme.size(), "http");
         if (url.starts_with(scheme + '+')) destination.url.erase(0, scheme.size() + 1);
     }
@@ -39,7 +39,7 @@ void config::check(std::uint32_t) const {
         {pipeline && mode == action::update, "pipeline: needs mode: index or create, because the server does not run it on updates"},
         {operation.is_set() && format == changes::format::debezium, "operation: remove it, because a Debezium event names its operation"},
         {generate_ids && needs_document_ids(),
-         "generate_ids: cannot be combined with id_field, version_field, operation, mirror, mode: update or on_delete: delete"},
+         "generate_ids: cannot be combined with key, version_field, operation, mirror, mode: update or on_delete: delete"},
     };
     for (const auto& [applies, text] : errors)
         if (applies) throw sdk::bad_config(text);

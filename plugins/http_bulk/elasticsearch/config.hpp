@@ -17,7 +17,7 @@ inline constexpr std::string_view index_name_rule =
 
 struct config : http_sink::settings {
     std::string url;
-    sdk::name_field index, id_field, version_field, routing, operation;
+    sdk::name_field index, key, version_field, routing, operation;
     std::optional<std::string> api_key, pipeline, version_type, on_delete, on_truncate;
     std::vector<std::string> delete_values;
     std::optional<std::uint32_t> concurrency;
@@ -25,7 +25,7 @@ struct config : http_sink::settings {
     action mode = action::index;
     changes::format format = changes::format::row;
     bool flattened = false, decode_values = false;
-    bool mirror = false, generate_ids = false, infer_id = true;
+    bool mirror = false, generate_ids = false, infer_id = false;
 
     static constexpr auto document_options() {
         using sdk::option;
@@ -33,6 +33,7 @@ struct config : http_sink::settings {
             option("url", &config::url)
                 .required()
                 .not_empty()
+                .comma_list()
                 .uri_driver()
                 .doc("The server's URL, such as `http://localhost:9200`. Commas separate the nodes of a cluster."),
             option("index", &config::index)
@@ -49,12 +50,12 @@ struct config : http_sink::settings {
                        R"({"limit":true,"is":"update","text":"the server rounds fractions to double precision; mode: index keeps them"}])")
                 .doc(
                     "What happens if the document exists: `index` replaces it, `create` keeps it, and `update` merges the fields into it."),
-            option("id_field", &config::id_field)
-                .doc("The payload field, with dots between levels, or a template that gives the `_id`. The default is a change's key, else "
-                     "the field `id` if `infer_id` is set, else the message's id."),
+            option("key", &config::key)
+                .doc("The payload field, with dots between levels, or a template that gives the `_id`. Without it, a captured change uses "
+                     "its key, and any other message is a document of its own."),
             option("infer_id", &config::infer_id)
-                .by_default(true)
-                .warns(R"([{"limit":true,"is":"true","without":["id_field","generate_ids","mirror"],"text":"messages with the same )"
+                .by_default(false)
+                .warns(R"([{"limit":true,"is":"true","without":["key","generate_ids","mirror"],"text":"messages with the same )"
                        R"(field `id` become one document; set key to choose the field, or infer_id: false to keep each message"}])")
                 .doc("Takes the `_id` from the payload's field `id` if neither the route nor a capture declares a key. Messages with the "
                      "same `id` are then one document."),
@@ -100,8 +101,8 @@ struct config : http_sink::settings {
             option("on_delete", &config::on_delete)
                 .value("delete")
                 .value("ignore")
-                .doc("What happens to captured deletes and to tombstones. `delete` applies both, and `ignore` skips both. By default, "
-                     "deletes are applied and tombstones are not."),
+                .doc("What happens to captured deletes and to tombstones. `delete` applies both, and `ignore` skips both. Without `key` or "
+                     "`mirror`, the default applies only deletes."),
             option("on_truncate", &config::on_truncate)
                 .value("reject")
                 .value("delete")
@@ -115,7 +116,8 @@ struct config : http_sink::settings {
         return document_options() + change_options() +
                sdk::options(http_bulk::concurrency_option(&config::concurrency),
                             option("api_key", &config::api_key).not_empty().secret().doc("An Elasticsearch API key in its encoded form."),
-                            option("auth", &config::auth).doc("The authentication method: one of `aws_sigv4`, `oauth2` and `login`.")) +
+                            option("auth", &config::auth).doc("The authentication method: one of `aws_sigv4`, `oauth2` and `login`."),
+                            oauth2_option()) +
                credential_options() + output_options() + client_options();
     }
 
@@ -124,8 +126,7 @@ struct config : http_sink::settings {
     bool can_overwrite_newer() const noexcept { return !version_field.is_set() && !generate_ids; }
     // Whether later messages address a document, so that the message's id cannot be its `_id`.
     bool needs_document_ids() const noexcept {
-        return mirror || mode == action::update || id_field.is_set() || version_field.is_set() || operation.is_set() ||
-               on_delete == "delete";
+        return mirror || mode == action::update || key.is_set() || version_field.is_set() || operation.is_set() || on_delete == "delete";
     }
 };
 

@@ -13,7 +13,7 @@ document_scanner::document_scanner(std::string id_path, std::string version_path
 scanned_document document_scanner::scan(std::string_view json) {
     const json::node root = document_.try_read(json);
     if (!root.exists()) {
-        const std::string_view advice = document_.has_more_text() ? "; the `split` middleware separates lines" : "";
+        const std::string_view advice = document_.has_more_text() ? "; the `split` step separates lines" : "";
         throw sdk::rejected("the payload is not one JSON object: ", document_.fault(), advice);
     }
     if (!root.is_object()) throw sdk::rejected("the payload is not one JSON object: it is ", sdk::name_of(root.kind));

@@ -45,10 +45,10 @@ std::string event_with_row(json::document_pool& json, std::string_view event, st
 }  // namespace
 
 write_mapper::write_mapper(sdk::host_ref host, const config& settings, fraction_handler on_fraction)
-    : host_(host), config_(settings), id_path_(settings.id_field.empty() ? "id" : settings.id_field.c_str()),
-      indexes_(host, "index", settings.index), reader_(
-                                                   settings.format, [this](const std::string& text) { warn_once(text); },
-                                                   changes::event_settings::for_documents(settings.flattened, settings.decode_values)),
+    : host_(host), config_(settings), id_path_(settings.key.empty() ? "id" : settings.key.c_str()), indexes_(host, "index", settings.index),
+      reader_(
+          settings.format, [this](const std::string& text) { warn_once(text); },
+          changes::event_settings::for_documents(settings.flattened, settings.decode_values)),
       scanner_(id_path_, std::string(std::string_view(settings.version_field)), [this, on_fraction](std::string_view path) {
           if (write_.kind == effect::store) on_fraction(write_.index, path);
       }) {}
@@ -143,7 +143,7 @@ void write_mapper::check_source_table(sdk::message_view message) {
 void write_mapper::map_document(sdk::message_view message) {
     json_.clear();
     const changes::row_values& values = reader_.values({{}, id_path_});
-    const bool needs_payload = write_.kind == effect::store || !config_.id_field.has_tokens() || !config_.version_field.empty();
+    const bool needs_payload = write_.kind == effect::store || !config_.key.has_tokens() || !config_.version_field.empty();
     const scanned_document document = needs_payload ? scanner_.scan(values.row) : scanned_document();
     assign_id(message, values, document);
     check_document_id(write_.id);
@@ -156,11 +156,11 @@ void write_mapper::map_document(sdk::message_view message) {
     if (write_.precedes_new_key) write_.journal_id = journal_id_of(message, write_.id);
     if (write_.kind == effect::remove) return;
 
-    if (change_.server != changes::origin::unknown && !config_.generate_ids && !config_.id_field.has_tokens()) check_id_source(values);
+    if (change_.server != changes::origin::unknown && !config_.generate_ids && !config_.key.has_tokens()) check_id_source(values);
     check_template("index", config_.index, write_.index, message, values);
-    check_template("id_field", config_.id_field, write_.id, message, values);
+    check_template("key", config_.key, write_.id, message, values);
     check_template("routing", config_.routing, write_.routing, message, values);
-    const bool is_keyed_by_id_member = config_.id_field.is_set() ? id_path_ == "_id" : change_.server == changes::origin::mongodb;
+    const bool is_keyed_by_id_member = config_.key.is_set() ? id_path_ == "_id" : change_.server == changes::origin::mongodb;
     write_.document = is_keyed_by_id_member ? without_id_member(document.line) : document.line;
     write_.unchanged = values.unchanged;
     write_.old_id = old_id_of(values);
@@ -180,19 +180,19 @@ void write_mapper::assign_journal_id(sdk::message_view message) {
 
 // Only the source's whole key is known to be unique, and to have its old value in an update.
 void write_mapper::check_id_source(const changes::row_values& values) {
-    if (config_.id_field.empty()) {
+    if (config_.key.empty()) {
         if (values.key.empty() && config_.mirror && change_.server != changes::origin::mongodb)
             warn_once(
                 "a change has no key, so rows with the same `id` overwrite and delete each other's document; add a primary key, or set "
-                "id_field to a unique column");
+                "key to a unique column");
         return;
     }
     const std::string id_in_key = id_at_path(json_, values.key, id_path_);
     if (id_in_key == write_.id && json_.try_read(values.key).size() > 1)
-        warn_once("id_field: it is only a part of the source's key, so rows that share it overwrite and delete each other's document");
+        warn_once("key: it is only a part of the source's key, so rows that share it overwrite and delete each other's document");
     if (id_in_key.empty() && values.before.empty() && change_.action == changes::operation::update)
         warn_once(
-            "id_field: it is not in the source's key, so an update that changes it leaves the old document; set old_row: true on the "
+            "key: it is not in the source's key, so an update that changes it leaves the old document; set old_row: true on the "
             "capture");
 }
 
@@ -236,9 +236,9 @@ void write_mapper::assign_id(sdk::message_view message, const changes::row_value
     write_.has_inferred_id = false;
     write_.has_key = !config_.generate_ids;
     write_.is_change = change_.action != changes::operation::record;
-    if (config_.id_field.has_tokens()) {
-        render("id_field", config_.id_field, message, id);
-        if (id.empty()) throw sdk::rejected("id_field: the template is empty for this message");
+    if (config_.key.has_tokens()) {
+        render("key", config_.key, message, id);
+        if (id.empty()) throw sdk::rejected("key: the template is empty for this message");
         return;
     }
     const bool is_new = change_.action == changes::operation::record || change_.action == changes::operation::insert;
@@ -247,21 +247,21 @@ void write_mapper::assign_id(sdk::message_view message, const changes::row_value
         if (!is_new) throw sdk::rejected("generate_ids: an update or a delete cannot name its document");
         return;
     }
-    if (config_.id_field.empty()) id += id_of_message_key(values.key);
-    const bool reads_field = config_.infer_id || !config_.id_field.empty();
+    if (config_.key.empty()) id += id_of_message_key(values.key);
+    const bool reads_field = config_.infer_id || !config_.key.empty();
     const bool has_field = reads_field && document.id;
     if (id.empty() && has_field) {
         id = document.id.value_or("");
         if (id.empty()) id = id_at_path(json_, values.row, id_path_);
         write_.has_inferred_id = is_new && !config_.needs_document_ids();
     }
-    if (id.empty() && config_.id_field.empty() && change_.server == changes::origin::mongodb) id = id_at_path(json_, values.row, "_id");
+    if (id.empty() && config_.key.empty() && change_.server == changes::origin::mongodb) id = id_at_path(json_, values.row, "_id");
     if (!id.empty()) return;
 
     const bool needs_key = !is_new || config_.needs_document_ids();
     if (needs_key && !reads_field) throw sdk::rejected("the document has no id; set key to the field that identifies it");
     if (needs_key || has_field)
-        throw sdk::rejected("the document has no id: the field \"", id_path_, "\" is missing, null or empty; id_field selects another");
+        throw sdk::rejected("the document has no id: the field \"", id_path_, "\" is missing, null or empty; `key` selects another");
     write_.has_key = false;
     if (!message.has_id()) return;
     id.resize(sdk::uuid_text_size);
@@ -269,12 +269,12 @@ void write_mapper::assign_id(sdk::message_view message, const changes::row_value
 }
 
 std::string write_mapper::old_id_of(const changes::row_values& values) {
-    if (config_.id_field.has_tokens()) {
+    if (config_.key.has_tokens()) {
         if (values.old_key.empty() || change_.is_old_key_deleted) return {};
-        throw sdk::rejected("id_field: a template cannot name the old document of a key change; set split_key_change on the capture");
+        throw sdk::rejected("key: a template cannot name the old document of a key change; set split_key_change on the capture");
     }
-    if (config_.id_field.empty() && !values.key.empty()) return values.old_key.empty() ? "" : id_of_key(json_, values.old_key);
-    if (config_.id_field.empty() && !config_.infer_id) return {};
+    if (config_.key.empty() && !values.key.empty()) return values.old_key.empty() ? "" : id_of_key(json_, values.old_key);
+    if (config_.key.empty() && !config_.infer_id) return {};
     const std::string_view old_row = values.before.empty() ? values.old_key : values.before;
     return old_row.empty() ? "" : id_at_path(json_, old_row, id_path_);
 }

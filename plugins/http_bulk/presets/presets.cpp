@@ -37,8 +37,8 @@ job_settings meilisearch_task() {
                         "no_space_left_on_device",
                         "too_many_open_files",
                         "vector_embedding_error"};
-    task.hints["index_primary_key_multiple_candidates_found"] = "Set the option primary_key.";
-    task.hints["index_primary_key_no_candidate_found"] = "Set the option primary_key.";
+    task.hints["index_primary_key_multiple_candidates_found"] = "Set the option key.";
+    task.hints["index_primary_key_no_candidate_found"] = "Set the option key.";
     return task;
 }
 
@@ -48,12 +48,12 @@ config preset_config::connection(std::string_view name, const std::string& key_h
     config result = static_cast<const config&>(*this);
     result.scheme = name;
     if (key_header.empty())
-        result.bearer_token = api_key;
+        result.token = api_key;
     else if (api_key)
         result.headers[key_header] = api_key.value();
     // A key from a file is reread into the option that now holds it.
     for (sdk::json_member& file : result.secret_files.members)
-        if (file.name == "/api_key") file.name = key_header.empty() ? "/bearer_token" : "/headers/" + key_header;
+        if (file.name == "/api_key") file.name = key_header.empty() ? "/token" : "/headers/" + key_header;
     return result;
 }
 
@@ -61,33 +61,33 @@ read_settings preset_config::listing(std::string path, std::string items) const 
     read_settings result;
     result.path = std::move(path);
     result.items = std::move(items);
-    result.cursor_id = cursor_id;
+    result.group = group;
     result.checkpoint_store = checkpoint_store;
-    result.polling_interval_ms = polling_interval_ms;
-    result.max_polling_interval_ms = max_polling_interval_ms;
+    result.poll_interval_ms = poll_interval_ms;
+    result.max_poll_interval_ms = max_poll_interval_ms;
     return result;
 }
 
-config meilisearch_config::expand(std::string_view route) const {
+config meilisearch_config::expand() const {
     config result = connection("meilisearch", "");
     if (compression != codec::compression::none && compression != codec::compression::gzip)
         throw sdk::bad_config("compression: must be none or gzip");
-    const std::string index_resource = meilisearch_index_path(index.value_or(std::string(route)));
+    const std::string index_resource = meilisearch_index_path(index);
     const std::string documents = index_resource + "/documents";
-    if (!primary_key) {
+    if (!key) {
         result.index_path = index_resource;
         result.server_key = "the index's primary key, for which it infers a field such as `id`";
     }
 
     upsert_settings& writing = result.upsert.emplace();
-    writing.path = primary_key ? documents + "?primaryKey=" + base::percent_encoded(primary_key.value()) : documents;
+    writing.path = key ? documents + "?primaryKey=" + base::percent_encoded(key.value()) : documents;
     writing.result.job = meilisearch_task();
     writing.split_on_reject = true;
     result.update.emplace(writing).method = "PUT";
 
     delete_settings& deletion = result.remove.emplace();
     deletion.path = documents + "/delete-batch";
-    deletion.id_field = primary_key.value_or("id");
+    deletion.id_field = key.value_or("id");
     // The first write creates the index, so there is nothing to delete before it.
     deletion.result.job.emplace(meilisearch_task()).accepted_codes = {"index_not_found"};
     result.truncate = truncate_settings{{documents, "DELETE"}, "", deletion.result};
@@ -97,7 +97,7 @@ config meilisearch_config::expand(std::string_view route) const {
     return result;
 }
 
-config typesense_config::expand(std::string_view /*route*/) const {
+config typesense_config::expand() const {
     config result = connection("typesense", "x-typesense-api-key");
     const std::string documents = collection_path(collection) + "/documents";
     result.server_key = "the field `id`";
@@ -118,7 +118,7 @@ config typesense_config::expand(std::string_view /*route*/) const {
     return result;
 }
 
-config qdrant_config::expand(std::string_view /*route*/) const {
+config qdrant_config::expand() const {
     config result = connection("qdrant", "api-key");
     const std::string points = collection_path(collection) + "/points";
     result.server_key = "the field `id`";

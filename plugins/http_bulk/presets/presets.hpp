@@ -8,17 +8,18 @@
 
 namespace mqb::http_bulk {
 
-// Each preset adds `config expand(route) const`, which returns the configuration of http_bulk that it stands for.
+// Each preset adds `config expand() const`, which returns the configuration of http_bulk that it stands for.
 struct preset_config : config {
-    optional_text api_key, cursor_id;
+    optional_text api_key, key;
     std::string collection;
     std::optional<sdk::json_value> checkpoint_store;
-    std::optional<std::uint32_t> max_polling_interval_ms;
-    std::uint32_t polling_interval_ms = 1000;
+    std::optional<std::uint32_t> max_poll_interval_ms;
+    std::uint32_t poll_interval_ms = 1000;
 
     static constexpr auto server_options() {
         return url_option() +
-               sdk::options(sdk::option("api_key", &preset_config::api_key).not_empty().secret().doc("The server's API key."));
+               sdk::options(
+                   sdk::option("api_key", &preset_config::api_key).alias("token").not_empty().secret().doc("The server's API key."));
     }
     static constexpr auto collection_option() {
         return sdk::option("collection", &preset_config::collection)
@@ -28,25 +29,33 @@ struct preset_config : config {
             .warns(R"([{"limit":true,"sides":["publisher"],"text":"the server merges messages with the same field `id`"}])")
             .doc("The name of the collection.");
     }
+    // Only the surface reads it.
+    static constexpr auto id_key_option() {
+        return sdk::option("key", &preset_config::key)
+            .value("id")
+            .publisher_only()
+            .doc("Declares that messages with the same field `id` replace each other. The server allows no other key.");
+    }
     static constexpr auto input_options(std::string_view limit_rule) {
         using sdk::option;
         using self = preset_config;
-        return sdk::options(
-            option("cursor_id", &self::cursor_id).not_empty().consumer_only().doc("The name under which the input saves its position."),
-            option("checkpoint_store", &self::checkpoint_store)
-                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
-                .not_empty()
-                .consumer_only()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
-                .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."),
-            option("polling_interval_ms", &self::polling_interval_ms)
-                .by_default(1000)
-                .consumer_only()
-                .warns(limit_rule)  // an option with a default, so that the rule always applies
-                .doc("The time between the last page and the next poll."),
-            option("max_polling_interval_ms", &self::max_polling_interval_ms)
-                .consumer_only()
-                .doc("The longest polling interval. While polls find nothing, the interval doubles up to this value."));
+        return sdk::options(group_option(), resume_option(),
+                            option("checkpoint_store", &self::checkpoint_store)
+                                .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
+                                .not_empty()
+                                .consumer_only()
+                                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                                .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."),
+                            option("poll_interval", &self::poll_interval_ms)
+                                .duration()
+                                .by_default(1000)
+                                .consumer_only()
+                                .warns(limit_rule)  // an option with a default, so that the rule always applies
+                                .doc("The time between the last page and the next poll."),
+                            option("max_poll_interval", &self::max_poll_interval_ms)
+                                .duration()
+                                .consumer_only()
+                                .doc("The longest polling interval. While polls find nothing, the interval doubles up to this value."));
     }
 
 protected:
@@ -56,32 +65,32 @@ protected:
 };
 
 struct meilisearch_config : preset_config {
-    optional_text index, primary_key, fields;
+    std::string index;
+    optional_text fields;
 
     static constexpr auto options() {
         using sdk::option;
         using self = meilisearch_config;
         return server_options() +
                sdk::options(
-                   option("index", &self::index).not_empty().uri_path().doc("The name of the index. The default is the name of the route."),
-                   option("primary_key", &self::primary_key)
+                   option("index", &self::index).required().not_empty().uri_path().doc("The name of the index."),
+                   option("key", &self::key)
                        .not_empty()
                        .warns(
                            R"([{"limit":true,"unset":true,"sides":["publisher"],"text":"the server merges messages by the index's primary )"
                            R"(key, for which it infers a field such as `id`; set key to choose it"}])")
-                       .doc("The field that identifies a document. The default is the index's primary key, which the server infers for a "
-                            "new index."),
+                       .doc("The field that identifies a document. Messages with the same value replace each other."),
                    option("fields", &self::fields).not_empty().consumer_only().doc("The fields to read, separated by commas.")) +
                input_options(meilisearch_limit) + shared_options();
     }
-    config expand(std::string_view route) const;
-    void check(std::uint32_t side) const { expand("route").check(side); }
+    config expand() const;
+    void check(std::uint32_t side) const { expand().check(side); }
 };
 
 struct typesense_config : preset_config {
-    static constexpr auto options() { return server_options() + sdk::options(collection_option()) + shared_options(); }
-    config expand(std::string_view route) const;
-    void check(std::uint32_t side) const { expand({}).check(side); }
+    static constexpr auto options() { return server_options() + sdk::options(collection_option(), id_key_option()) + shared_options(); }
+    config expand() const;
+    void check(std::uint32_t side) const { expand().check(side); }
 };
 
 struct qdrant_config : preset_config {
@@ -90,7 +99,7 @@ struct qdrant_config : preset_config {
     static constexpr auto options() {
         return server_options() +
                sdk::options(
-                   collection_option(),
+                   collection_option(), id_key_option(),
                    sdk::option("wait", &qdrant_config::wait)
                        .by_default(true)
                        .publisher_only()
@@ -98,18 +107,18 @@ struct qdrant_config : preset_config {
                        .doc("Counts a message as delivered only when the server has applied it.")) +
                input_options(http_pages::paging_limit) + shared_options();
     }
-    config expand(std::string_view route) const;
-    void check(std::uint32_t side) const { expand({}).check(side); }
+    config expand() const;
+    void check(std::uint32_t side) const { expand().check(side); }
 };
 
 // The input or output of http_bulk, created from any preset.
 template <class Endpoint>
 class preset : public Endpoint {
 public:
-    preset(const sdk::context& context, const auto& options) : Endpoint(context, options.expand(context.route())) {}
+    preset(const sdk::context& context, const auto& options) : Endpoint(context, options.expand()) {}
 
     static sdk::promises promise(const auto& options) {
-        const http_bulk::config expanded = options.expand("route");
+        const http_bulk::config expanded = options.expand();
         sdk::promises result = Endpoint::promise(expanded);
         if (!expanded.confirms_writes) result.unconfirmed();
         return result;

@@ -11,8 +11,8 @@ http_pages::listing checked_listing(const std::string& url, const read_settings&
     plan.items = read.items.value_or("");
     plan.method = read.method;
     if (read.stream) plan.stream = read.stream == "sse" ? http_pages::item_format::sse : http_pages::item_format::ndjson;
-    plan.interval = std::chrono::milliseconds(read.polling_interval_ms);
-    plan.max_interval = std::chrono::milliseconds(read.max_polling_interval_ms.value_or(0));
+    plan.interval = std::chrono::milliseconds(read.poll_interval_ms);
+    plan.max_interval = std::chrono::milliseconds(read.max_poll_interval_ms.value_or(0));
     plan.default_end = http_pages::end_action::stop;
     if (read.path.starts_with("/indexes/") && plan.uses("/documents?offset={cursor}")) {
         plan.limit_rule = meilisearch_limit;

@@ -13,8 +13,8 @@ inline constexpr std::string_view meilisearch_limit =
 struct read_settings : http_pages::settings {
     std::string path;
     std::optional<std::string> method, stream;
-    std::uint32_t polling_interval_ms = 1000;
-    std::optional<std::uint32_t> max_polling_interval_ms;
+    std::uint32_t poll_interval_ms = 1000;
+    std::optional<std::uint32_t> max_poll_interval_ms;
 
     static constexpr auto options() {
         using sdk::option;
@@ -28,10 +28,12 @@ struct read_settings : http_pages::settings {
                        .value("sse")
                        .value("ndjson")
                        .doc("Keeps the response open, and makes each event or line a message."),
-                   option("polling_interval_ms", &self::polling_interval_ms)
+                   option("poll_interval", &self::poll_interval_ms)
+                       .duration()
                        .by_default(1000)
                        .doc("The time between the last page and the next poll."),
-                   option("max_polling_interval_ms", &self::max_polling_interval_ms)
+                   option("max_poll_interval", &self::max_poll_interval_ms)
+                       .duration()
                        .doc("The longest polling interval. While polls find nothing, the interval doubles up to this value.")) +
                http_pages::settings::options();
     }

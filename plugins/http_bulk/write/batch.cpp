@@ -63,8 +63,7 @@ http_sink::step write_batch::evaluate_index() {
     const json::node root = shared_.parser.try_read(response.body);
     const json::node key = value_at(root, "/primaryKey");
     if (!key.exists() && value_at(root, "/code").raw != R"("index_not_found")")
-        return http_sink::step::hold("cannot read the index's primary key, which primary_key can supply: " +
-                                     http_sink::describe_failure(*this));
+        return http_sink::step::hold("cannot read the index's primary key, which `key` can supply: " + http_sink::describe_failure(*this));
     if (has_value(key)) shared_.encoder.set_id_field(unquoted(key.raw));
     return encode_list();
 }

@@ -94,7 +94,8 @@ struct job_settings {
                                 .doc("The error codes of a failed job after which the request is retried, such as that of a full disk."),
                             option("accepted_codes", &self::accepted_codes)
                                 .doc("The error codes of a failed job with which the request still counts as delivered."),
-                            option("timeout_ms", &self::timeout_ms)
+                            option("timeout", &self::timeout_ms)
+                                .duration()
                                 .by_default(300'000)
                                 .at_least(1)
                                 .doc("The time after which the request of an unfinished job is sent again."));

@@ -43,7 +43,8 @@ struct settings : sdk::broker::settings {
                             option("profile", &settings::profile)
                                 .not_empty()
                                 .doc("The profile in the AWS configuration files. The default is `AWS_PROFILE`."),
-                            option("request_timeout_ms", &sdk::broker::settings::request_timeout_ms)
+                            option("request_timeout", &sdk::broker::settings::request_timeout_ms)
+                                .duration()
                                 .by_default(30'000)
                                 .at_least(1)
                                 .doc("The time limit for one request. For an object, it grows by one second for each 64 kB.")) +

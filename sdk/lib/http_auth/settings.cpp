@@ -32,7 +32,9 @@ void check_sigv4(const sigv4_settings& keys) {
 }  // namespace
 
 void settings::check_with(const http_sink::settings& endpoint, const http_sink::server& destination) const {
-    const int methods = int{oauth2.has_value()} + int{aws_sigv4.has_value()} + int{login.has_value()};
+    if (oauth2 && endpoint.oauth2)
+        throw sdk::bad_config("oauth2: is another name for \"auth.oauth2\", which is also set; remove one of them");
+    const int methods = int{oauth2 || endpoint.oauth2} + int{aws_sigv4.has_value()} + int{login.has_value()};
     if (methods > 1) throw sdk::bad_config("auth: set only one of oauth2, aws_sigv4 and login");
     if (methods == 1 && endpoint.fixed_headers(destination).view().get("authorization"))
         throw sdk::bad_config("auth: another option also sets the Authorization header; remove one of them");

@@ -147,7 +147,7 @@ bool plain_connection::needs_tls(const request& candidate) noexcept { return can
 std::string_view plain_connection::authority_if_suitable(const request& candidate) noexcept {
     std::string_view url = candidate.url;
     const bool needs_curl = candidate.is_stream || candidate.only_connects || candidate.expects_continue;
-    const std::string_view scheme = candidate.may_leave_curl_with_tls && needs_tls(candidate) ? tls_scheme : plain_scheme;
+    const std::string_view scheme = candidate.may_leave_curl && needs_tls(candidate) ? tls_scheme : plain_scheme;
     if (needs_curl || !url.starts_with(scheme)) return {};
     if (reads_headers(candidate) && (!candidate.may_leave_curl || has_header(candidate, "Accept-Encoding"))) return {};
     url.remove_prefix(scheme.size());

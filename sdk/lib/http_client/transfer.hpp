@@ -30,8 +30,7 @@ struct request {
     bool keeps_headers = true;                    // of the response
     bool only_connects = false;                   // nothing is sent
     bool expects_continue = false;                // the body waits for status 100
-    bool may_leave_curl = false;                  // despite keeps_headers, once the server has sent a strict response
-    bool may_leave_curl_with_tls = false;         // extends may_leave_curl to HTTPS
+    bool may_leave_curl = false;                  // also with TLS, and despite keeps_headers once the server has sent a strict response
 };
 
 enum class fault {

@@ -86,12 +86,11 @@ void check_stream(const listing& plan) {
         (plan.style() != cursor_style::none && !plan.cursor.item) || plan.cursor.has_more || plan.cursor.end_when_empty;
     require_option(plan, !has_page_cursor, "cursor: a stream takes only item, add and start");
     const bool has_position = plan.stream == item_format::sse || plan.cursor.item;
-    require_option(plan, has_position || (!plan.cursor_id && !plan.checkpoint_store),
-                   "cursor.item: is required to save the position of lines");
+    require_option(plan, has_position || (!plan.group && !plan.checkpoint_store), "cursor.item: is required to save the position of lines");
     const bool selects_items = !plan.items.value_or("").empty() || plan.empty_when_missing || plan.payload;
     const bool has_pages = plan.since || plan.on_end || plan.page_interval_ms != 0 || plan.uses("{limit}");
     require_option(plan, !selects_items && !has_pages,
-                   "stream: cannot be used with items, empty_when_missing, payload, since, on_end, page_interval_ms or {limit}");
+                   "stream: cannot be used with items, empty_when_missing, payload, since, on_end, page_interval or {limit}");
 }
 
 void check_request(const listing& plan) {
@@ -134,7 +133,7 @@ sdk::promises listing::promises() const {
     const bool can_resume = stream != item_format::ndjson || cursor.item;
     if (!can_resume) return sdk::promises().takes(MQB_ACK).needs_polling();
     sdk::promises result = sdk::promises().acknowledges(sdk::settles::prefix).needs_polling();
-    if (saves_by_default || cursor_id || checkpoint_store) result.keeps_position();
+    if (saves_by_default || group || checkpoint_store) result.keeps_position();
     return result;
 }
 

@@ -25,7 +25,7 @@ struct listing : settings {
     std::chrono::milliseconds interval{}, max_interval{};
     end_action default_end = end_action::restart;  // after a last page that has no cursor to continue from
     bool follows_redirects = true;
-    bool saves_by_default = false;  // without cursor_id and checkpoint_store
+    bool saves_by_default = false;  // without group and checkpoint_store
 
     // Throws bad_config.
     void check() const;

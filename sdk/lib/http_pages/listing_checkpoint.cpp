@@ -24,7 +24,7 @@ std::optional<support::checkpoint> make_checkpoint(const sdk::context& context, 
     if (!plan.promises().has(MQB_KEEPS_POSITION)) return std::nullopt;
     support::checkpoint_context checkpoints(context);
     if (checkpoints.store == nullptr) checkpoints.store = context.store_child(sdk::join('/', plan.block, "/checkpoint_store"));
-    const std::string name = "http:" + plan.cursor_id.value_or(checkpoints.route);
+    const std::string name = "http:" + plan.group.value_or(checkpoints.route);
     std::unique_ptr<support::checkpoint_storage> storage = checkpoints.storage(plan.checkpoint_store, name);
     if (!storage && plan.checkpoint_store) throw sdk::bad_config("checkpoint_store: must be a path, file:///PATH or a store");
     if (!storage) return std::nullopt;

@@ -243,7 +243,7 @@ void poller::take_page() {
 
 void poller::end_poll() {
     const bool is_first = !std::exchange(has_ended_poll_, true);
-    const bool follows = plan_.action_at_end(true) == end_action::follow && (!drains_ || plan_.cursor_id || plan_.checkpoint_store);
+    const bool follows = plan_.action_at_end(true) == end_action::follow && (!drains_ || plan_.group || plan_.checkpoint_store);
     if (is_first && follows && !plan_.follow_warning.empty()) host_.warn(plan_.follow_warning);
     idle_delay_ = std::max({std::min(idle_delay_ * 2, plan_.max_interval), plan_.interval, 10ms});
     wait(state::exhausted, idle_delay_);

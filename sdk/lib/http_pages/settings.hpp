@@ -65,7 +65,7 @@ struct since_settings {
 };
 
 struct settings {
-    std::optional<std::string> body, items, payload, payload_encoding, cursor_id;
+    std::optional<std::string> body, items, payload, payload_encoding, group;
     cursor_settings cursor;
     std::optional<since_settings> since;
     std::optional<sdk::json_value> checkpoint_store;
@@ -103,13 +103,14 @@ struct settings {
             option("page_size", &settings::page_size)
                 .at_least(1)
                 .doc("The number of items to request for each page, which replaces `{limit}`. The default is the route's `batch_size`."),
-            option("page_interval_ms", &settings::page_interval_ms)
+            option("page_interval", &settings::page_interval_ms)
+                .duration()
                 .by_default(0)
                 .doc("The time between a page and the request for the next."),
             option("read_ahead", &settings::read_ahead)
                 .doc("Requests a page before the previous one is settled. Disable it if a request makes the server delete earlier items. "
                      "The default is true, unless `cursor.add` is set."),
-            option("cursor_id", &settings::cursor_id).not_empty().doc("The name under which the position is saved."),
+            option("group", &settings::group).not_empty().doc("The name under which the position is saved."),
             option("checkpoint_store", &settings::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .not_empty()

@@ -71,8 +71,8 @@ void source::load_position(sdk::operation<sdk::connect_call>& call) {
 
 // `check --connect` has no state directory, so its absence counts only now.
 void source::begin_receive(sdk::operation<sdk::receive_call>& call) {
-    if (plan_.cursor_id && !checkpoint_)
-        throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+    if (plan_.group && !checkpoint_)
+        throw sdk::bad_config("group: needs checkpoint_store, or a state directory such as that of `transfer --state-dir`");
     receiving_ = std::move(call);
 }
 

@@ -33,7 +33,7 @@ void check_url(std::string_view option, std::string_view url) {
 }
 
 void settings::check_client(const http_sink::server& destination) const {
-    if (authorizations().size() + (oauth2 ? 1 : 0) > 1) throw sdk::bad_config("set only one of basic_auth, bearer_token and oauth2");
+    if (authorizations().size() + (oauth2 ? 1 : 0) > 1) throw sdk::bad_config("set only one of username, token and oauth2");
     for (const std::uint16_t status : reject_statuses)
         if (std::ranges::count(retry_statuses, status) != 0)
             throw sdk::bad_config("reject_statuses: ", status, " is also in retry_statuses; remove one of them");

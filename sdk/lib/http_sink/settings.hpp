@@ -41,14 +41,17 @@ struct settings : net::settings {
                 .doc("The URL of an HTTP or SOCKS proxy. The default comes from `http_proxy` and `https_proxy`; an empty string disables "
                      "that."),
             declare("no_proxy", &settings::no_proxy).doc("Hosts that are reached without the proxy, separated by commas."),
-            declare("connect_timeout_ms", &settings::connect_timeout_ms)
+            declare("connect_timeout", &settings::connect_timeout_ms)
+                .duration()
                 .by_default(4000)
                 .at_least(1)
                 .doc("The time limit for connecting, including TLS."),
-            declare("tcp_keepalive_ms", &settings::tcp_keepalive_ms)
+            declare("tcp_keepalive", &settings::tcp_keepalive_ms)
+                .duration()
                 .by_default(60000)
-                .doc("How long a connection is idle before TCP keepalive probes are sent. 0 disables them."),
-            declare("pool_idle_timeout_ms", &settings::pool_idle_timeout_ms)
+                .doc("How long a connection is idle before TCP keepalive probes are sent. `0s` disables them."),
+            declare("pool_idle_timeout", &settings::pool_idle_timeout_ms)
+                .duration()
                 .by_default(90000)
                 .doc("How long a connection may be idle and still be reused."),
             declare("max_response_bytes", &settings::max_response_bytes)
@@ -68,7 +71,8 @@ struct settings : net::settings {
                    option("tls", &settings::tls)
                        .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
                    option("headers", &settings::headers).secret().doc("Headers that are added to each request."),
-                   option("request_timeout_ms", &settings::request_timeout_ms)
+                   option("request_timeout", &settings::request_timeout_ms)
+                       .duration()
                        .by_default(60000)
                        .at_least(1)
                        .doc("The time limit for one request, including its response.")) +
@@ -81,7 +85,14 @@ struct settings : net::settings {
                                 .schema(R"("type":["array","object"],"items":{"type":"string"},"additionalProperties":{"type":"string"})")
                                 .secret()
                                 .doc("`[user, password]` for basic authentication."),
-                            option("bearer_token", &settings::bearer_token).not_empty().secret().doc("A token for bearer authentication."));
+                            option("username", &settings::basic_username).doc("The user name for basic authentication."),
+                            option("password", &settings::basic_password).secret().doc("The user's password."),
+                            option("token", &settings::token).not_empty().secret().doc("A token for bearer authentication."));
+    }
+
+    // For an endpoint that has `auth`, as a shorter form of `auth.oauth2`.
+    static constexpr auto oauth2_option() {
+        return sdk::option("oauth2", &settings::oauth2).doc("Gets a bearer token by the OAuth 2.0 client credentials grant.");
     }
 
     static constexpr auto output_options(const char* default_compression = "none", const char* default_request_size = "10 MiB") {

@@ -62,8 +62,7 @@ void client_socket::start_tls(const sdk::broker::tls_settings& settings, const s
     if (!expect_server(tls_.get(), host)) throw sdk::bad_config("url: the host name is not valid for TLS");
     ERR_clear_error();
     for (int result = SSL_connect(tls_.get()); result != 1; result = SSL_connect(tls_.get()))
-        if (!wait_for(events_of_tls(result)))
-            throw sdk::disconnected(name_, " did not complete the TLS handshake within connect_timeout_ms");
+        if (!wait_for(events_of_tls(result))) throw sdk::disconnected(name_, " did not complete the TLS handshake within connect_timeout");
 }
 
 void client_socket::adopt(sdk::unique_fd accepted, SSL_CTX* context) {

@@ -25,34 +25,35 @@ void tls_settings::check_client(bool has_tls_scheme) const {
         throw sdk::bad_config("tls is configured, but the URL has no TLS scheme; use https:// or wss://");
 }
 
+std::optional<settings::login> settings::basic_login() const {
+    if (basic_auth.is(sdk::json_kind::null)) {
+        if (basic_username && basic_password) return login{*basic_username, *basic_password};
+        if (basic_username || basic_password) throw sdk::bad_config("username and password must be set together");
+        return std::nullopt;
+    }
+    if (basic_username || basic_password)
+        throw sdk::bad_config(basic_username ? "username" : "password", ": cannot be combined with \"basic_auth\"; remove one of them");
+    const bool is_pair = basic_auth.items.size() == 2;
+    const sdk::json_value* const user = is_pair ? basic_auth.items.data() : basic_auth.find("0");
+    const sdk::json_value* const password = is_pair ? &basic_auth.items[1] : basic_auth.find("1");
+    if (user == nullptr || password == nullptr) throw sdk::bad_config("basic_auth: expected [user, password]");
+    return login{user->text, password->text};
+}
+
 std::vector<std::string> settings::authorizations() const {
     std::vector<std::string> all;
-    if (!basic_auth.is(sdk::json_kind::null)) {
-        const bool is_pair = basic_auth.items.size() == 2;
-        const sdk::json_value* const user = is_pair ? basic_auth.items.data() : basic_auth.find("0");
-        const sdk::json_value* const password = is_pair ? &basic_auth.items[1] : basic_auth.find("1");
-        if (user == nullptr || password == nullptr) throw sdk::bad_config("basic_auth: expected [user, password]");
-        all.push_back(basic_authorization(user->text, password->text));
-    }
-    if (bearer_token) {
-        if (!is_header_value(*bearer_token)) throw sdk::bad_config("bearer_token: the token contains a control character");
-        all.push_back("Bearer " + *bearer_token);
+    if (const auto basic = basic_login()) all.push_back(basic_authorization(basic->username, basic->password));
+    if (token) {
+        if (!is_header_value(*token)) throw sdk::bad_config("token: the token contains a control character");
+        all.push_back("Bearer " + *token);
     }
     return all;
 }
 
 std::vector<std::string> settings::accepted_authorizations() const {
     std::vector<std::string> accepted = authorizations();
-    const sdk::json_value* const password = basic_auth.items.size() == 2 ? &basic_auth.items[1] : basic_auth.find("1");
-    if (password != nullptr && password->text.empty()) accepted.front() = "Basic ";
+    if (const auto basic = basic_login(); basic && basic->password.empty()) accepted.front() = "Basic ";
     return accepted;
-}
-
-void settings::check_access(bool verifies_signatures) const {
-    const bool has_credentials = !authorizations().empty() || tls.ca_file || verifies_signatures;
-    if (require_credentials && !has_credentials)
-        throw sdk::bad_config(
-            "require_credentials is set, but the listener has none; give its credential option, such as bearer_token, a value");
 }
 
 void settings::warn_of_risks(sdk::host_ref log, std::string_view host, bool has_tls, bool sends_credentials) const {
@@ -72,11 +73,10 @@ void check_path(std::string_view path) {
 void check_custom_header(std::string_view name, std::string_view value) {
     std::string lower;
     assign_lower_case(lower, name);
-    if (!is_token(name)) throw sdk::bad_config("custom_headers: \"", name, "\" is not a valid header name");
-    if (lower != "host" && is_connection_header(lower))
-        throw sdk::bad_config("custom_headers: ", name, " is set by the endpoint; remove it");
+    if (!is_token(name)) throw sdk::bad_config("headers: \"", name, "\" is not a valid header name");
+    if (lower != "host" && is_connection_header(lower)) throw sdk::bad_config("headers: ", name, " is set by the endpoint; remove it");
     if (!is_header_value(value) || value.size() > (32U << 10))
-        throw sdk::bad_config("custom_headers.", name, ": the value contains a control character or exceeds 32 KiB");
+        throw sdk::bad_config("headers.", name, ": the value contains a control character or exceeds 32 KiB");
 }
 
 std::string basic_authorization(std::string_view user, std::string_view password) {

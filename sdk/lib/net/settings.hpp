@@ -38,12 +38,14 @@ struct tls_settings {
 struct settings {
     tls_settings tls;
     sdk::json_value basic_auth;
-    std::optional<std::string> bearer_token;
-    bool require_credentials = false;
+    std::optional<std::string> basic_username, basic_password, token;
 
     static constexpr std::string_view basic_auth_rules =
         R"([{"empty_item":true,"sides":["consumer"],"without":["mode"],"text":"has an empty password, which matches no request"})"
         R"(,{"empty_item":true,"with":{"mode":"listen"},"text":"has an empty password, which matches no request"}])";
+    static constexpr std::string_view password_rules =
+        R"([{"is":"","sides":["consumer"],"without":["mode"],"text":"is empty, so it matches no request"})"
+        R"(,{"is":"","with":{"mode":"listen"},"text":"is empty, so it matches no request"}])";
 
     static constexpr auto options() {
         using sdk::option;
@@ -55,33 +57,32 @@ struct settings {
                 .schema(R"("type":["array","object"],"items":{"type":"string"},"additionalProperties":{"type":"string"})")
                 .secret()
                 .doc("`[user, password]` for basic authentication. A listener requires them, and a client sends them."),
-            option("bearer_token", &settings::bearer_token)
+            option("username", &settings::basic_username).doc("The user name for basic authentication."),
+            option("password", &settings::basic_password).warns(password_rules).secret().doc("The user's password."),
+            option("token", &settings::token)
                 .not_empty()
                 .secret()
-                .doc("A token for bearer authentication. A listener requires it, and a client sends it."),
-            option("require_credentials", &settings::require_credentials)
-                .by_default(false)
-                .consumer_only()
-                .warns(R"([{"with":{"mode":"poll"},"text":"has no effect on a client"},)"
-                       R"({"with":{"mode":"sse"},"text":"has no effect on a client"},)"
-                       R"({"with":{"mode":"connect"},"text":"has no effect on a client"}])")
-                .doc("Makes it a configuration error if a listener has no credentials, for example because a deployment template has left "
-                     "a value out."));
+                .doc("A token for bearer authentication. A listener requires it, and a client sends it."));
     }
 
     // The values of the Authorization header for the configured credentials. Throws bad_config.
     std::vector<std::string> authorizations() const;
     // The same for a listener. Credentials with an empty password become a value that no request matches.
     std::vector<std::string> accepted_authorizations() const;
-    // For a listener, which may also verify signatures. Throws bad_config.
-    void check_access(bool verifies_signatures) const;
     // For a client that connects to `host`.
     void warn_of_risks(sdk::host_ref log, std::string_view host, bool has_tls, bool sends_credentials) const;
+
+private:
+    struct login {
+        std::string_view username, password;
+    };
+    // From `username` and `password`, or from `basic_auth`. Throws bad_config.
+    std::optional<login> basic_login() const;
 };
 
 // The option `path` may omit its leading slash.
 std::string absolute_path(std::string_view path);
-// For the options `path` and `custom_headers`. Both throw bad_config.
+// For the options `path` and `headers`. Both throw bad_config.
 void check_path(std::string_view path);
 void check_custom_header(std::string_view name, std::string_view value);
 

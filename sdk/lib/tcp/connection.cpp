@@ -222,7 +222,8 @@ void connection::wait_for(short events, clock::time_point& deadline) const {
         if (is_ready(events, std::min(deadline, now + cancel_check_period))) return;
     }
     if (is_cancelled_()) throw sdk::disconnected(socket_->name(), " did not respond before the call was cancelled");
-    throw sdk::disconnected(socket_->name(), " did not respond within request_timeout_ms (", settings_.request_timeout_ms, " ms)");
+    throw sdk::disconnected(socket_->name(), " did not respond within request_timeout (",
+                            sdk::detail::duration_text(settings_.request_timeout_ms), ")");
 }
 
 bool connection::is_ready(short events, clock::time_point until) const {

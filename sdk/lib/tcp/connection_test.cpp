@@ -113,11 +113,11 @@ TEST_CASE("a lost connection fails every call and invalidates its receipts until
 }
 
 TEST_CASE("a silent server is disconnected at the timeout, or soon after a cancel") {
-    connected_pair impatient(R"(,"request_timeout_ms":20)");
+    connected_pair impatient(R"(,"request_timeout":"20ms")");
     check_failure([&] { impatient.client->read(1); }, sdk::status::disconnected,
-                  impatient.name + " did not respond within request_timeout_ms (20 ms)");
+                  impatient.name + " did not respond within request_timeout (20ms)");
 
-    connected_pair cancelled(R"(,"request_timeout_ms":86400000)");
+    connected_pair cancelled(R"(,"request_timeout":"1d")");
     cancelled.is_cancelled = true;
     check_failure([&] { cancelled.client->read_line(); }, sdk::status::disconnected,
                   cancelled.name + " did not respond before the call was cancelled");

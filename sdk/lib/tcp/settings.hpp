@@ -17,7 +17,8 @@ struct connection_settings : sdk::broker::settings {
                                 .required()
                                 .uri_authority()
                                 .doc("The server, as `host` or `host:port`. The prefix `tls://` enables TLS.");
-        const auto timeout = sdk::option("request_timeout_ms", &self::request_timeout_ms)
+        const auto timeout = sdk::option("request_timeout", &self::request_timeout_ms)
+                                 .duration()
                                  .by_default(30'000)
                                  .at_least(1)
                                  .doc("How long each read or write may take before the connection counts as lost.");
