@@ -24,7 +24,7 @@ def rows(count):
 
 
 def poll(url, pages=None, **options):
-    return {"http": {"url": url, "mode": "poll", "interval_ms": 100} | ({"pages": pages} if pages else {}) | options}
+    return {"http": {"url": url, "mode": "poll", "poll_interval": "100ms"} | ({"pages": pages} if pages else {}) | options}
 
 
 class Case(web.Case):

@@ -23,11 +23,11 @@ ECHO = {"response": {}}
 
 
 def envelopes(path="out"):
-    return file(path, format="json")
+    return file(path, format="envelope_json")
 
 
-def with_middlewares(endpoint, *middlewares):
-    return endpoint | {"middlewares": list(middlewares)}
+def with_steps(endpoint, *steps):
+    return endpoint | {"steps": list(steps)}
 
 
 def read_to_end(link):
@@ -123,14 +123,14 @@ class Case(routes.Case):
         return stub
 
     def listener(self, **options):
-        return {"http": {"url": f"127.0.0.1:{self.port}"} | options}
+        return {"http": {"listen": f"127.0.0.1:{self.port}"} | options}
 
     def listen(self, output=ECHO, **options):
         return self.until_state(self.host(r=route(self.listener(**options), output)))
 
     def host_with_files(self, definition, *options):
         """Expands `${file:…}`, and keeps one state directory for all hosts of the test."""
-        text = re.sub(r"\$(?!\{file:)", "$$", json.dumps({"r": definition}))
+        text = re.sub(r"\$(?!\{file:)", "$$", json.dumps({"routes": {"r": definition}}))
         running = self.start("run", self.write("routes.json", text), "--state-dir", "state", *options)
         running.state = "state"
         return running
@@ -169,7 +169,7 @@ class Case(routes.Case):
             json.dumps({"message_id": n + 1, "payload": payload, "metadata": more}, separators=",:") + "\n"
             for n, (payload, more) in enumerate(messages)
         ]
-        return file(self.write("messages", "".join(lines)), format="json")
+        return file(self.write("messages", "".join(lines)), format="envelope_json")
 
     def peak_memory_of(self, running):
         """KiB."""
