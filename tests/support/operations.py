@@ -17,13 +17,13 @@ TOKEN = "correct-horse-battery-staple"
 AUTHORIZED = {"Authorization": f"Bearer {TOKEN}"}
 
 
-def with_middlewares(endpoint, *middlewares):
-    return endpoint | {"middlewares": list(middlewares)}
+def with_steps(endpoint, *steps):
+    return endpoint | {"steps": list(steps)}
 
 
 def copying(source="in", target="out", **output):
     """A route that keeps its position."""
-    return route(file(source, mode="group_subscribe", group_id="g"), file(target, **output))
+    return route(file(source), file(target, **output))
 
 
 @dataclasses.dataclass
