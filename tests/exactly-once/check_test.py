@@ -7,7 +7,7 @@ import routes
 from routes import file, route
 
 AMQP = {"amqp": {"url": "amqp://127.0.0.1", "queue": "q"}}
-CAPTURE = {"url": "mysql://u@127.0.0.1/d", "tables": ["t"], "consume": "capture_new"}
+CAPTURE = {"url": "mysql://u@127.0.0.1/d", "tables": ["t"], "start": "latest"}
 KAFKA = {"url": "127.0.0.1:9092", "topic": "t"}
 
 
@@ -24,9 +24,9 @@ def once(source, output=None):
 
 
 class Check(routes.Case):
-    def check(self, code, *flags, **definitions):
+    def check(self, code, *flags, settings=None, **definitions):
         self.write("in", "")
-        self.write("r.json", json.dumps(definitions))
+        self.write("r.json", json.dumps((settings or {}) | {"routes": definitions}))
         done = self.bridge("check", "r.json", *flags)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
@@ -38,25 +38,20 @@ class Check(routes.Case):
         self.check(0, a=first | {"enabled": False}, b=second)
         self.check(0, a=first, b=once(file("in"), table(url="sqlite://other.db", exactly_once_scope="a")))
 
-    def test_mysql_cdc_needs_a_position_that_outlives_the_host_and_the_name(self):
-        name, store = {"cursor_id": "c"}, {"checkpoint_store": "shared/positions.json"}
-        for options in (name, store):
-            self.assertIn("needs a cursor_id, a checkpoint_store", self.check(2, r=once({"mysql_cdc": CAPTURE | options})))
-        self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | name | store})), "limit: .*another checkpoint_store")
-
-    def test_a_refusal_has_the_names_of_edition_2(self):
-        source = {"mysql_cdc": {"url": CAPTURE["url"], "tables": ["t"], "start": "latest"}}
-        definition = {"input": source, "output": table(), "require": ["exactly_once"]}
-        self.assertRegex(self.check(2, edition=2, routes={"r": definition}), "needs a group, .* start: latest")
+    def test_mysql_cdc_needs_a_position_that_outlives_the_host(self):
+        for options in ({}, {"group": "c"}):
+            self.assertRegex(self.check(2, r=once({"mysql_cdc": CAPTURE | options})), "needs a group, a checkpoint_store.* start: latest")
+        store = {"checkpoint_store": "shared/positions.json"}
+        self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | store})), "limit: .*another checkpoint_store")
 
     def test_an_exclusive_mysql_cdc_route_warns_of_a_local_position(self):
         coordinator = {"etcd": {"url": "http://127.0.0.1:2379"}}
         for options, place in (({}, "the state directory"), ({"checkpoint_store": "./p.json"}, "a file")):
             definition = route({"mysql_cdc": CAPTURE | options}, table(), exclusive=True)
-            self.assertIn(f"the position is saved in {place}", self.check(0, coordinator=coordinator, routes={"r": definition}))
+            self.assertIn(f"the position is saved in {place}", self.check(0, settings={"coordinator": coordinator}, r=definition))
 
     def test_refusals_name_the_option(self):
-        uncommitted = {"kafka": KAFKA | {"group_id": "g", "consumer_options": [["isolation.level", "read_uncommitted"]]}}
+        uncommitted = {"kafka": KAFKA | {"group": "g", "consumer_options": [["isolation.level", "read_uncommitted"]]}}
         for definition, text in (
             (once(by_id(AMQP, "${metadata:mqb.src.amqp_delivery_tag}")), "delivery tags start again"),
             (once(by_id(AMQP, "${gen:uuid}")), "does not identify a message"),
@@ -68,7 +63,7 @@ class Check(routes.Case):
 
     def test_the_records_of_a_request_need_their_index_in_the_id(self):
         header = "${metadata:idempotency-key}"
-        webhook = {"url": "127.0.0.1:8080"}
+        webhook = {"listen": "127.0.0.1:8080"}
         self.check(0, r=once(by_id({"http": webhook}, header)))
         for options in ({"format": "jsonl"}, {"receive_streamable": True}):
             source = {"http": webhook | options}
@@ -79,8 +74,8 @@ class Check(routes.Case):
         self.assertIn("exactly_once_scope has no effect", self.check(0, r=route(file("in"), table(exactly_once_scope="s"))))
 
     def test_ids_on_an_input_that_starts_again_warn(self):
-        self.assertIn("saves no position", self.check(2, "--strict", r=once(by_id(file("in")))))
-        for source in (file("in", mode="group_subscribe", group_id="g"), AMQP, {"http": {"url": "127.0.0.1:8080"}}):
+        self.assertIn("saves no position", self.check(2, "--strict", r=once(by_id(file("in", resume=False)))))
+        for source in (file("in"), AMQP, {"http": {"listen": "127.0.0.1:8080"}}):
             self.assertNotIn("saves no position", self.check(0, r=once(by_id(source))))
 
     def test_a_raised_retention_warns_of_the_stored_ids(self):

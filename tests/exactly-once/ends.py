@@ -20,7 +20,7 @@ class TableOutput(sql_tables.Table):
     """No key of the table prevents a duplicate."""
 
     def table(self, **options):
-        timeout = {"stall_timeout_ms": 2000} if self.cell.is_exactly_once else {}
+        timeout = {"stall_timeout": "2s"} if self.cell.is_exactly_once else {}
         return super().table(**timeout | options)
 
     def distinct(self):

@@ -15,7 +15,7 @@ SPLIT = {"split": {"path": "items"}}
 
 
 def source(*steps):
-    return file("in") | {"steps": list(steps)}
+    return file("in", resume=False) | {"steps": list(steps)}
 
 
 def table(name="entries"):
@@ -34,7 +34,7 @@ class Host(routes.Case):
 
     def define(self, origin, target, *payloads, **options):
         self.write("in", "".join(json.dumps(payload) + "\n" for payload in payloads))
-        self.write("r.json", json.dumps({"r": route(origin, target, require=["exactly_once"]) | options}))
+        self.write("r.json", json.dumps({"routes": {"r": route(origin, target, require=["exactly_once"]) | options}}))
 
     def command(self, *arguments, code=0):
         done = self.bridge(*arguments)
@@ -68,7 +68,7 @@ class Host(routes.Case):
             (source(), table() | {"steps": [{"pack": {}}]}, {}, "pack may keep state"),
             (source(), table() | {"steps": [{"retry": {}}]}, {}, "retry could give up"),
             (source(SPLIT, BY_HEADER), table(), {}, "same id to all parts"),
-            ({"http": {"url": "127.0.0.1:8080", "format": "jsonl"}, "steps": [BY_HEADER]}, table(), {}, "same id to all records"),
+            ({"http": {"listen": "127.0.0.1:8080", "format": "jsonl"}, "steps": [BY_HEADER]}, table(), {}, "same id to all records"),
             (source(), table(), {"max_deliveries": 3}, "max_deliveries could dead-letter"),
         ):
             with self.subTest(reason):
@@ -120,7 +120,9 @@ class Host(routes.Case):
         self.define(source({"transform": {"schema": {"required": ["ok"]}}}), table(), *payloads)
         self.load()
         self.load("replica")
-        self.write("r.json", json.dumps({"r": json.loads((self.folder / "r.json").read_text())["r"] | {"batch_size": 1, "send_window": 1}}))
+        document = json.loads((self.folder / "r.json").read_text())
+        document["routes"]["r"] |= {"batch_size": 1, "send_window": 1}
+        self.write("r.json", json.dumps(document))
         self.load()  # with other floors
         self.assertEqual((len(self.letters()), len(self.letters("replica"))), (2, 2))
         self.accept_all()
@@ -140,7 +142,7 @@ class Host(routes.Case):
     def test_a_target_route_does_not_drop_a_letter_whose_position_it_knows(self):
         self.define(source(), table(), {"n": -1})
         self.load()
-        self.write("r.json", json.dumps({"other": route(source(), table("others"), require=["exactly_once"])}))
+        self.write("r.json", json.dumps({"routes": {"other": route(source(), table("others"), require=["exactly_once"])}}))
         self.load("elsewhere")
         self.assertIn("only its own route can tell", self.replay("--to-route", "other", code=1))
         self.replay("--to-route", "other", "--force")
@@ -193,7 +195,7 @@ class Host(routes.Case):
         self.assertEqual((self.rows(), sorted(self.rows("others"))), ([1], [2, 3]))
 
     def test_a_file_of_dead_letters_gets_no_stamp(self):
-        self.define(source(), table(), {"n": -1}, dead_letters={"endpoint": file("out", format="json")})
+        self.define(source(), table(), {"n": -1}, dead_letters={"endpoint": file("out", format="envelope_json")})
         self.load()
         (letter,) = map(json.loads, self.lines())
         self.assertNotIn("mqb.src.stamp", letter["metadata"])

@@ -11,7 +11,7 @@ class KafkaSource(kafka.Group):
     def input(self):
         """Each host is a static member, which loses its partitions soon after it is frozen."""
         member = {"group.instance.id": self.cell.host_name, "session.timeout.ms": "6000", "heartbeat.interval.ms": "500"}
-        return self.config("consumer", member, topic=self.name, group_id=self.name)
+        return self.config("consumer", member, topic=self.name, group=self.name)
 
     def create_topic(self, name):
         self.target = None  # no size limit

@@ -14,11 +14,11 @@ class History:
 
     output_kind = ends.SqliteOutput
     scope = None
-    middlewares = ()
+    steps = ()
 
     def route(self):
         route = super().route()
-        route["input"]["middlewares"] = self.middlewares
+        route["input"]["steps"] = self.steps
         if self.scope:
             (output,) = route["output"].values()
             output["exactly_once_scope"] = self.scope
@@ -100,7 +100,7 @@ class History:
             )
 
         self.prepare()
-        self.middlewares = [{"filter": "k < 2"}]
+        self.steps = [{"filter": "k < 2"}]
         for self.host_name in ("first", "second"):
             self.run_route()
         self.send(4000)

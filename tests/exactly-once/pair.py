@@ -77,7 +77,7 @@ class Harness(bridge.Case):
     # The hosts
 
     def route(self):
-        route = {"input": self.source.input(), "output": self.sink.output(), "batch_size": self.batch_size, "reconnect_interval_ms": 300}
+        route = {"input": self.source.input(), "output": self.sink.output(), "batch_size": self.batch_size, "reconnect_interval": "300ms"}
         return route | {"require": ["exactly_once"] if self.is_exactly_once else []} | self.options
 
     def route_file(self):

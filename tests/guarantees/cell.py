@@ -23,10 +23,10 @@ class Journal(Local):
 
     def input(self):
         self.path.touch()
-        return {"file": {"path": str(self.path), "format": "text"} | self.cell.endpoint.source_options}
+        return {"file": {"path": str(self.path), "format": "envelope_text"}}
 
     def output(self):
-        return {"file": {"path": str(self.path), "format": "text", "max_message_bytes": 2500}}
+        return {"file": {"path": str(self.path), "format": "envelope_text", "max_message_bytes": 2500}}
 
     def write(self, payloads):
         envelopes = [{"message_id": json.loads(text)["n"] + 1, "payload": text, "metadata": {"key": key_of(text)}} for text in payloads]
@@ -79,7 +79,7 @@ class Cell(bridge.Case):
     # The host
 
     def route(self):
-        limits = {"batch_size": BATCH_SIZE, "send_window": SEND_WINDOW, "reconnect_interval_ms": 300, "shutdown_timeout_ms": 40_000}
+        limits = {"batch_size": BATCH_SIZE, "send_window": SEND_WINDOW, "reconnect_interval": "300ms", "shutdown_timeout": "40s"}
         return {"input": self.source.input(), "output": self.sink.output()} | limits | self.options
 
     def launch(self, *arguments, **changes):

@@ -64,7 +64,7 @@ class Coverage(bridge.Case):
             for row, columns in promise.documented_rows(side).items():
                 with self.subTest(f"{side} {row}"):
                     is_durable = durability.get(row, type_of(row) == "static")
-                    self.assertEqual(promise.capabilities(self, side, yaml.safe_load(row), is_durable, edition=2), columns)
+                    self.assertEqual(promise.capabilities(self, side, yaml.safe_load(row), is_durable), columns)
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ EXPIRY_KEYS = {
     "mqtt": ("expiry",),
     "nats": ("Nats-TTL",),
 }
-REFUSES = {"file": {"path": "refused", "format": "text", "max_message_bytes": 10}}
+REFUSES = {"file": {"path": "refused", "format": "envelope_text", "max_message_bytes": 10}}
 
 
 def run_to_end(cell, route, *command):
@@ -41,7 +41,7 @@ def dead_letter_expiry(cell):
     arrivals = Journal(cell)
     cell.run_route(input=cell.endpoint.input(), output=arrivals.output())
     failing = {"input": cell.source.input(), "output": REFUSES}
-    ways = [{"dead_letters": {"endpoint": output}}, {"output": REFUSES | {"middlewares": [{"dlq": {"endpoint": output}}]}}, {}]
+    ways = [{"dead_letters": {"endpoint": output}}, {"output": REFUSES | {"steps": [{"dlq": {"endpoint": output}}]}}, {}]
     for number, way in enumerate(ways):
         append_lines(cell.source.path, [json.dumps({"message_id": number + 1, "payload": verdict.payload_of(number), "metadata": rules})])
         run_to_end(cell, failing | way, "run", "--drain")
@@ -61,12 +61,11 @@ def replay_to_failed_branch(cell):
     """The output is the healthy branch of a fanout, so it gets nothing from a replay."""
     if cell.is_transactional or not cell.promise.is_lossless or cell.endpoint.other_routes():
         cell.skipTest("does not apply: the output needs a route of its own, or does not confirm messages")
-    options = {"dead_letters": {"replay_to": "failed_branches"}}
-    cell.run_route(output={"fanout": [cell.config(), REFUSES]}, **options)
+    cell.run_route(output={"fanout": [cell.config(), REFUSES]})
     cell.transfer(5)
     cell.stop()
     corrected = Journal(cell)
-    route = cell.route() | {"output": {"fanout": [cell.config(), corrected.output()]}} | options
+    route = cell.route() | {"output": {"fanout": [cell.config(), corrected.output()]}}
     cell.command("dlq", "replay", cell.write("replay.json", promise.route_file({"r": route})))
     cell.assertCountEqual(map(verdict.number_of, corrected.read()), range(5))
     cell.run_route()

@@ -56,7 +56,6 @@ class Endpoint:
     oversize = 3 * SIZE_LIMIT  # bytes of a message that the output cannot deliver
     stops_at_gap = None  # a pattern for the error, if the input stops the route instead of counting a gap
     requires = ()  # of the route
-    source_options = {"mode": "group_subscribe", "group_id": "g"}  # of the file that feeds the output
     long_faults = ()  # short faults that take too long on this server
     known_failures = {}  # the id of an open case, by "SIDE_FAULT"
     apply_in_part = NotApplicable("a request has one message, or is applied as a whole")

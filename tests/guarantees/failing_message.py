@@ -13,13 +13,13 @@ def require_dead_letters(cell):
         cell.skipTest("does not apply: a mirror stores no dead letter by itself; the matrix has its bad messages")
 
 
-def send_around_failure(cell, middlewares=(), **changes):
+def send_around_failure(cell, steps=(), **changes):
     require_dead_letters(cell)
     if cell.is_transactional:
         cell.skipTest("does not apply: an exactly-once route has no limit on attempts; the matrix has its bad messages")
     cell.endpoint.fail_one(FAILING)
-    if middlewares:
-        changes["output"] = cell.sink.output() | {"middlewares": middlewares}
+    if steps:
+        changes["output"] = cell.sink.output() | {"steps": steps}
     cell.run_route(**changes)
     cell.transfer(20)
     cell.send(140)  # more than the send window holds
@@ -98,8 +98,8 @@ def blocked_destination(cell):
 
 def with_dlq(cell):
     path = cell.folder / "failed"
-    retry = {"retry": {"max_attempts": 2, "initial_interval_ms": 10}}
-    send_around_failure(cell, [retry, {"dlq": {"endpoint": {"file": {"path": str(path), "format": "raw"}}}}])
+    retry = {"retry": {"max_attempts": 2, "initial_interval": "10ms"}}
+    send_around_failure(cell, [{"dlq": {"endpoint": {"file": {"path": str(path), "format": "lines"}}}}, retry])
     await_dead_letter(cell)
     cell.assertEqual([verdict.number_of(json.loads(line)) for line in complete_lines(path)], [FAILING])
     verify_others(cell)

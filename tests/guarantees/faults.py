@@ -25,11 +25,11 @@ from ignored_request import ignored_request
 from partial_request import partial_request
 
 OUTAGE_SECONDS = 1.5
-NEVER_CONFIRMS = {"null": {}, "middlewares": [{"delay": {"delay_ms": 3_600_000}}]}
+NEVER_CONFIRMS = {"null": {}, "steps": [{"delay": {"delay": "1h"}}]}
 
 
 def limited(config, rate):
-    return config | {"middlewares": [*config.get("middlewares", []), {"limiter": {"messages_per_second": rate}}]}
+    return config | {"steps": [{"limiter": {"messages_per_second": rate}}, *config.get("steps", [])]}
 
 
 def begin(cell, **changes):
@@ -353,7 +353,7 @@ def caller_gone(cell):
         caller.request("POST", "/", "next")
         return caller
 
-    cell.run_route(input={"http": {"url": f"127.0.0.1:{port}"}}, output={"reader": cell.source.input()})
+    cell.run_route(input={"http": {"listen": f"127.0.0.1:{port}"}}, output={"reader": cell.source.input()})
     with contextlib.closing(call()):
         cell.wait("the request", lambda: cell.status().get("in_flight") == 1)
     cell.wait("the end of the abandoned request", lambda: cell.status().get("in_flight") == 0)

@@ -9,7 +9,7 @@ import servers
 import verdict
 from cell import Journal
 
-PATIENT = {"request_reply": True, "request_timeout_ms": 3_600_000}
+PATIENT = {"request_reply": True, "request_timeout": "1h"}
 ONE_BY_ONE = {"batch_size": 1, "send_window": 100}
 BROKERS = ("amqp", "amqp1", "ibmmq", "kafka", "mongodb", "mqtt")
 
@@ -30,15 +30,14 @@ def ends_of(cell):
     if (name == "nats" and not endpoint.is_durable) or (name in BROKERS and endpoint.is_main):
         if name == "kafka":
             endpoint.create_topic(endpoint.name + ".replies")
-        edition_2 = {"overlap_requests": True} if name == "ibmmq" and cell.side == "input" else {}
-        return {name: endpoint.output()[name] | PATIENT}, {name: endpoint.input()[name] | edition_2}
+        return {name: endpoint.output()[name] | PATIENT}, endpoint.input()
     if name == "memory" and endpoint.input_row == "memory: {topic: t}":
         return channel("tested")
     if name == "zeromq" and "router" in endpoint.input_row:
-        client = {"url": address, "socket_type": "req", "request_timeout_ms": 3_600_000}
-        return {name: client}, {name: {"url": address, "socket_type": "rep", "bind": True}}
+        client = {"url": address, "socket_type": "req", "request_timeout": "1h"}
+        return {name: client}, {name: {"listen": address, "socket_type": "rep"}}
     if name in ("http", "grpc") and cell.side == "input" and type(endpoint).__name__ == "Listener":
-        return {name: {"url": "http://" + address}}, {name: {"url": address} | ({"server_mode": True} if name == "grpc" else {})}
+        return {name: {"url": "http://" + address}}, {name: {"listen": address}}
     return cell.skipTest("does not apply: this configuration has no request_reply, or no output can send it a request")
 
 
@@ -53,9 +52,8 @@ def ignored_request(cell):
     requests, replies = Journal(cell), Journal(cell)
     # `request` forwards in order, so the ignored request bypasses it.
     asking = {"request": {"to": requester, "forward_to": replies.output()}}
-    second_client = {"mqtt": requester["mqtt"] | {"client_id": "second"}} if "mqtt" in requester else requester
     routes = {
-        "requester": {"input": requests.input(), "output": first_apart(second_client, asking)} | ONE_BY_ONE,
+        "requester": {"input": requests.input(), "output": first_apart(requester, asking)} | ONE_BY_ONE,
         "r": {"input": source, "output": target},
         "service": {"input": service, "output": first_apart(never, {"response": {}})} | ONE_BY_ONE,
     }

@@ -12,7 +12,6 @@ from failing_message import FAILING, skip_if_in_front
 COUNT = 140  # messages, more than the send window holds
 OUTAGE_SECONDS = 3
 REPORT_SECONDS = 30  # until `status` has to name a bad message
-SINKS_WITH_WAIT_OPTION = ("clickhouse", "elasticsearch", "http", "http_bulk")
 
 
 def has_to_come_first(cell):
@@ -22,12 +21,7 @@ def has_to_come_first(cell):
 
 def begin(cell, limits_attempts):
     """With a limit of one attempt, any failure that is counted against a message makes it a dead letter."""
-    changes = {}
-    if limits_attempts and not cell.is_transactional:
-        changes["max_deliveries"] = 1
-        output = cell.sink.output()
-        for name in output.keys() & SINKS_WITH_WAIT_OPTION:
-            changes["output"] = output | {name: output[name] | {"wait_in_outage": True}}  # as in edition 2
+    changes = {"max_deliveries": 1} if limits_attempts and not cell.is_transactional else {}
     cell.run_route(**changes)
     cell.transfer(FAILING if has_to_come_first(cell) else 20)
 

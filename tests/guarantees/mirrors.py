@@ -2,14 +2,14 @@
 
 import databases
 from binlog_servers import LoggingServer
-from stored_positions import SqliteTable, other_end, require_plugin, verify_once, with_options
+from stored_positions import SqliteTable, other_end, require_plugin, verify_once
 
 
 class MirrorTable(SqliteTable):
     serial = "INT"
 
     def output(self):
-        return self.table(columns="auto", mirror=True)
+        return self.table(mirror=True)
 
 
 def require_mirror(cell, *types):
@@ -20,7 +20,6 @@ def require_mirror(cell, *types):
     if name != "kafka":
         cell.server.sql(f"ALTER TABLE {cell.source.name} DROP COLUMN id")
     cell.sink = other_end(cell, MirrorTable, databases.Sqlite())
-    cell.options = cell.options | {"input": with_options(cell.config(), {"source_metadata": True})}
     return name
 
 
@@ -50,7 +49,7 @@ def source_failover(cell):
     replica.follow(primary)
     replica.sql("START REPLICA")
     capture = {"url": f"{primary.url()},{replica.url()}", "tables": [cell.source.name]}
-    cell.run_route(input={"mysql_cdc": capture, "middlewares": [{"limiter": {"messages_per_second": 300}}]})
+    cell.run_route(input={"mysql_cdc": capture, "steps": [{"limiter": {"messages_per_second": 300}}]})
     cell.send(1500)
     cell.wait("the replica", lambda: cell.arrived() and replica.gtids() == primary.gtids())
     replica.sql("STOP REPLICA")

@@ -71,7 +71,7 @@ class Caller(Sender):
         self.start_sending()
 
     def address(self):
-        return {"url": f"127.0.0.1:{self.link.target}"} | self.tls
+        return {"listen": f"127.0.0.1:{self.link.target}"} | self.tls
 
     def use_certificate(self, certificate, key):
         context = tls_context(ssl.PROTOCOL_TLS_CLIENT, certificate, key)

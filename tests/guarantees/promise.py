@@ -27,14 +27,13 @@ def unlimited_route(side, config):
     return {"input": {"memory": {"topic": "unlimited"}}, "output": {"null": {}}} | {side: config}
 
 
-def route_file(routes, edition=None):
-    settings = {"edition": edition} if edition else {}
-    return re.sub(r"\$(?!\{file:)", "$$", json.dumps(settings | {"routes": routes}))
+def route_file(routes):
+    return re.sub(r"\$(?!\{file:)", "$$", json.dumps({"routes": routes}))
 
 
-def promise_of(case, route, edition=None):
+def promise_of(case, route):
     """None if the route requires an order that it cannot have."""
-    result = case.bridge("check", "--json", case.write("check.json", route_file({"r": route}, edition)))
+    result = case.bridge("check", "--json", case.write("check.json", route_file({"r": route})))
     if result.returncode != 0 and "requires ordered, but" in result.stdout:
         return None
     case.assertEqual(result.returncode, 0, result.stdout + result.stderr)
@@ -42,13 +41,13 @@ def promise_of(case, route, edition=None):
     return Promise(report["delivery"], report["ordered"])
 
 
-def capabilities(case, side, config, is_durable, edition=None):
+def capabilities(case, side, config, is_durable):
     """The columns of the endpoint's row."""
     route = unlimited_route(side, config)
-    promise = promise_of(case, route, edition)
+    promise = promise_of(case, route)
     order = "yes"
     if not promise.is_ordered:
-        requested = promise_of(case, route | {"require": ["ordered"]}, edition)
+        requested = promise_of(case, route | {"require": ["ordered"]})
         order = "on request" if requested and requested.is_ordered else "no"
     return ["yes" if value else "no" for value in (promise.is_lossless, promise.is_once, is_durable)] + [order]
 

@@ -6,16 +6,11 @@ Its `unusual_session` gives the bridge's new sessions those settings until the c
 import json
 
 import verdict
-
-
-def portable(config):
-    """As in edition 2. The values of a binary log depend on no session."""
-    ((kind, options),) = config.items()
-    return config if kind == "mysql_cdc" else {kind: options | {"portable_values": True}}
+from routes import file
 
 
 def read_values(cell, _):
-    cell.run_route(input=portable(cell.source.input()))
+    cell.run_route()
     count = len(cell.sink.read())
     cell.send(1)
     cell.wait("the row", lambda: len(cell.sink.read()) > count)
@@ -28,13 +23,14 @@ def write_and_look_up(cell, number):
     endpoint = cell.endpoint
     values = {name: value for name, (_, value) in endpoint.sensitive_columns.items()}
     cell.source.write([json.dumps(json.loads(verdict.payload_of(number)) | values)])
-    cell.launch("--drain", output=portable(endpoint.output()))
+    cell.launch("--drain")
     cell.assertEqual(cell.host.end(), 0)
 
-    ((kind, options),) = portable(endpoint.output()).items()
-    options = {name: value for name, value in options.items() if name not in ("columns", "key", "bulk_copy")}
+    ((kind, options),) = endpoint.output().items()
+    options = {name: value for name, value in options.items() if name not in ("key", "bulk_copy")}
     options["lookup_query"] = f"SELECT {', '.join(values)} FROM {endpoint.name} WHERE n = {number}"
-    request, reply = ({"file": {"path": str(cell.write(*file)), "format": "raw"}} for file in (("request", "{}\n"), ("reply", "")))
+    request = file(cell.write("request", "{}\n"), resume=False)
+    reply = file(cell.write("reply", ""))
     cell.launch("--drain", input=request, output=reply, steps=[{"lookup": {"from": {kind: options}, "into": "row"}}])
     cell.assertEqual(cell.host.end(), 0)
     text = (cell.folder / "reply").read_text()

@@ -19,7 +19,7 @@ class Table(Endpoint):
         return {"sqlx": {"url": self.server.url(user="bob"), "table": self.name} | self.login() | options}
 
     def output(self):
-        return self.table(columns="auto")
+        return self.table()
 
     def write(self, payloads):
         rows = ", ".join("({n}, {k}, '{text}')".format(**json.loads(payload)) for payload in payloads)
@@ -44,7 +44,7 @@ class Queue(Table):
         self.server.sql(f"CREATE TABLE {self.name} (id {self.serial}, {self.columns}, locked_until {self.timestamp})")
 
     def input(self):
-        return self.table(delete_after_read=True, lease_seconds=3)
+        return self.table(delete_after_read=True, lease="3s")
 
 
 class Cursor(Table):
@@ -53,7 +53,7 @@ class Cursor(Table):
     expire = NotApplicable("a table has no retention, and a deleted row looks like an unused value of the sequence")
 
     def input(self):
-        return self.table(cursor_column="id", cursor_id="c")
+        return self.table(cursor_column="id")
 
 
 class UpsertByMessage(Table):
@@ -66,7 +66,7 @@ class UpsertByMessage(Table):
         self.server.sql(f"CREATE TABLE {self.name} (id {self.serial}, {self.columns}, UNIQUE ({self.key}))")
 
     def output(self):
-        return self.table(columns="auto", key=self.key)
+        return self.table(key=self.key)
 
 
 class UpsertByKey(UpsertByMessage):
@@ -86,10 +86,10 @@ class Pooled(Table):
         self.path.write_text('{"n":1}\n' * 300)
 
     def output(self):
-        return self.table(columns="auto", pool_size=1)
+        return self.table(pool_size=1)
 
     def other_routes(self):
-        source = {"file": {"path": str(self.path), "format": "raw", "mode": "consume"}}
-        target = self.table(table=self.name + "_other", columns="auto", pool_size=1)
-        target["middlewares"] = [{"limiter": {"messages_per_second": 10}}]  # its requests count towards the limit during an outage
-        return {"other": {"input": source, "output": target, "batch_size": 1, "send_window": 1, "reconnect_interval_ms": 300}}
+        source = {"file": {"path": str(self.path), "format": "lines", "resume": False}}
+        target = self.table(table=self.name + "_other", pool_size=1)
+        target["steps"] = [{"limiter": {"messages_per_second": 10}}]  # its requests count towards the limit during an outage
+        return {"other": {"input": source, "output": target, "batch_size": 1, "send_window": 1, "reconnect_interval": "300ms"}}

@@ -9,7 +9,7 @@ import sql_tables
 from adapters import sqlite
 from endpoint import Endpoint
 
-READER_OPTIONS = {"kafka": "group_id", "nats": "durable", "redis_streams": "group", "file": "group_id"}
+LOGS = ("kafka", "nats", "redis_streams", "file")
 OUTPUTS = ("sqlx", "kafka")
 
 
@@ -32,7 +32,7 @@ def require_plugin(cell, name):
 
 
 def require_exactly_once(cell):
-    types_with_positions = READER_OPTIONS if cell.side == "input" else OUTPUTS
+    types_with_positions = LOGS if cell.side == "input" else OUTPUTS
     has_positions = any(name in types_with_positions and not options.get("delete") for name, options in cell.config().items())
     if not has_positions or not cell.endpoint.is_durable or cell.is_transactional:
         cell.skipTest("does not apply: it is neither a log of messages nor an output that stores their positions")
@@ -73,12 +73,12 @@ def transactional_reader_renamed(cell):
     cell.run_route()
     cell.transfer(20)
     cell.stop()
-    cell.launch(input=with_options(cell.source.input(), {"group_id": cell.source.name + "-renamed"}))
+    cell.launch(input=with_options(cell.source.input(), {"group": cell.source.name + "-renamed"}))
     cell.wait("the warning", lambda: "does not know which records are written" in cell.host.text)
 
 
 def reader_renamed(cell):
-    """The route stops until the operator chooses, and then skips what is written. A file's messages have never had a reader."""
+    """The route skips what is written, unless it is told to stop. A file's messages have never had a reader."""
     if cell.is_transactional:
         transactional_reader_renamed(cell)
         return
@@ -87,15 +87,15 @@ def reader_renamed(cell):
         require_plugin(cell, "redis_streams")
         cell.source = other_end(cell, importlib.import_module("adapters.redis_streams").Stream, databases.Redis())
     ((name, options),) = cell.source.input().items()
-    if name == "file" and "group_id" not in options:
+    if name == "file" and options.get("resume") is False:
         cell.skipTest("does not apply: the reader has no name")
     cell.run_route()
     cell.transfer(20)
     cell.stop()
-    renamed = with_options(cell.source.input(), {READER_OPTIONS[name]: cell.source.name + "-renamed"})
+    renamed = with_options(cell.source.input(), {"group": cell.source.name + "-renamed"})
     if name != "file":
-        cell.launch("--drain", input=renamed)
+        cell.launch("--drain", input=renamed, output=with_options(cell.sink.output(), {"on_new_reader": "stop"}))
         cell.assertNotEqual(cell.host.end(), 0, "the exit code")
         cell.assertRegex(cell.host.text, "on_new_reader: skip.*exactly_once_scope")
-    cell.run_route(input=renamed, output=with_options(cell.sink.output(), {"on_new_reader": "skip"}))
+    cell.run_route(input=renamed)
     verify_once(cell)

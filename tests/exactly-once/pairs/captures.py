@@ -24,6 +24,8 @@ class Changes:
 
     def input(self):
         shared = {"checkpoint_store": f"file://{self.checkpoints}"}
+        if "consume" not in self.options:
+            shared["start"] = "latest"
         return {name: settings | shared | self.options for name, settings in super().input().items()}
 
     def write(self, payloads):
@@ -39,8 +41,7 @@ class PostgresChanges(Changes, postgres_cdc.Capture):
 
 
 class MySqlChanges(Changes, mysql_cdc.Capture):
-    def input(self):
-        return {"mysql_cdc": super().input()["mysql_cdc"] | {"cursor_id": "changes"}}
+    pass
 
 
 class SharedCheckpoints:
@@ -116,7 +117,7 @@ class Histories:
         self.run_route()
         self.assertIn(b"requires exactly_once", self.command("snapshot", "r").stderr)
         self.stop()
-        for options in ({"consume": "capture_all"}, {"consume": "snapshot"}, {"on_schema_change": "snapshot"}):
+        for options in ({"start": "earliest"}, {"consume": "snapshot"}, {"on_schema_change": "snapshot"}):
             self.source.options = options
             self.assert_fails(r"exactly_once.*input\.\w+_cdc")
 
@@ -180,8 +181,8 @@ class MySqlHistories(Histories, pair.Harness):
     def test_a_log_that_was_reset_is_new(self):
         self.deliver(100)
         self.source.recreate()
-        self.assert_fails("on_history_lost")
-        self.source.options = {"on_history_lost": "start_from_now"}
+        self.assert_fails("on_gap")
+        self.source.options = {"on_gap": "start_from_now"}
         self.drain()
         self.deliver(100)
 

@@ -25,6 +25,8 @@ def lines(*numbers):
 
 
 class ChangingFiles(bridge.Case):
+    input_options = {}
+
     def setUp(self):
         super().setUp()
         self.database = sqlite3.connect(self.folder / "out.db", timeout=bridge.PATIENCE)
@@ -34,9 +36,10 @@ class ChangingFiles(bridge.Case):
         self.configure()
 
     def configure(self, name="r", **options):
-        source = {"file": {"path": "in.log", "format": "jsonl"} | options}
-        output = {"sqlx": {"url": f"sqlite://{self.folder}/out.db", "table": "t", "columns": "auto", "exactly_once_scope": "r"}}
-        self.write("routes.json", json.dumps({name: {"require": ["exactly_once"], "batch_size": 100, "input": source, "output": output}}))
+        source = {"file": {"path": "in.log", "format": "jsonl"} | self.input_options | options}
+        output = {"sqlx": {"url": f"sqlite://{self.folder}/out.db", "table": "t", "exactly_once_scope": "r"}}
+        route = {"require": ["exactly_once"], "batch_size": 100, "input": source, "output": output}
+        self.write("routes.json", json.dumps({"routes": {name: route}}))
 
     def launch(self, *arguments):
         host = bridge.Running(self.folder, ["run", "routes.json", *arguments])
@@ -71,13 +74,14 @@ class ChangingFiles(bridge.Case):
         self.append("\n" + lines(1, 2))
         self.assert_drain_adds(1, 2)
 
-    def test_another_route_name_mode_or_pattern_repeats_nothing(self):
-        for number, options in enumerate(({}, {"name": "renamed"}, {"mode": "group_subscribe", "group_id": "g"}, {"path": "*.log"})):
+    def test_another_route_name_group_or_pattern_repeats_nothing(self):
+        for number, options in enumerate(({}, {"name": "renamed"}, {"resume": True, "group": "g"}, {"path": "*.log"})):
             self.configure(**options)
             self.append(lines(number))
             self.assert_drain_adds(number)
 
     def test_two_hosts_agree_on_a_file_that_grows_and_is_truncated(self):
+        self.configure(resume=False)  # a group is locked by its one reader
         self.append(lines(1))
         first = self.launch("--state-dir", "first")
         self.until(lambda: self.rows() == [1])
@@ -96,7 +100,7 @@ class ChangingFiles(bridge.Case):
         self.assert_drain_adds()
 
     def test_a_pattern_that_matches_the_copy_of_a_truncated_file_repeats_nothing(self):
-        for name, options in (("a.log", {}), ("b.log", {"mode": "group_subscribe", "group_id": "g"})):
+        for name, options in (("a.log", {}), ("b.log", {"resume": True, "group": "g"})):
             self.file = self.folder / name
             self.configure(path=name + "*", **options)
             self.append(lines(1, 2))
@@ -195,7 +199,7 @@ class ChangingFiles(bridge.Case):
 
     def commit_without_acknowledging(self):
         """Leaves what a kill would: the group's position is behind the rows."""
-        self.configure(mode="group_subscribe", group_id="g")
+        self.configure(resume=True, group="g")
         self.append(lines(1))
         self.assert_drain_adds(1)
         position = {path: path.read_bytes() for path in self.folder.glob("in.log.g.offset*")}
@@ -228,8 +232,14 @@ class ChangingFiles(bridge.Case):
         self.assert_drain_adds(5)
 
     def test_inputs_without_stable_positions_are_refused(self):
-        for options in ({"path": "-"}, {"delete": True}, {"mode": "subscribe"}):
+        for options in ({"path": "-"}, {"delete": True}, {"start": "latest", "resume": False}):
             self.configure(**options)
             host = self.launch("--drain")
             self.assertNotEqual(host.end(), 0, options)
             self.assertRegex(host.text, r"exactly_once.*input\.file")
+
+
+class RereadFiles(ChangingFiles):
+    """Each run reads the files from their start."""
+
+    input_options = {"resume": False}

@@ -7,13 +7,12 @@ from adapters import file
 from ledger import Ledger
 
 
-
 class FileLedger(Ledger, pair.Harness):
     source_kind = file.Group
     first_position = "was removed, truncated or changed"
 
     def input(self):
-        return {"file": {"path": str(self.source.file), "format": "raw", "position_in_state_dir": False}}
+        return {"file": {"path": str(self.source.file), "format": "lines"}}
 
     def restore_after_rotations(self, rotate):
         self.deliver(50)

@@ -7,7 +7,6 @@ import time
 
 import ends
 import pair
-import verdict
 from ledger import Ledger
 from log_history import History
 
@@ -68,25 +67,13 @@ class JetStreamHistory(History, pair.Harness):
     def test_a_wider_subject_stops_the_route_before_it_repeats_messages(self):
         self.prepare()
         self.deliver(20)
-        self.options = {"input": self.source.config(stream=self.source.name, subject="*", on_new_subject="stop")}
+        self.options = {"input": self.source.config(stream=self.source.name, subject="*", group="wider")}
         self.launch("--drain")
         self.assertEqual(self.host.end(), 1, self.report())
         self.assertRegex(self.host.text, "another filter.*second route.*new exactly_once_scope")
         self.options = {}
         self.deliver(20)
         self.assertEqual(self.finish(), [])
-
-    def test_another_subject_only_warns_in_edition_1(self):
-        self.prepare()
-        source = self.source
-        other = f"other.{source.name}"
-        source.run(source.streams().update_stream(**source.settings | {"subjects": [source.name, other]}))
-        source.run(source.streams().publish(other, verdict.payload_of(20).encode()))
-        self.deliver(20)
-        self.options = {"input": source.config(stream=source.name, subject=other)}
-        self.drain()
-        self.assertIn("Messages that both select are written again", self.host.text)
-        self.assertEqual(len(self.sink.read()), 21)
 
 
 class JetStreamUpdate(pair.Harness):

@@ -13,7 +13,7 @@ from log_history import History
 class KafkaLog(ends.KafkaSource):
     def input(self):
         """A dynamic member leaves at a stop, so that the group can be rewound."""
-        return self.config("consumer", {}, topic=self.name, group_id=self.name)
+        return self.config("consumer", {}, topic=self.name, group=self.name)
 
     def rewind(self):
         consumer = confluent_kafka.Consumer(self.settings | {"group.id": self.name})

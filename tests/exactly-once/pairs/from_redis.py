@@ -9,7 +9,7 @@ from log_history import History
 
 class RedisLog(redis_streams.Stream):
     def input(self):
-        return {"redis_streams": super().input()["redis_streams"] | {"group": "g", "redelivery_timeout_ms": 2000}}
+        return {"redis_streams": super().input()["redis_streams"] | {"group": "g", "redelivery_timeout": "2s"}}
 
     def rewind(self):
         self.client.xgroup_setid(self.name, "g", "0")

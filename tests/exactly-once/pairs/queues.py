@@ -12,7 +12,7 @@ from adapters import aws, http, ibmmq
 
 class DeclaredId:
     def input(self):
-        return super().input() | {"middlewares": [{"unique_id": {"id": "${payload:n}"}}]}
+        return super().input() | {"steps": [{"unique_id": {"id": "${payload:n}"}}]}
 
 
 class Webhook(DeclaredId, http.Listener):

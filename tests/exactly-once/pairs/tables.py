@@ -6,7 +6,7 @@ import pair
 
 class CopyOutput(ends.PostgresOutput):
     def output(self):
-        return self.table(columns="auto", bulk_copy=True)
+        return self.table(bulk_copy=True)
 
 
 class JetStreamToPostgresCopy(pair.Pair):

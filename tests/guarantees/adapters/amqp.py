@@ -15,7 +15,6 @@ class Rabbit(Endpoint):
     arguments = {}
     exchange = ""
     connection = connected_pid = None
-    without_declaring = {"no_declare_queue": True}
 
     def channel(self):
         """Connects again after a restart of the server."""
@@ -44,7 +43,7 @@ class Rabbit(Endpoint):
         self.channel().queue_declare(self.name, durable=True, arguments=self.arguments)
 
     def input(self):
-        return self.server.input(self.name, queue_arguments=self.arguments, **self.login())
+        return self.server.input(self.name, **self.login())
 
     def write(self, payloads):
         channel = self.channel()
@@ -54,7 +53,7 @@ class Rabbit(Endpoint):
     def fail_one(self, number):
         other = self.name + "-full"
         self.channel().queue_declare(other, durable=True, arguments={"x-max-length": 0, "x-overflow": "reject-publish"})
-        self.divert(number, "queue", other, **self.without_declaring)
+        self.divert(number, "queue", other)
 
     def recreate(self):
         self.channel().queue_delete(self.name)
@@ -116,7 +115,7 @@ class Stream(Rabbit):
         return True
 
     def input(self):
-        return self.server.input(self.name, queue_type="stream", no_declare_queue=True, prefetch_count=20, **self.login())
+        return self.server.input(self.name, queue_type="stream", max_in_flight=20, **self.login())
 
     def output(self):
         return self.server.output(self.name, queue_type="stream", **self.login())
@@ -147,4 +146,4 @@ class Subscriber(Rabbit):
         self.channel().exchange_declare(self.name, "fanout", durable=True)
 
     def input(self):
-        return self.server.input(self.name, subscribe_mode=True, **self.login())
+        return self.server.input(self.name, resume=False, **self.login())

@@ -80,7 +80,7 @@ class Subscription(Artemis):
     node = "topic"
 
     def input(self):
-        return self.config(subscription=self.name)
+        return self.config(group=self.name)
 
 
 class Subscriber(Artemis):
@@ -88,3 +88,6 @@ class Subscriber(Artemis):
     is_durable = False
     expire = recreate = restore = NO_HISTORY
     node = "topic"
+
+    def input(self):
+        return self.config(resume=False)

@@ -12,7 +12,6 @@ def serve(link):
 
 class Classic(amqp.Queue):
     input_row = output_row = amqp1.Queue.input_row
-    without_declaring = {}
 
     def input(self):
         return {"amqp1": {"url": self.server.url(), "queue": self.name} | self.login()}

@@ -40,10 +40,10 @@ class Standard(Endpoint):
     def output(self):
         service = {"endpoint_url": f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}", "region": "us-east-1"}
         login = {"access_key": self.secret("access_key"), "secret_key": self.secret("secret_key")}
-        return {"aws": {"queue": self.name + self.suffix, "max_requests": 2} | service | login | self.tls}
+        return {"aws": {"queue": self.name + self.suffix, "concurrency": 2} | service | login | self.tls}
 
     def input(self):
-        return {"aws": self.output()["aws"] | {"wait_time_seconds": 1}}
+        return {"aws": self.output()["aws"] | {"wait_time": "1s"}}
 
     def entry(self, payload):
         return {"Id": str(json.loads(payload)["n"]), "MessageBody": payload}

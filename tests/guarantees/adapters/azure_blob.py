@@ -16,13 +16,12 @@ def serve(link):
 class Container(object_store.Bucket):
     input_row = 'object_store: {url: "az://c", format: csv}'
     output_row = 'object_store: {url: "az://c"}'
-    growth_options = {}
     long_faults = ("server_crash", "replaced_secret")
 
     def output(self):
         url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}/mqb"
         login = {"account": "mqb", "account_key": self.secret()}
-        return self.server.output(self.name, format="raw", endpoint_url=url, azure=login, **self.tls)
+        return self.server.output(self.name, format="lines", endpoint_url=url, azure=login, **self.tls)
 
     def list_keys(self):
         return self.server.list_keys(self.name)

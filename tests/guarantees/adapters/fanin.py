@@ -18,7 +18,7 @@ class StreamAndFile(redis_streams.Stream):
         self.path.touch()
 
     def input(self):
-        log = file(self.path, mode="group_subscribe", group_id="g")
+        log = file(self.path)
         return {"fanin": {"endpoints": {"stream": super().input(), "log": log}}}
 
     def write(self, payloads):

@@ -17,10 +17,10 @@ class File(Directory):
         self.file.touch()
 
     def input(self):
-        return {"file": {"path": str(self.file), "format": "raw"} | self.options}
+        return {"file": {"path": str(self.file), "format": "lines"} | self.options}
 
     def output(self):
-        return {"file": {"path": str(self.file), "format": "raw", "max_message_bytes": SIZE_LIMIT}}
+        return {"file": {"path": str(self.file), "format": "lines", "max_message_bytes": SIZE_LIMIT}}
 
     def write(self, payloads):
         append_lines(self.file, payloads)
@@ -45,7 +45,7 @@ class File(Directory):
         claim = self.cell.enterContext((self.path / "locked.gz.writing").open("w"))
         fcntl.flock(claim, fcntl.LOCK_EX)
         path = self.path / f"${{expr:n == {number} ? 'locked.gz' : 'log'}}"
-        self.output = lambda: {"file": {"path": str(path), "format": "raw", "compression": "auto"}}
+        self.output = lambda: {"file": {"path": str(path), "format": "lines", "compression": "auto"}}
 
     def fail_all(self):
         """Without a template, a file that cannot grow is an outage too."""
@@ -63,18 +63,18 @@ class Group(File):
     input_row = "file: {path: in.jsonl}"
     output_row = "file: {path: out.jsonl}"
     is_main = True
-    options = {"mode": "group_subscribe", "group_id": "g"}
 
 
 class Consume(File):
     input_row = "file: {path: in.jsonl, resume: false}"
+    options = {"resume": False}
     can_drain = False  # each run reads the whole file
     extra_repeats = math.inf
 
 
 class Subscribe(File):
     input_row = "file: {path: in.jsonl, start: latest, resume: false}"
-    options = {"mode": "subscribe"}
+    options = {"start": "latest", "resume": False}
     is_durable = False
     expire = recreate = restore = NO_HISTORY
 
@@ -87,10 +87,9 @@ class Delete(File):
 
 class Parts(Directory):
     output_row = "file: {path: parts, format: jsonl, name_by: source_position}"
-    source_options = {"source_metadata": True}  # a group numbers its records anew in each run
 
     def output(self):
-        return {"file": {"path": str(self.path), "format": "raw", "name_by": "source_position", "max_message_bytes": SIZE_LIMIT}}
+        return {"file": {"path": str(self.path), "format": "lines", "name_by": "source_position", "max_message_bytes": SIZE_LIMIT}}
 
     def read(self):
         return [line for part in sorted(self.path.glob("part-*")) for line in complete_lines(part)]
@@ -103,7 +102,7 @@ class Whole(Directory):
     expire = NO_RETENTION
 
     def input(self):
-        return {"file": {"path": f"{self.path}/", "format": "whole", "delete": True, "stable_for_ms": 20}}
+        return {"file": {"path": f"{self.path}/", "format": "whole", "delete": True, "stable_for": "20ms"}}
 
     def output(self):
         """The names sort by time, so they show duplicates and the order."""

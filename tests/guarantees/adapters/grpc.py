@@ -22,7 +22,7 @@ class Listener(peers.Caller):
         self.cell.addCleanup(self.client.close)
 
     def input(self):
-        return {"grpc": self.address() | {"server_mode": True}}
+        return {"grpc": self.address()}
 
     def deliver(self, payload):
         try:
@@ -45,7 +45,7 @@ class Topic(peers.Caller):
         self.cell.addCleanup(self.client.close)
 
     def output(self):
-        return {"grpc": self.address() | {"server_mode": True, "max_encoding_message_size": SIZE_LIMIT}}
+        return {"grpc": self.address() | {"max_encoding_message_size": SIZE_LIMIT}}
 
     def consume(self):
         with contextlib.suppress(grpc.RpcError, ValueError):  # the latter after close()
@@ -101,7 +101,7 @@ class Service(Peer):
             context.abort(grpc.StatusCode.UNAUTHENTICATED, "the token has expired")
 
     def config(self, **options):
-        return {"grpc": {"url": f"127.0.0.1:{self.link.port}", "bearer_token": self.secret()} | self.tls | options}
+        return {"grpc": {"url": f"127.0.0.1:{self.link.port}", "token": self.secret()} | self.tls | options}
 
 
 class Publisher(Service):
@@ -138,7 +138,7 @@ class Subscriber(Service):
         self.start_server(Subscribe=self.subscribe, Acknowledge=self.acknowledge)
 
     def input(self):
-        return self.config(consumer_id="c")
+        return self.config()
 
     def write(self, payloads):
         self.messages += [grpc_bridge.message(payload, str(uuid.uuid4())) for payload in payloads]

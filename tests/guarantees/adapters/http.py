@@ -60,7 +60,7 @@ class Service(Peer):
 
     def config(self, **options):
         url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}/messages"
-        return {"http": {"url": url, "bearer_token": self.secret()} | self.tls | options}
+        return {"http": {"url": url, "token": self.secret()} | self.tls | options}
 
     def write(self, payloads):
         with self.lock:
@@ -122,7 +122,7 @@ class Events(Service):
     expire = recreate = restore = NotApplicable("event ids are opaque, and a server has no way to report that it cannot resume")
 
     def input(self):
-        return self.config(mode="sse", interval_ms=100)
+        return self.config(mode="sse", poll_interval="100ms")
 
     def respond(self, request):
         position = int(request.headers["last-event-id"] or 0)
@@ -138,7 +138,7 @@ class Poll(Service):
     is_durable = False
 
     def input(self):
-        return self.config(mode="poll", interval_ms=100, receive_streamable=True)
+        return self.config(mode="poll", poll_interval="100ms", receive_streamable=True)
 
     def respond(self, request):
         with self.lock:
@@ -154,7 +154,7 @@ class Pages(Service):
 
     def input(self):
         pages = {"items": "", "payload": "", "cursor": {"link": True}, "on_end": "follow"}
-        return self.config(mode="poll", interval_ms=100, pages=pages)
+        return self.config(mode="poll", poll_interval="100ms", pages=pages)
 
     def respond(self, request):
         start = int(listings.query(request.seen).get("from", 0))

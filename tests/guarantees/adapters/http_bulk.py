@@ -16,4 +16,5 @@ class Items(opensearch.Index):
         action = json.dumps({"index": {"_index": self.index} if self.index else {}})
         upsert = {"path": f"/{self.name}/_bulk", "action": action, "result": result}
         url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}"
-        return {"http_bulk": {"url": url, "headers": {"authorization": f"ApiKey {self.secret()}"}, "upsert": upsert} | self.tls}
+        headers = {"authorization": f"ApiKey {self.secret()}"}
+        return {"http_bulk": {"url": url, "headers": headers, "upsert": upsert} | self.options | self.tls}

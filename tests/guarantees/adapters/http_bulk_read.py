@@ -11,7 +11,7 @@ class Offsets(Service):
     expire = recreate = restore = NotApplicable("a listing does not report that its offsets have moved")
 
     def input(self):
-        read = {"path": "/?from={cursor}", "payload": "", "cursor_id": "c", "polling_interval_ms": 50}
+        read = {"path": "/?from={cursor}", "payload": "", "poll_interval": "50ms"}
         return {"http_bulk": self.config(read=read)["http"]}
 
     def respond(self, request):

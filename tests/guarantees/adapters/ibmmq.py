@@ -96,7 +96,7 @@ class Topic(Queue):
     def input(self):
         options = super().input()["ibmmq"]
         options["topic"] = options.pop("queue")
-        return {"ibmmq": options}
+        return {"ibmmq": options | {"resume": False}}
 
     def write(self, payloads):
         """Publishing puts a copy on the queue of each subscription, which may end at any time."""

@@ -2,6 +2,7 @@
 
 import contextlib
 import functools
+import math
 import os
 import re
 import socket
@@ -83,12 +84,12 @@ class Kafka(Endpoint):
         return {"kafka": {"url": self.server.url(port=self.link.port), f"{role}_options": properties} | self.login() | options}
 
     def input(self):
-        """A static member gets its partitions back at once after a crash."""
-        return self.config("consumer", {"group.instance.id": "only"}, topic=self.name, group_id=self.name)
+        """A static member gets its partitions back at once after a crash. It would also inherit them from the previous cell in one group."""
+        return self.config("consumer", {"group.instance.id": "only"}, topic=self.name, group=self.name)
 
     def output(self):
         options = {"compression": "none"} if self.needs_plain_traffic() else {}
-        return self.config("producer", {}, topic=self.target, **options)
+        return self.config("producer", {}, topic=self.target, key="k", **options)
 
     def write(self, payloads):
         errors = []
@@ -125,7 +126,7 @@ class Kafka(Endpoint):
 
     def fail_one(self, number):
         self.refuses_failing = True
-        self.divert(number, "topic", "missing", create_topic=False)
+        self.divert(number, "topic", "missing", create=False)
 
     def block_destination(self, number):
         """Its topic has too few replicas."""
@@ -179,10 +180,11 @@ class Group(Kafka):
 class NoGroup(Kafka):
     input_row = "kafka: {url: k, topic: t, resume: false}"
     is_durable = False
+    extra_repeats = math.inf  # each run reads the whole topic
     expire = recreate = restore = NO_HISTORY
 
     def input(self):
-        return self.config("consumer", {}, topic=self.name)
+        return self.config("consumer", {}, topic=self.name, resume=False)
 
 
 class ExactlyOnce(Kafka):

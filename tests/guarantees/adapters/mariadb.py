@@ -73,7 +73,7 @@ class Queue(Dialect, sql_tables.Queue):
 
 class Cursor(Dialect, sql_tables.Cursor):
     def input(self):
-        return self.table(cursor_column="id", cursor_id="c", single_writer=True)
+        return self.table(cursor_column="id", single_writer=True)
 
 
 class UpsertByMessage(Dialect, sql_tables.UpsertByMessage):
@@ -88,7 +88,7 @@ class CursorWithManyWriters(Dialect, sql_tables.Cursor):
     input_row = 'sqlx: {url: "mysql://m/d", table: t, cursor_column: id}'
 
     def input(self):
-        return self.table(cursor_column="id", cursor_id="c", cursor_delay_ms=50)
+        return self.table(cursor_column="id", cursor_delay="50ms")
 
 
 class Pooled(Dialect, sql_tables.Pooled):

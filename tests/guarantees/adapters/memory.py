@@ -18,6 +18,7 @@ class Channel(Local):
     expire = recreate = restore = NO_HISTORY
     oversize = ACCEPTS_ALL
     options = {}
+    output_options = {"ack": False}  # of the output under test
     client_state = "state"
 
     def create(self):
@@ -27,11 +28,11 @@ class Channel(Local):
         return {"memory": {"topic": self.name, "capacity": 2} | self.options}
 
     def output(self):
-        return self.input()
+        return {"memory": self.input()["memory"] | (self.output_options if self.cell.side == "output" else {})}
 
     def other_routes(self):
         if self.cell.side == "input":
-            return {"client": {"input": file(self.path, mode="group_subscribe", group_id="g"), "output": self.output(), "batch_size": 10}}
+            return {"client": {"input": file(self.path), "output": self.output(), "batch_size": 10}}
         return {"client": {"input": self.input(), "output": file(self.path)}}
 
     def write(self, payloads):
@@ -57,11 +58,8 @@ class Subscribers(Channel):
 class Acknowledged(Channel):
     input_row = None
     output_row = "memory: {topic: out}"
-    is_main = False
     is_durable = True
-
-    def output(self):
-        return {"memory": self.input()["memory"] | {"ack": True}}
+    output_options = {}
 
 
 class StreamBuffer(Channel):
@@ -74,7 +72,7 @@ class StreamBuffer(Channel):
         return {"stream_buffer": {"topic": self.name, "capacity": 20, "correlation_id": "a"}}
 
     def output(self):
-        return {"stream_buffer": {"topic": self.name, "capacity": 20}, "middlewares": [{"metadata": {"set": {"correlation_id": "a"}}}]}
+        return {"stream_buffer": {"topic": self.name, "capacity": 20}, "steps": [{"metadata": {"set": {"correlation_id": "a"}}}]}
 
 
 class Socket(Channel):
@@ -90,7 +88,7 @@ class Socket(Channel):
         if self.cell.fault.method == "disconnect_at":
             self.link = self.cell.enterContext(Link(f"{self.path}.link"))
             self.link.target = self.address
-            self.output = lambda: self.config(f"{self.path}.link")
+            self.output = lambda: self.config(f"{self.path}.link", **self.output_options)
         self.start_reader()
 
     def start_reader(self):
@@ -98,8 +96,8 @@ class Socket(Channel):
         self.reader = bridge.Running(self.cell.folder, ["run", routes, "--state-dir", self.client_state], summary=False)
         self.cell.addCleanup(self.reader.close)
 
-    def config(self, address):
-        return {"memory": {"topic": f"unix://{address}"} | self.options}
+    def config(self, address, **options):
+        return {"memory": {"topic": f"unix://{address}"} | options}
 
     def input(self):
         return self.config(self.address)
@@ -118,4 +116,4 @@ class AcknowledgedSocket(Socket):
     output_row = 'memory: {topic: "unix:///run/out.sock"}'
     is_durable = True
     accepts_when_full = False
-    options = {"ack": True}
+    output_options = {}

@@ -23,7 +23,7 @@ class Queue(Endpoint):
         self.number = self.server.define(self.name)
 
     def input(self):
-        return self.server.input(self.name, max_message_size=SIZE_LIMIT)
+        return self.server.input(self.name, max_message_bytes=SIZE_LIMIT)
 
     output = input
 
@@ -74,4 +74,4 @@ class SecondaryQueue(Queue):
         self.number = self.server.define(self.name, pams.SECONDARY)
 
     def input(self):
-        return self.server.input(self.name, queue_type="secondary", max_message_size=SIZE_LIMIT)
+        return self.server.input(self.name, queue_type="secondary", max_message_bytes=SIZE_LIMIT)

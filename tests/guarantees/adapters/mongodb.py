@@ -32,11 +32,14 @@ class Collection(Endpoint):
             self.name, validator={"$jsonSchema": {"properties": {"text": {"maxLength": 9999}}}}
         )
 
+    def config(self, **options):
+        return {"mongodb": {"url": self.server.url(), "database": "d", "collection": self.name} | self.login() | options}
+
     def input(self):
-        return self.server.output(self.name, **self.login(), **self.options)
+        return self.config(**self.options)
 
     def output(self):
-        return self.server.output(self.name, format="raw", **self.login())
+        return self.config()
 
     def write(self, payloads):
         self.collection.insert_many(json.loads(payload) for payload in payloads)
@@ -83,17 +86,16 @@ class Queue(Collection):
     long_faults = ("input_server_crash", "input_replaced_secret", "input_pause", "input_recreated_while_stopped")
     expire = NO_RETENTION
     restore = NO_POSITION
-    options = {"consume": "delete", "lease_seconds": 3}
+    options = {"consume": "delete", "lease": "3s"}
 
 
 class Capture(Collection):
     input_row = 'mongodb: {url: "mongodb://m", database: d, collection: c}'
     output_row = 'mongodb: {url: "mongodb://m", database: d, collection: c, key: id, on_duplicate: ignore}'
-    stops_at_gap = "on_history_lost|mqbridge checkpoint"
-    options = {"cursor_id": "c"}
+    stops_at_gap = "on_gap|mqbridge checkpoint"
 
     def output(self):
-        return self.server.output(self.name, format="raw", id_field="n", **self.login())
+        return self.config(key="n", on_duplicate="ignore")
 
     def expire(self):
         """Overrunning the oplog takes gigabytes, so a fail point gives the server's response to that."""
@@ -104,7 +106,7 @@ class CaptureNew(Collection):
     input_row = 'mongodb: {url: "mongodb://m", database: d, collection: c, start: latest, resume: false}'
     is_durable = False
     expire = recreate = restore = NO_HISTORY
-    options = {"consume": "capture_new"}
+    options = {"start": "latest", "resume": False}
 
 
 class Mirror(Collection):
@@ -113,4 +115,4 @@ class Mirror(Collection):
     apply_in_part = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
 
     def output(self):
-        return self.server.output(self.name, mirror=True, id_field="n", **self.login())
+        return self.config(mirror=True, key="n")

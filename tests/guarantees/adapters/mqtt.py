@@ -106,7 +106,7 @@ class CleanSession(Session):
     output_row = None
     is_main = is_durable = False
     expire = recreate = restore = NO_HISTORY
-    options = {"clean_session": True}
+    options = {"resume": False}
 
 
 class Version3(Session):
@@ -116,7 +116,7 @@ class Version3(Session):
 
     def output(self):
         """The protocol has no way to refuse a message, so the output must know the limit."""
-        return {"mqtt": super().output()["mqtt"] | {"envelope": False, "max_message_bytes": SIZE_LIMIT}}
+        return {"mqtt": super().output()["mqtt"] | {"max_message_bytes": SIZE_LIMIT}}
 
 
 class Qos0(Session):

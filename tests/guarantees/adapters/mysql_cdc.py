@@ -21,7 +21,7 @@ def serve(link):
 class Capture(mariadb.Dialect, sql_tables.Table):
     input_row = 'mysql_cdc: {url: "mysql://m/d"}'
     is_main = True
-    stops_at_gap = "on_history_lost"
+    stops_at_gap = "on_gap"
     extra_repeats = 50  # the position is saved every 100 ms, and the crash cells send 500 messages a second
 
     def input(self):

@@ -78,7 +78,7 @@ class JetStream(Nats):
         return self.client().jetstream(timeout=bridge.PATIENCE)
 
     def input(self):
-        return self.config(stream=self.name, ack_wait_ms=3000)
+        return self.config(stream=self.name, ack_wait="3s")
 
     def output(self):
         return self.config(stream=self.name)
@@ -148,7 +148,7 @@ class Core(Nats):
         self.run(self.connection.subscribe(self.name, cb=collect))
 
     def input(self):
-        return self.config(no_jetstream=True)
+        return self.config(jetstream=False)
 
     output = input
 

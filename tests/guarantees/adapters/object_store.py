@@ -26,7 +26,6 @@ class Bucket(Endpoint):
     output_row = 'object_store: {url: "s3://b"}'
     is_main = True
     stops_at_gap = "mqbridge checkpoint"
-    growth_options = {"on_change": "continue"}  # as in edition 2
     oversize = ACCEPTS_ALL
     expire = NotApplicable("keys are not consecutive, so no reader can see that an object has come and gone between two listings")
 
@@ -36,11 +35,10 @@ class Bucket(Endpoint):
 
     def output(self):
         url = f"{'https' if self.tls else 'http'}://127.0.0.1:{self.link.port}"
-        return self.server.output(self.name, format="raw", endpoint_url=url, secret_key=self.secret(), **self.tls)
+        return self.server.output(self.name, format="lines", endpoint_url=url, secret_key=self.secret(), **self.tls)
 
     def input(self):
-        options = self.growth_options if self.cell.fault.method == "grow" else {}
-        return {"object_store": self.output()["object_store"] | {"cursor_id": "c", "polling_interval_ms": 100} | options}
+        return {"object_store": self.output()["object_store"] | {"poll_interval": "100ms"}}
 
     def list_keys(self):
         listing = self.server.client("s3").list_objects_v2(Bucket="bucket", Prefix=self.name + "/")
@@ -96,7 +94,7 @@ class Whole(Bucket):
         return {"object_store": super().output()["object_store"] | {"format": "whole", "object_name": "${gen:uuid}"}}
 
     def input(self):
-        options = {"format": "whole", "delete": True, "unique_keys": True, "polling_interval_ms": 100}
+        options = {"format": "whole", "delete": True, "unique_keys": True, "poll_interval": "100ms"}
         return {"object_store": super().output()["object_store"] | options}
 
     def write(self, payloads):

@@ -31,7 +31,7 @@ class Index(Endpoint):
     output_row = 'elasticsearch: {url: "http://e", index: i, concurrency: 1}'
     is_main = True
     long_faults = ("output_server_crash", "output_refused_login")
-    options = {}
+    options = {"concurrency": 1}
     index = None  # a template in place of the name
 
     @property
@@ -73,7 +73,7 @@ class Mirror(Index):
     long_faults = ("output_crash",)
     stops_at_refusal = True
     apply_in_part = NotApplicable("a mirror stops at a refused change instead of storing a dead letter")
-    options = {"mirror": True, "id_field": "n"}
+    options = {"mirror": True, "key": "n", "concurrency": 1}
 
 
 class GeneratedIds(Index):

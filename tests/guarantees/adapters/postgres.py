@@ -85,14 +85,14 @@ class Unordered(Dialect, sql_tables.Table):
     holds_behind_failure = False
 
     def output(self):
-        return self.table(columns="auto", keep_order=False)
+        return self.table(keep_order=False)
 
 
 class BulkCopy(Dialect, sql_tables.Table):
     output_row = Queue.output_row
 
     def output(self):
-        return self.table(columns="auto", bulk_copy=True)
+        return self.table(bulk_copy=True)
 
 
 class Pooled(Dialect, sql_tables.Pooled):

@@ -13,7 +13,7 @@ serve = postgres.serve
 class Capture(postgres.Dialect, sql_tables.Table):
     input_row = 'postgres_cdc: {url: "postgres://p/d", publication: p}'
     is_main = True
-    stops_at_gap = "on_slot_lost|mqbridge checkpoint"
+    stops_at_gap = "on_gap|mqbridge checkpoint"
 
     def create(self):
         super().create()

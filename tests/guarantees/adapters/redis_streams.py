@@ -79,7 +79,7 @@ class List(Stream):
     expire = recreate = restore = NO_SEQUENCE
 
     def input(self):
-        return self.output(redelivery_timeout_ms=2000)
+        return self.output(redelivery_timeout="2s")
 
     def output(self, **options):
         return {"redis_list": {"url": self.server.url(), "list": self.name} | self.login() | options}

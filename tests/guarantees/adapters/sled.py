@@ -24,9 +24,9 @@ class Queue(Local):
         self.cell.command("run", routes, "--drain", "--state-dir", "client-state")
 
     def write(self, payloads):
-        self.copy(file(self.cell.write("written", "\n".join(payloads) + "\n")), self.output())
+        self.copy(file(self.cell.write("written", "\n".join(payloads) + "\n"), resume=False), self.output())
 
     def read(self):
         copy = self.cell.write("read", "")
-        self.copy({"sled": {"path": str(self.path), "read_from_start": True}}, file(copy))
+        self.copy({"sled": {"path": str(self.path)}}, file(copy))
         return complete_lines(copy)

@@ -104,9 +104,7 @@ class Client(Peer):
             websockets.broadcast(self.listener.websockets, payload)
 
     def output(self):
-        return {
-            "websocket": {"url": f"{'wss' if self.tls else 'ws'}://127.0.0.1:{self.link.port}", "bearer_token": self.secret()} | self.tls
-        }
+        return {"websocket": {"url": f"{'wss' if self.tls else 'ws'}://127.0.0.1:{self.link.port}", "token": self.secret()} | self.tls}
 
     def input(self):
         return {"websocket": self.output()["websocket"] | {"mode": "connect"}}

@@ -39,7 +39,7 @@ class Pipeline(peers.Sender):
         return True
 
     def config(self, **options):
-        return {"zeromq": {"url": f"tcp://127.0.0.1:{self.link.port}", "max_message_size": SIZE_LIMIT} | self.login() | options}
+        return {"zeromq": {"url": f"tcp://127.0.0.1:{self.link.port}", "max_message_bytes": SIZE_LIMIT} | self.login() | options}
 
     input = output = config
 
