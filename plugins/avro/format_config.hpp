@@ -34,7 +34,7 @@ struct format_config {
             option("infer_schema", &format_config::infer_schema)
                 .publisher_only()
                 .doc("Infers a schema for plain JSON that has no types, instead of rejecting it. `record_name`, `sanitize_names` and "
-                     "`connect_schema: false` turn it on. So do edition 2 and `copy`, if there are no `format_options`."),
+                     "`connect_schema: false` turn it on. It is also on if `file` or `object_store` has no `format_options`."),
             option("max_block_bytes", &format_config::max_block_bytes)
                 .by_default(256 << 20)
                 .size()

@@ -38,7 +38,8 @@ void require_counted_dollars(const layout& record) {
 
 void config::check(std::uint32_t) const {
     const bool is_reading = to == conversion::direction::to_json;
-    if (is_reading && ignore_unknown_keys) throw sdk::bad_config("ignore_unknown_keys: has no effect with `to: json`");
+    if (is_reading && on_unknown_field == unknown_field_policy::ignore)
+        throw sdk::bad_config("on_unknown_field: has no effect with `to: json`");
     if (!is_reading && pad_short_records) throw sdk::bad_config("pad_short_records: has no effect with `to: copybook`");
     if (!is_reading && padded_numbers) throw sdk::bad_config("padded_numbers: has no effect with `to: copybook`");
     if (!is_reading && source_types) throw sdk::bad_config("source_types: has no effect with `to: copybook`");

@@ -64,9 +64,11 @@ struct config : conversion::common_config, record_settings {
                 .by_default(false)
                 .doc("With `to: json`, fills a short record with spaces instead of rejecting it. Line sequential files omit trailing "
                      "spaces."),
-            option("ignore_unknown_keys", &config::ignore_unknown_keys)
-                .by_default(false)
-                .doc("With `to: copybook`, leaves out keys that are not in the copybook instead of rejecting the message."));
+            option("on_unknown_field", &config::on_unknown_field)
+                .by_default("reject")
+                .value("reject", unknown_field_policy::reject)
+                .value("ignore", unknown_field_policy::ignore)
+                .doc("With `to: copybook`, whether a key that is not in the copybook rejects the message or is left out."));
         return direction_option(name) + own_options + limit_options();
     }
 

@@ -65,15 +65,16 @@ void encoder::collect_members(const item& group, const sdk::json_value* object) 
     const auto& members = states_[group.index].members;
     for (const auto& [key, index] : members) states_[index].value = nullptr;
     if (!object) return;
+    const bool ignores_unknown = settings_.on_unknown_field == unknown_field_policy::ignore;
     for (const sdk::json_member& member : object->members) {
         const auto known = members.find(member.name);
         if (known != members.end())
             states_[known->second].value = &member.value;
-        else if (!settings_.ignore_unknown_keys)
+        else if (!ignores_unknown)
             throw sdk::rejected("the copybook has no field ", sdk::broker::quoted(member.name),
-                                " here; rename or remove the key, or set ignore_unknown_keys: true");
+                                " here; rename or remove the key, or set on_unknown_field: ignore");
     }
-    if (settings_.ignore_unknown_keys && !has_reported_keys_ && !object->members.empty()) report_ignored_keys(group, *object);
+    if (ignores_unknown && !has_reported_keys_ && !object->members.empty()) report_ignored_keys(group, *object);
 }
 
 void encoder::report_ignored_keys(const item& group, const sdk::json_value& object) {

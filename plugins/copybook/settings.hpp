@@ -10,6 +10,7 @@ inline constexpr std::size_t max_record_size = 16 << 20;
 enum class compiler { ibm, gnucobol };
 enum class float_format { hex, ieee };
 enum class table_storage { compact, padded };
+enum class unknown_field_policy { reject, ignore };
 
 struct variant_rule {
     std::string use;
@@ -44,7 +45,7 @@ struct record_settings {
     bool source_types = false;
     bool decimal_comma = false;
     bool pad_short_records = false;
-    bool ignore_unknown_keys = false;
+    unknown_field_policy on_unknown_field = unknown_field_policy::reject;
 };
 
 }  // namespace mqb::copybook

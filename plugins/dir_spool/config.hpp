@@ -16,7 +16,7 @@ struct config {
     fsync_mode fsync = fsync_mode::chunk;
     done_mode emit_done = done_mode::never;
     claim_mode claim = claim_mode::exclusive;
-    std::uint64_t poll_interval_ms = 100, max_record_bytes = 0;
+    std::uint64_t poll_interval_ms = 100, max_message_bytes = 0;
 
     static constexpr auto options() {
         return sdk::options(
@@ -105,14 +105,15 @@ struct config {
                 .consumer_only()
                 .uri_query()
                 .doc("Ends the input when the spool is empty and `done_file` exists."),
-            sdk::option("poll_interval_ms", &config::poll_interval_ms)
-                .by_default(100)
+            sdk::option("poll_interval", &config::poll_interval_ms)
+                .duration()
+                .by_default("100ms")
                 .at_least(1)
                 .at_most(3'600'000)
                 .consumer_only()
                 .uri_query()
                 .doc("How often an empty spool is polled."),
-            sdk::option("max_record_bytes", &config::max_record_bytes)
+            sdk::option("max_message_bytes", &config::max_message_bytes)
                 .by_default(100 << 20)
                 .size()
                 .at_least(1)

@@ -40,7 +40,7 @@ TEST_CASE("the defaults are those of the contract") {
     CHECK(c.poll_interval_ms == 100);
     CHECK_FALSE(c.source_metadata);
     CHECK(c.claim == mqb::dir_spool::claim_mode::exclusive);
-    CHECK(c.max_record_bytes == 100u << 20);
+    CHECK(c.max_message_bytes == 100u << 20);
 }
 
 TEST_CASE("every bad value has one text that names the option") {

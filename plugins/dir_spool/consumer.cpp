@@ -127,7 +127,7 @@ bool consumer::add(const sdk::receive_call& call, sdk::open_batch<given>& batch,
     }
     is_in_gap_ = false;
     if (chunk.error != 0) throw unreadable(payload, chunk.error);
-    const std::uint64_t size = std::min(chunk.size, config_.max_record_bytes);
+    const std::uint64_t size = std::min(chunk.size, config_.max_message_bytes);
     if (!batch->takes(call, size)) return false;
     int error = 0;
     sidecar says = reader_.read_sidecar_of(payload, error);
@@ -135,11 +135,11 @@ bool consumer::add(const sdk::receive_call& call, sdk::open_batch<given>& batch,
     const std::int64_t read = chunk_reader::read(chunk.payload, reinterpret_cast<char*>(batch->prepare(size)), size);
     if (read < 0) throw unreadable(payload, errno);
 
-    const bool is_whole = chunk.size <= config_.max_record_bytes;
+    const bool is_whole = chunk.size <= config_.max_message_bytes;
     std::string refused;
     if (!is_whole)
-        refused = sdk::join("spool '", config_.path, "': chunk ", payload, " has ", chunk.size, " bytes, more than max_record_bytes (",
-                            config_.max_record_bytes, "); this message holds the first ", size,
+        refused = sdk::join("spool '", config_.path, "': chunk ", payload, " has ", chunk.size, " bytes, more than max_message_bytes (",
+                            config_.max_message_bytes, "); this message holds the first ", size,
                             " bytes, and the chunk is kept in the spool with the suffix .", refused_extension);
     else if (!says.why_broken.empty())
         refused = sdk::join("spool '", config_.path, "': the sidecar of chunk ", payload, " is malformed: ", says.why_broken);

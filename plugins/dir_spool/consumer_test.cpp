@@ -96,7 +96,7 @@ TEST_CASE("what is given back for later is waited for, also in a drain") {
 
 TEST_CASE("a receive waits for what comes, and can be cancelled") {
     const scratch dir;
-    reader r(dir.config(R"("poll_interval_ms":5)"));
+    reader r(dir.config(R"("poll_interval":5)"));
     auto waits = r.start_receive(10);
     dir.write("x", "");
     fs::rename(dir / "x", dir / "1.bin");
@@ -115,7 +115,7 @@ TEST_CASE("without drain_on_read nothing is deleted, every start reads everythin
     const scratch dir;
     dir.write("10.bin", "10");
     dir.write("11.bin", "11");
-    const std::string keeps = dir.config(R"("drain_on_read":false,"poll_interval_ms":5)");
+    const std::string keeps = dir.config(R"("drain_on_read":false,"poll_interval":5)");
     {
         reader r(keeps), second(keeps), drainer(dir.config());  // no claim is needed to look
         CHECK(r.drain() == texts{"10", "11"});
@@ -140,7 +140,7 @@ TEST_CASE("with stop_on_done the input ends when the marker is there and everyth
     const scratch dir;
     dir.write("1.bin", "1");
     dir.write("DONE", "");
-    reader r(dir.config(R"("stop_on_done":true,"poll_interval_ms":5)"));
+    reader r(dir.config(R"("stop_on_done":true,"poll_interval":5)"));
     auto call = r.receive(10);
     CHECK(call->payload(0) == "1");
     auto waits = r.start_receive(10);
@@ -155,7 +155,7 @@ TEST_CASE("with stop_on_done the input ends when the marker is there and everyth
 
     const scratch tailed;
     tailed.write("DONE", "");
-    reader tail(tailed.config(R"("poll_interval_ms":5)"));
+    reader tail(tailed.config(R"("poll_interval":5)"));
     auto pending = tail.start_receive(10);
     CHECK(pending->wait(100ms) == status::pending);
     tail.cancel(pending->id());
@@ -201,12 +201,12 @@ TEST_CASE("a chunk with a broken sidecar is refused with its name and its bytes,
     CHECK(dir.chunks().empty());
 }
 
-TEST_CASE("a chunk beyond max_record_bytes is refused with its beginning, and the whole of it stays") {
+TEST_CASE("a chunk beyond max_message_bytes is refused with its beginning, and the whole of it stays") {
     const scratch dir;
     dir.write("1.bin", "12345");
     dir.write("2.bin", "123456");
     dir.write("2.json", sidecar_7);
-    reader r(dir.config(R"("max_record_bytes":5)"));
+    reader r(dir.config(R"("max_message_bytes":5)"));
     auto call = r.get();
     REQUIRE(call->size() == 2);
     CHECK(call->payload(0) == "12345");
@@ -215,7 +215,7 @@ TEST_CASE("a chunk beyond max_record_bytes is refused with its beginning, and th
     CHECK(
         metadata_of(call->message(1))
             .starts_with("mqb.error=spool '" + dir.spool() +
-                         "': chunk 2.bin has 6 bytes, more than max_record_bytes (5); this message holds the first 5 bytes, and the chunk "
+                         "': chunk 2.bin has 6 bytes, more than max_message_bytes (5); this message holds the first 5 bytes, and the chunk "
                          "is kept in the spool with the suffix .refused;"));
     r.settle_all(*call);
     r.free_batch(*call);
@@ -236,7 +236,7 @@ TEST_CASE("a chunk with the longest name that there is is read and refused as al
     const std::string stem(255 - 4, 'x'), cut(255 - 8, 'x'), cut_more(255 - 10, 'x');
     for (const std::string& shard : {std::string{}, std::string("00/")}) {
         const scratch dir;
-        reader r(dir.config(R"("max_record_bytes":5,"shard_width":2,"shard_depth":)" + std::string(shard.empty() ? "0" : "1")));
+        reader r(dir.config(R"("max_message_bytes":5,"shard_width":2,"shard_depth":)" + std::string(shard.empty() ? "0" : "1")));
         for (const char* payload : {"the first", "the other"}) {
             dir.write(shard + stem + ".bin", payload);
             CHECK(r.drain() == texts{std::string(payload).substr(0, 5)});

@@ -23,7 +23,7 @@ TEST_CASE("a chunk that has come under the name of one that is out stays until i
         put("0", "old 0", old_sidecar);
         put("1", "old 1", old_sidecar);
         put("2", "old 2", old_sidecar);
-        reader slow(dir.config(R"("claim":"off","max_record_bytes":)" + std::string(is_whole ? "100" : "3")));
+        reader slow(dir.config(R"("claim":"off","max_message_bytes":)" + std::string(is_whole ? "100" : "3")));
         auto call = slow.get();
         REQUIRE(call->size() == 3);
         // The other consumer empties the spool, and a new producer begins at 0 again.

@@ -15,10 +15,10 @@ namespace {
 
 // The group's name becomes part of a file's name.
 void check_group(const config& c) {
-    if (!c.group_id || c.group_id->empty()) throw sdk::bad_config("mode: group_subscribe needs a `group_id`");
-    if (c.group_id->find_first_of(std::string_view("/\0", 2)) != std::string::npos || c.group_id->size() > 128)
-        throw sdk::bad_config("group_id: a name of at most 128 bytes without \"/\" was expected, not \"", *c.group_id, '"');
-    if (c.path == standard_input) throw sdk::bad_config("path: /dev/stdin has no position that could be saved; `mode: consume` reads it");
+    if (!c.group || c.group->empty()) throw sdk::bad_config("resume: true needs a `group`");
+    if (c.group->find_first_of(std::string_view("/\0", 2)) != std::string::npos || c.group->size() > 128)
+        throw sdk::bad_config("group: a name of at most 128 bytes without \"/\" was expected, not \"", *c.group, '"');
+    if (c.path == standard_input) throw sdk::bad_config("path: /dev/stdin has no position that could be saved; `resume: false` reads it");
 }
 
 void check_rolling(const config& c) {
@@ -44,12 +44,11 @@ void check_parts(const config& c) {
 void check_delete(const config& c) {
     if (c.record_start || c.keep_empty_lines)
         throw sdk::bad_config(c.record_start ? "record_start" : "keep_empty_lines",
-                              ": cannot be combined with `delete`; use `mode: group_subscribe`");
+                              ": cannot be combined with `delete`; use `resume: true`");
     if (c.header_bytes + c.footer_bytes > 0) throw sdk::bad_config("delete: cannot be combined with `header_bytes` or `footer_bytes`");
     if (c.path == standard_input) throw sdk::bad_config("delete: records cannot be deleted from /dev/stdin");
-    if (c.is_group()) throw sdk::bad_config("delete: a group saves its position; records are deleted with `mode: consume` or `subscribe`");
-    if (c.mode == read_mode::subscribe && is_table(c.format))
-        throw sdk::bad_config("delete: cannot be combined with `mode: subscribe` for CSV files");
+    if (c.is_group()) throw sdk::bad_config("delete: a group saves its position; records are deleted only with `resume: false`");
+    if (c.is_subscriber() && is_table(c.format)) throw sdk::bad_config("delete: cannot be combined with `mode: subscribe` for CSV files");
 }
 
 // An array has a beginning and an end, so it cannot be entered in the middle or continued in another file.
@@ -58,7 +57,7 @@ void check_array(const config& c, std::uint32_t side) {
         if (is_set) throw sdk::bad_config(option, ": cannot be combined with `format: json_array`; use `format: jsonl`");
     };
     if (side == MQB_SIDE_CONSUMER) {
-        refuse(c.mode == read_mode::subscribe, "mode: subscribe");
+        refuse(c.is_subscriber(), "mode: subscribe");
         refuse(c.read_from_tail, "read_from_tail");
         refuse(c.remove && !c.removes_files(), "delete");
     } else {
@@ -71,7 +70,7 @@ void check_array(const config& c, std::uint32_t side) {
 void check_plugin_format(const config& settings, std::uint32_t side) {
     const std::string conflict = sdk::join(": cannot be combined with `format: ", settings.format.name(), "`; ");
     if (settings.remove && !settings.removes_files())
-        throw sdk::bad_config("delete", conflict, "use `mode: group_subscribe` to read each record once, or a pattern to delete files");
+        throw sdk::bad_config("delete", conflict, "use `resume: true` to read each record once, or a pattern to delete files");
     if (side == MQB_SIDE_PUBLISHER && settings.encryption)
         throw sdk::bad_config("encryption", conflict, "use an `object_store` output, which encrypts whole files");
     if (settings.is_parts() && settings.rolling.keep > 0)
@@ -102,7 +101,7 @@ void check_inbox(const config& settings) {
     const std::string_view option = settings.remove ? "delete" : "move_to";
     if (settings.remove && settings.move_to) throw sdk::bad_config("move_to: cannot be combined with `delete`; remove one of them");
     if (settings.path == standard_input) throw sdk::bad_config(option, ": does not apply to standard input; remove it");
-    if (settings.mode != read_mode::consume || settings.start == "latest")
+    if (!settings.starts_over() || settings.start == "latest")
         throw sdk::bad_config(option,
                               ": reads every file that is left, so it needs no position; remove `resume`, `group`, `mode` and `start`");
     if (settings.move_to) check_archive(*settings.move_to, settings.path);
@@ -112,8 +111,7 @@ void check_selection(const config& settings) {
     if (!is_pattern(settings.path) && (!settings.exclude.empty() || settings.format_by_name))
         throw sdk::bad_config(settings.format_by_name ? "format_by_name" : "exclude", ": needs a `path` with a pattern or a final `/`");
     const std::string enclosed = sdk::join('/', settings.path, '/');
-    const bool is_recursive = settings.format.is_plugin() || settings.recursive.value_or(false);
-    if (is_recursive && enclosed.find("/**/") != enclosed.rfind("/**/")) throw sdk::bad_config("path: use `**` only once");
+    if (enclosed.find("/**/") != enclosed.rfind("/**/")) throw sdk::bad_config("path: use `**` only once");
 }
 
 // The other options must suit every format that a name can select.
@@ -126,7 +124,7 @@ void check_named_formats(config settings) {
 }
 
 void check_start(const config& settings) {
-    const bool skips_existing = settings.mode == read_mode::subscribe || settings.read_from_tail;
+    const bool skips_existing = settings.is_subscriber() || settings.read_from_tail;
     if (settings.start == "earliest" && skips_existing)
         throw sdk::bad_config("start: earliest contradicts `mode: subscribe` and `read_from_tail`; remove one of them");
     if (settings.start != "latest") return;
@@ -148,11 +146,12 @@ void check_tokens(const config& c, std::uint32_t side) {
 
 config normalized(config chosen, std::uint32_t side) {
     if (chosen.path == "-") chosen.path = side == MQB_SIDE_CONSUMER ? standard_input : standard_output;
+    if (side == MQB_SIDE_CONSUMER && chosen.max_message_bytes) chosen.max_record_bytes = *chosen.max_message_bytes;
     if (chosen.start != "latest") return chosen;
     if (chosen.is_group())
         chosen.read_from_tail = true;
     else
-        chosen.mode = read_mode::subscribe;
+        chosen.mode = "subscribe";
     return chosen;
 }
 
@@ -161,10 +160,11 @@ void config::check(std::uint32_t side) const {
     if (path.has_tokens()) check_tokens(*this, side);
     if (side == MQB_SIDE_CONSUMER) check_selection(*this);
     if (format_by_name) return check_named_formats(*this);
-    check_format(side);
+    if (side == MQB_SIDE_CONSUMER && max_message_bytes == 0U) throw sdk::bad_config("max_message_bytes: must be at least 1");
+    normalized(*this, side).check_format(side);
     if (removes_files()) check_inbox(*this);
     check_start(*this);
-    if (keep_empty_lines && format != record_format::raw) throw sdk::bad_config("keep_empty_lines: needs `format: raw`");
+    if (keep_empty_lines && format != record_format::raw) throw sdk::bad_config("keep_empty_lines: needs `format: lines`");
     if (keep_empty_lines && has_text_framing())
         throw sdk::bad_config("keep_empty_lines: cannot be combined with `record_start` or a delimiter of several bytes");
     if (format == record_format::json_array) check_array(*this, side);
@@ -172,7 +172,7 @@ void config::check(std::uint32_t side) const {
     if (is_whole())
         check_whole_files(*this);
     else if (stable_for_ms && !removes_files())
-        throw sdk::bad_config("stable_for_ms: needs `format: whole`, `move_to`, or `delete` with a pattern");
+        throw sdk::bad_config("stable_for: needs `format: whole`, `move_to`, or `delete` with a pattern");
     else if (format.is_plugin())
         check_plugin_format(*this, side);
     if (side == MQB_SIDE_CONSUMER && !format.is_plugin() && !removes_files() && !is_pattern(path)) check_single_file();
@@ -181,8 +181,8 @@ void config::check(std::uint32_t side) const {
         check_rolling(*this);
         check_parts(*this);
     }
-    if (path == standard_input && side == MQB_SIDE_CONSUMER && mode == read_mode::subscribe)
-        throw sdk::bad_config("path: /dev/stdin cannot be read from its end; `mode: consume` reads it");
+    if (path == standard_input && side == MQB_SIDE_CONSUMER && is_subscriber())
+        throw sdk::bad_config("path: /dev/stdin cannot be read from its end; remove `mode`");
     if (path == standard_input && side == MQB_SIDE_PUBLISHER) throw sdk::bad_config("path: /dev/stdin cannot be written");
     const std::string_view folder(path.data(), path.ends_with('/') && is_parts() ? path.size() - 1 : path.size());
     if (side == MQB_SIDE_PUBLISHER && is_pattern(folder))
@@ -191,9 +191,9 @@ void config::check(std::uint32_t side) const {
 }
 
 void config::check_single_file() const {
-    if (!packed().is_plain() && (mode != read_mode::consume || remove))
+    if (!packed().is_plain() && (!starts_over() || remove))
         throw sdk::bad_config(encryption ? "encryption" : "compression",
-                              ": a compressed or encrypted input requires `mode: consume` without `delete`, unless `path` is a pattern; "
+                              ": a compressed or encrypted input requires `resume: false` without `delete`, unless `path` is a pattern; "
                               "use one such as `in/*.gz`, or `move_to`");
     if (remove) check_delete(*this);
 }
@@ -215,17 +215,15 @@ void config::choose_format(std::string_view file) { format = format_of_name(file
 
 // Runs of `copy` share one instance directory, so the name there includes the path.
 std::string config::position_file(bool of_pattern) const {
-    const std::string name = sdk::join('.', *group_id, of_pattern ? ".offsets" : ".offset");
+    const std::string name = sdk::join('.', *group, of_pattern ? ".offsets" : ".offset");
     if (checkpoint_directory.empty()) return of_pattern ? sdk::join(pattern_folder(path), '/', name) : sdk::join(path, name);
     return sdk::join(checkpoint_directory, '/', checksum(std::filesystem::absolute(path.c_str()).lexically_normal().string()), name);
 }
 
-std::vector<std::string> config::warnings(std::uint32_t side) const {
+std::vector<std::string> config::warnings() const {
     std::vector<std::string> all = format_by_name ? std::vector<std::string>{} : format_warnings();
     if (format.is_plugin() && (max_open_files != config{}.max_open_files || fsync_interval_ms != config{}.fsync_interval_ms))
-        all.push_back(sdk::join("`max_open_files` and `fsync_interval_ms` are ignored with `format: ", format.name(), '`'));
-    if (side == MQB_SIDE_CONSUMER && !format.is_plugin() && !recursive.has_value() && path.find("**/") != std::string::npos)
-        all.emplace_back("`**` matches only one directory in a built-in format; set `recursive: true` to match any number");
+        all.push_back(sdk::join("`max_open_files` and `fsync_interval` are ignored with `format: ", format.name(), '`'));
     return all;
 }
 

@@ -8,7 +8,6 @@
 
 namespace mqb::file {
 
-enum class read_mode { consume, subscribe, group_subscribe };
 enum class fsync_mode { by_input, off, batch, periodic };
 
 // The block `rolling`.
@@ -43,14 +42,14 @@ struct record_boundaries {
 struct config : format_options {
     sdk::path_template path;  // with tokens: of the file that each message names
     std::string name_by;
-    read_mode mode = read_mode::consume;
+    std::string mode;  // `subscribe`, or empty
     fsync_mode fsync = fsync_mode::off;
     rolling_config rolling;
-    std::optional<std::string> group_id, start, move_to;
-    std::optional<bool> idempotency, recursive;
+    std::optional<std::string> group, start, move_to;
+    std::optional<bool> idempotency, accept_pipe_loss;
     std::optional<std::uint64_t> max_message_bytes;
     std::optional<std::uint32_t> stable_for_ms;
-    bool remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false;
+    bool resume = false, remove = false, read_from_tail = false, source_metadata = false, checkpoints_in_state = false;
     bool detect_replacement = false, format_by_name = false;
     std::vector<std::string> exclude;
     std::string on_delete;
@@ -68,16 +67,14 @@ struct config : format_options {
                 .exclusive_path()
                 .address("path")
                 .warns(R"([{"one_process":true,"sides":["consumer"],"with":{"delete":"true"},)"
-                       R"("text":"each process would delete records that the other has not read. Use group_subscribe without delete"}])")
+                       R"("text":"each process would delete records that the other has not read. Use resume: true without delete"}])")
                 .doc("The path of the file, or `-` for standard input or output. On an input, it can be a pattern with `*`, `?` or `[…]`, "
                      "or a directory that ends in `/`. On an output, it can be a template, such as `out/${metadata:country}.jsonl`."),
             sdk::option("format", &config::format)
-                .by_default("normal")
                 .uri_query()
-                .doc("The record format: `csv`, `tsv`, `jsonl` (one JSON value per line), `json_array`, `raw` (one payload per line), "
-                     "`fixed` or `rdw` (binary records with a fixed length or a length prefix), "
-                     "`whole` (each file is one message), "
-                     "an envelope with id and metadata (`normal`, `json`, `text`), or the name of a format plugin, such as `parquet`."),
+                .doc("The record format: `lines`, `jsonl`, `json_array`, `csv`, `tsv`, `envelope` (with id and metadata), `fixed`, `rdw`, "
+                     "`whole` (one message for each file), or a plugin such as `parquet`. Without this option, the extension of `path` "
+                     "selects it, and `.log`, `.txt` and the standard streams use `lines`."),
             sdk::option("format_by_name", &config::format_by_name)
                 .by_default(false)
                 .consumer_only()
@@ -87,70 +84,58 @@ struct config : format_options {
                 .uri_query()
                 .doc("Files that the input skips although `path` matches them, as patterns such as `*.gz` or `old/*`."),
             plugin_option(), source_types_option(),
-            sdk::option("mode", &config::mode)
-                .by_default("consume")
-                .value("consume", read_mode::consume)
-                .value("subscribe", read_mode::subscribe)
-                .value("group_subscribe", read_mode::group_subscribe)
-                .warns(
-                    R"([{"stamps":true,"needs":true,"sides":["consumer"],)"
-                    R"("text":"the mode consume or group_subscribe, and no standard input, record_start, delete, move_to, plugin format or resumed compressed file"},)"
-                    R"({"stamps":true,"rereads":true,"text":"mode: group_subscribe"},)"
-                    R"({"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
+            sdk::option("resume", &config::resume)
+                .warns(R"([{"stamps":true,"needs":true,"sides":["consumer"],"text":"no mode: subscribe, standard input, record_start, )"
+                       R"(delete, move_to, plugin format or resumed compressed file"},)"
+                       R"({"stamps":true,"rereads":true,"text":"resume: true"}])")
                 .consumer_only()
                 .uri_query()
-                .doc("Where reading starts. `consume` starts at the beginning on every run, `subscribe` at the end, and `group_subscribe` "
-                     "at the saved position of `group_id`."),
+                .doc("Whether the input saves its position, and continues there after a restart. Without this option, it does so except "
+                     "for standard input and for compressed or encrypted files."),
+            sdk::option("mode", &config::mode)
+                .value("subscribe")
+                .warns(R"([{"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
+                .consumer_only()
+                .uri_query()
+                .doc("With `subscribe`, each run starts at the end of the file, and the input saves no position."),
             sdk::option("start", &config::start)
                 .value("earliest")
                 .value("latest")
                 .consumer_only()
                 .uri_query()
                 .doc("Where reading starts if no position is saved: at the beginning, which is the default, or at the end."),
-            sdk::option("recursive", &config::recursive)
-                .consumer_only()
-                .uri_query()
-                .doc("Makes `**` in a pattern match any number of directories instead of one. With a format plugin such as `parquet`, it "
-                     "always does."),
             sdk::option("record_bytes", &config::record_bytes)
                 .size()
                 .at_least(1)
                 .uri_query()
                 .doc("The length of each record with `format: fixed`."),
-            sdk::option("length_includes_rdw", &config::length_includes_rdw)
-                .by_default(true)
-                .uri_query()
-                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to false "
-                     "for files of GnuCOBOL."),
             sdk::option("delimiter", &config::delimiter)
                 .uri_query()
-                .doc("The bytes that end a record, as text or as hex after `0x`. Only `format: raw` allows several bytes. If unset, it is "
-                     "a line feed, and inputs in other formats also detect CR line endings."),
+                .doc(
+                    "The bytes that end a record, as text or as hex after `0x`. Only `format: lines` allows several bytes. If unset, it is "
+                    "a line feed, and inputs in other formats also detect CR line endings."),
             record_timeout_option().uri_query(),
             sdk::option("keep_empty_lines", &config::keep_empty_lines)
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Delivers an empty line as a message instead of skipping it. It requires `format: raw`."),
+                .doc("Delivers an empty line as a message instead of skipping it. It requires `format: lines`."),
             sdk::option("encoding", &config::encoding)
                 .consumer_only()
                 .uri_query()
                 .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as `windows-1251`, "
                      "`shift_jis` or `ibm037`. If unset, it is UTF-8, and CSV cells that are not valid UTF-8 are "
                      "read as Windows-1252."),
-            sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."),
-            sdk::option("max_record_bytes", &config::max_record_bytes)
-                .by_default(100 << 20)
-                .size()
-                .at_least(1)
-                .consumer_only()
-                .uri_query()
-                .doc("The maximum size of a record. A longer one is rejected, and reading continues after it."),
+            sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."), unknown_field_option().uri_query(),
             sdk::option("max_message_bytes", &config::max_message_bytes)
                 .size()
-                .publisher_only()
                 .uri_query()
-                .doc("The maximum size of a payload; a longer one is rejected. If unset, there is no limit."),
+                .doc("The maximum size of a record that an input reads, or of a payload that an output writes. A longer one is rejected, "
+                     "and the next one is handled as usual. An output has no limit unless this is set."),
+            sdk::option("accept_pipe_loss", &config::accept_pipe_loss)
+                .uri_query()
+                .doc("Allows standard input or output in a route that requires at-least-once delivery or more, although a pipe can lose "
+                     "messages."),
             sdk::option("fsync", &config::fsync)
                 .by_default("auto")
                 .value("auto", fsync_mode::by_input)
@@ -160,10 +145,11 @@ struct config : format_options {
                 .publisher_only()
                 .uri_query()
                 .doc("When written data is flushed to disk, which protects it from a power failure. `batch` flushes before messages are "
-                     "acknowledged, `periodic` flushes within `fsync_interval_ms`, and `off` leaves it to the kernel. `auto` means "
+                     "acknowledged, `periodic` flushes within `fsync_interval`, and `off` leaves it to the kernel. `auto` means "
                      "`periodic` if the route's input keeps its position and `path` is not a template, and otherwise `off`."),
-            sdk::option("fsync_interval_ms", &config::fsync_interval_ms)
-                .by_default(1000)
+            sdk::option("fsync_interval", &config::fsync_interval_ms)
+                .duration()
+                .by_default("1s")
                 .at_least(1)
                 .publisher_only()
                 .uri_query()
@@ -196,16 +182,18 @@ struct config : format_options {
                 .uri_query()
                 .doc("With `format: whole`, whether a tombstone or a captured delete removes its file or is skipped. If unset, it is "
                      "written like any message, with a warning."),
-            sdk::option("stable_for_ms", &config::stable_for_ms)
+            sdk::option("stable_for", &config::stable_for_ms)
+                .duration()
                 .consumer_only()
                 .uri_query()
                 .doc("How long a file must stay unchanged before the input takes it as complete and reads it. It applies with `move_to`, "
                      "with `format: whole`, and with `delete` on a pattern. The default is one second."),
-            sdk::option("group_id", &config::group_id)
+            sdk::option("group", &config::group)
+                .alias("group_id")
                 .consumer_only()
                 .uri_query()
                 .warns(R"([{"local_state":true,"text":"the position is saved in a file"}])")
-                .doc("The name under which `mode: group_subscribe` saves its position."),
+                .doc("The name under which the input saves its position. Only one input at a time may use it."),
             sdk::option("position_in_state_dir", &config::checkpoints_in_state)
                 .by_default(false)
                 .consumer_only()
@@ -240,9 +228,9 @@ struct config : format_options {
                 .value("auto")
                 .uri_query()
                 .by_default_in_uri("auto")
-                .doc("The compression of the file. `auto` chooses it by the extension `.gz`, `.lz4` or `.zst`, which `.enc` may follow. If "
-                     "unset, an output uses none, except in a format that compresses itself, such as `parquet`. Only such a format accepts "
-                     "`snappy` and `brotli`. If it is unset or `auto`, an input recognizes each compressed file by its first bytes."),
+                .doc("The compression of the file. By default or with `auto`, the extension `.gz`, `.lz4` or `.zst` selects it, which "
+                     "`.enc` may follow, and an input also recognizes each compressed file by its first bytes. Only a format that "
+                     "compresses itself, such as `parquet`, accepts `snappy` and `brotli`."),
             sdk::option("encryption", &config::encryption)
                 .doc("Encrypts the file on an output, and decrypts it on an input. Each batch is encrypted after it is compressed."),
             sdk::option("name_by", &config::name_by)
@@ -277,7 +265,7 @@ struct config : format_options {
     // The file that holds the position of a group, or its journal for a pattern.
     std::string position_file(bool of_pattern = false) const;
     // Options that have no effect, and likely mistakes.
-    std::vector<std::string> warnings(std::uint32_t side) const;
+    std::vector<std::string> warnings() const;
     const std::string& path_text() const noexcept { return path; }
     bool rolls() const { return rolling.max_bytes || rolling.every; }
     packing packed() const { return packing_of(path); }
@@ -291,10 +279,14 @@ struct config : format_options {
     std::string relative_name(const std::string& file) const;
     // With format_by_name: sets `format` for this file. Throws undecodable.
     void choose_format(std::string_view file);
-    bool is_group() const { return mode == read_mode::group_subscribe; }
+    bool is_group() const noexcept { return resume; }
+    bool is_subscriber() const noexcept { return !mode.empty(); }
+    // Whether each run starts at the first record that the file still has.
+    bool starts_over() const noexcept { return !resume && !is_subscriber(); }
 };
 
-// Replaces the path "-" with the standard stream of the side, and applies `start` to `mode` and `read_from_tail`.
+// Replaces the path "-" with the standard stream of the side, applies `start` to `mode` and `read_from_tail`, and passes
+// the size limit of an input to the format.
 config normalized(config chosen, std::uint32_t side);
 
 inline constexpr std::string_view standard_input = "/dev/stdin";

@@ -26,7 +26,7 @@ std::string refused(std::string_view json, std::uint32_t side = MQB_SIDE_CONSUME
 TEST_CASE("only the path is needed") {
     const config c = read(R"({"path":"in"})");
     CHECK(c.path == "in");
-    CHECK(c.format == record_format::normal);
+    CHECK(c.format == record_format::envelope);
     CHECK(c.delimiter_byte() == '\n');
     CHECK(c.max_record_bytes == 104857600);
     CHECK(c.fsync == fsync_mode::by_input);
@@ -36,23 +36,32 @@ TEST_CASE("only the path is needed") {
     CHECK(refused(R"({"path":"in","delet":true})") == "delet: unknown key");
 }
 
-TEST_CASE("formats have two names each") {
-    CHECK(read(R"({"path":"a","format":"envelope"})").format == record_format::normal);
-    CHECK(read(R"({"path":"a","format":"envelope_json"})").format == record_format::json);
-    CHECK(read(R"({"path":"a","format":"envelope_text"})").format == record_format::text);
+TEST_CASE("the names of formats select their kind, and those in state files never change") {
+    const auto stored_name = [](const std::string& name) {
+        return std::string(read(R"({"path":"a","format":")" + name + "\"}").format.stored_name());
+    };
+    CHECK(stored_name("envelope") == "normal");
+    CHECK(stored_name("envelope_json") == "json");
+    CHECK(stored_name("envelope_text") == "text");
+    CHECK(stored_name("lines") == "raw");
+    CHECK(stored_name("payload") == "payload");
+    CHECK(stored_name("csv") == "csv");
+    CHECK(read(R"({"path":"a","format":"envelope"})").format == record_format::envelope);
+    CHECK(read(R"({"path":"a","format":"envelope_json"})").format == record_format::envelope_json);
+    CHECK(read(R"({"path":"a","format":"envelope_text"})").format == record_format::envelope_text);
     CHECK(read(R"({"path":"a","format":"payload"})").format == record_format::raw);
 }
 
 TEST_CASE("a delimiter is one byte or hex") {
     CHECK(read(R"({"path":"a","delimiter":"0x00"})").delimiter_byte() == '\0');
     CHECK(read(R"({"path":"a","delimiter":"0x1E"})").delimiter_byte() == '\x1e');
-    CHECK(read(R"({"path":"a","format":"raw","delimiter":";"})").delimiter_byte() == ';');
+    CHECK(read(R"({"path":"a","format":"lines","delimiter":";"})").delimiter_byte() == ';');
     CHECK(read(R"({"path":"a","delimiter":"|"})").delimiter_byte() == '|');
     for (const char* bad : {"", "ab", "0x", "0xzz", "\\\\n", "\xc3\xa9"}) {
         CAPTURE(bad);
         CHECK(refused(std::string(R"({"path":"a","delimiter":")") + bad + "\"}").starts_with("delimiter: "));
     }
-    CHECK(refused(R"({"path":"a","format":"json","delimiter":"x"})") == "delimiter: \"x\" may be part of a JSON record itself");
+    CHECK(refused(R"({"path":"a","format":"envelope_json","delimiter":"x"})") == "delimiter: \"x\" may be part of a JSON record itself");
 }
 
 TEST_CASE("the csv block becomes a dialect") {
@@ -136,15 +145,15 @@ TEST_CASE("standard input is read, standard output written") {
     CHECK(normalized(read(R"({"path":"-"})"), MQB_SIDE_CONSUMER).path == "/dev/stdin");
     CHECK(normalized(read(R"({"path":"-"})", MQB_SIDE_PUBLISHER), MQB_SIDE_PUBLISHER).path == "/dev/stdout");
     CHECK(normalized(read(R"({"path":"./-"})"), MQB_SIDE_CONSUMER).path == "./-");
-    CHECK(refused(R"({"path":"-","mode":"group_subscribe","group_id":"g"})").starts_with("path: /dev/stdin has no position"));
+    CHECK(refused(R"({"path":"-","resume":true,"group":"g"})").starts_with("path: /dev/stdin has no position"));
     CHECK(refused(R"({"path":"-","rolling":{"max_bytes":1}})", MQB_SIDE_PUBLISHER).starts_with("rolling: /dev/stdout "));
 }
 
 TEST_CASE("every option of the contract is known") {
     const std::string_view schema = mqb::sdk::schema_of<config>();
     for (const char* key :
-         {"path",        "format",     "mode",    "delete",      "group_id",        "read_from_tail", "delimiter",         "csv",
-          "compression", "encryption", "name_by", "idempotency", "source_metadata", "fsync",          "fsync_interval_ms", "separator",
+         {"path",        "format",     "mode",    "delete",      "group",           "read_from_tail", "delimiter",      "csv",
+          "compression", "encryption", "name_by", "idempotency", "source_metadata", "fsync",          "fsync_interval", "separator",
           "quote",       "header",     "columns", "nested",      "on_mismatch"})
         CHECK(schema.find('"' + std::string(key) + "\":{") != std::string_view::npos);
 }

@@ -54,11 +54,11 @@ TEST_CASE("what is wrong with a key is said without the key") {
 TEST_CASE("a packed input is read from its beginning only") {
     const std::string block = R"({"key":")" + std::string(key_a) + "\"}";
     const std::string only =
-        ": a compressed or encrypted input requires `mode: consume` without `delete`, unless `path` is a pattern; "
+        ": a compressed or encrypted input requires `resume: false` without `delete`, unless `path` is a pattern; "
         "use one such as `in/*.gz`, or `move_to`";
-    CHECK(refused(block, MQB_SIDE_CONSUMER, R"(,"mode":"group_subscribe","group_id":"g")") == "encryption" + only);
-    CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"mode":"group_subscribe","group_id":"g","compression":"gzip")") == "compression" + only);
-    CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"mode":"group_subscribe","group_id":"g","compression":"auto")") == "");
+    CHECK(refused(block, MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g")") == "encryption" + only);
+    CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g","compression":"gzip")") == "compression" + only);
+    CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g","compression":"auto")") == "");
     CHECK(refused(block, MQB_SIDE_PUBLISHER) == "");
 }
 

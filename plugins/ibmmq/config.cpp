@@ -108,6 +108,14 @@ int config::report_options() const {
 }
 
 void config::check(std::uint32_t side) const {
+    if (!queue.is_set() && !topic) throw sdk::bad_config("queue: is missing; name the queue, or set topic");
+    if (resume.has_value() && !topic) throw sdk::bad_config("resume: needs topic; to leave the messages in a queue, set browse: true");
+    if (resume == true && !subscription) throw sdk::bad_config("resume: true needs a group");
+    if (resume == false && subscription) throw sdk::bad_config("group: cannot be combined with resume: false; remove one of them");
+    check_settings(side);
+}
+
+void config::check_settings(std::uint32_t side) const {
     broker::check_name_field("queue", queue, side);
     if (topic) broker::check_name_field("topic", *topic, side);
     check_connection(*this);
@@ -116,7 +124,7 @@ void config::check(std::uint32_t side) const {
     check_name("reply_queue_manager", reply_queue_manager);
     check_length("format", format, sizeof(MQMD::Format));
     if (topic && queue.is_set()) throw sdk::bad_config("topic: cannot be combined with queue");
-    if (subscription && !topic) throw sdk::bad_config("subscription: needs topic");
+    if (subscription && !topic) throw sdk::bad_config("group: needs topic");
     if (browse && topic) throw sdk::bad_config("browse: cannot be combined with topic");
     if (report_options() != 0 && !reply_queue && !request_reply) throw sdk::bad_config("report: needs reply_queue");
     if (reply_queue && *reply_queue == queue)
@@ -131,9 +139,22 @@ void config::check(std::uint32_t side) const {
     if (!queue.has_tokens()) throw sdk::bad_config("target_queue_manager: can be a template only if queue is one");
 }
 
+config config::apply_target(std::uint32_t side) const {
+    config out = *this;
+    if (!readers) return out;
+    const bool is_input = side == MQB_SIDE_CONSUMER;
+    if (is_input && !reply_correlation)
+        out.reply_correlation = targets_jms() ? reply_correlation_by::correlation_id : reply_correlation_by::report_options;
+    if (targets_jms()) return out;
+    const bool converts_received = (is_input || request_reply) && conversion_mode(convert_option) == converted_by::plugin;
+    if (!newline && (converts_received || (!is_input && ccsid))) out.newline = ebcdic_newline::next_line;
+    if (!byte_order_mark && converts_received) out.byte_order_mark = mark_handling::keep;
+    if (!reply_format && !is_input && !format) out.reply_format = reply_format_from::request;
+    return out;
+}
+
 config config::in_route(const sdk::context& made) const {
     config out = *this;
-    if (!queue.is_set() && !topic) out.queue = made.route(), out.check(made.side());
     const converted_by mode = conversion_mode(convert_option);
     out.convert = mode != converted_by::nobody;
     out.manager_converts = mode == converted_by::queue_manager;

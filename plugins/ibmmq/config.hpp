@@ -60,7 +60,8 @@ struct config : broker::settings, broker::header_settings {
     channel_tls security;
     correlation_by correlation;
     std::optional<int> ccsid, convert_to;
-    int max_message_size, wait_timeout_ms, internal_buffer_size;
+    std::optional<bool> resume;
+    int max_message_bytes, wait_timeout_ms;
     bool bindings, browse, open_exclusive, convert, logical_order, complete_messages, action_reports, disable_status_inq, parse_rfh2;
     bool properties, persistent, segmentation, new_message_id, pass_context, overlap_requests;
     std::optional<std::string> selector, application_name, token;
@@ -69,7 +70,7 @@ struct config : broker::settings, broker::header_settings {
     std::string id_retention = support::default_id_retention;
     sdk::json_value convert_option = {};  // in_route() sets `convert` and `manager_converts` from it
     bool manager_converts = false;
-    // While one of these is not set, the first message that it would change causes a warning.
+    // apply_target() fills these in. While one is not set, the first message that it would change causes a warning.
     std::optional<target_client> readers;
     std::optional<ebcdic_newline> newline;
     std::optional<mark_handling> byte_order_mark;
@@ -82,6 +83,7 @@ struct config : broker::settings, broker::header_settings {
         return sdk::options(
             option("url", &config::url)
                 .not_empty()
+                .comma_list()
                 .uri_authority()
                 .address("server")
                 .doc("The address of the queue manager, as `host(port)` or `host:port`. Separate several addresses with commas. Needs "
@@ -108,28 +110,30 @@ struct config : broker::settings, broker::header_settings {
     }
     static constexpr auto text_options() {
         using sdk::option;
-        return sdk::options(option("target", &config::readers)
-                                .value("mq", target_client::mq)
-                                .value("jms", target_client::jms)
-                                .doc("The kind of program that sends or reads the messages; the default is `mq`. With `jms`, text is sent "
-                                     "as a TextMessage, and the metadata `correlation_id` and `type` are JMS fields."),
-                            option("ebcdic_newline", &config::newline)
-                                .value("nel", ebcdic_newline::next_line)
-                                .value("lf", ebcdic_newline::line_feed)
-                                .doc("Whether the EBCDIC newline 0x15 stands for U+0085 or for a line feed. The default is `nel`, or `lf` "
-                                     "with `target: jms`."),
-                            option("byte_order_mark", &config::byte_order_mark)
-                                .value("keep", mark_handling::keep)
-                                .value("remove", mark_handling::remove)
-                                .doc("Whether the byte order mark of received UTF-16 stays in the UTF-8 payload. The default is `keep`, or "
-                                     "`remove` with `target: jms`."),
-                            option("parse_headers", &config::parse_headers)
-                                .value("dlh", header_kind::dlh)
-                                .value("cih", header_kind::cih)
-                                .value("iih", header_kind::iih)
-                                .value("rfh", header_kind::rfh)
-                                .doc("The MQ headers to remove from the start of a received body and to provide as metadata: MQDLH (dead "
-                                     "letter), MQCIH (CICS), MQIIH (IMS) and MQRFH."));
+        return sdk::options(
+            option("target", &config::readers)
+                .value("mq", target_client::mq)
+                .value("jms", target_client::jms)
+                .doc("The kind of program that sends or reads the messages. An `ibmmq` output requires it, and otherwise the "
+                     "default is `mq`. With `jms`, text is sent as a TextMessage, and the metadata `correlation_id` and `type` are JMS "
+                     "fields."),
+            option("ebcdic_newline", &config::newline)
+                .value("nel", ebcdic_newline::next_line)
+                .value("lf", ebcdic_newline::line_feed)
+                .doc("Whether the EBCDIC newline 0x15 stands for U+0085 or for a line feed. The default is `nel`, or `lf` "
+                     "with `target: jms`."),
+            option("byte_order_mark", &config::byte_order_mark)
+                .value("keep", mark_handling::keep)
+                .value("remove", mark_handling::remove)
+                .doc("Whether the byte order mark of received UTF-16 stays in the UTF-8 payload. The default is `keep`, or "
+                     "`remove` with `target: jms`."),
+            option("parse_headers", &config::parse_headers)
+                .value("dlh", header_kind::dlh)
+                .value("cih", header_kind::cih)
+                .value("iih", header_kind::iih)
+                .value("rfh", header_kind::rfh)
+                .doc("The MQ headers to remove from the start of a received body and to provide as metadata: MQDLH (dead "
+                     "letter), MQCIH (CICS), MQIIH (IMS) and MQRFH."));
     }
     static constexpr auto exit_options() {
         using sdk::option;
@@ -147,7 +151,7 @@ struct config : broker::settings, broker::header_settings {
                        .uri_path()
                        .destination()
                        .address("name /+#")
-                       .doc("The name of the queue; the default is the route's name. On an output, it can be a template."),
+                       .doc("The name of the queue, which is required unless `topic` is set. On an output, it can be a template."),
                    option("target_queue_manager", &config::target_queue_manager)
                        .not_empty()
                        .destination()
@@ -160,13 +164,18 @@ struct config : broker::settings, broker::header_settings {
                        .destination("/")
                        .address("name /+#")
                        .warns(
-                           R"([{"sides":["consumer"],"without":["subscription"],"loss":true,"text":"without a subscription name the subscription ends with the connection"}])")
+                           R"([{"sides":["consumer"],"without":["group"],"loss":true,"text":"without a group the subscription ends with the connection"}])")
                        .doc("The topic string to publish or subscribe to, used instead of `queue`. On an input, it can contain `#` and "
                             "`+`. On an output, it can be a template."),
-                   option("subscription", &config::subscription)
+                   option("resume", &config::resume)
+                       .consumer_only()
+                       .doc("Whether the subscription to `topic` is durable, so that the queue manager keeps publications while the input "
+                            "is stopped. The default is true, except in `transfer`."),
+                   option("group", &config::subscription)
+                       .alias("subscription")
                        .not_empty()
                        .consumer_only()
-                       .doc("The name of the durable subscription to `topic`. Without it, the subscription ends with the connection."),
+                       .doc("The name of the durable subscription to `topic`. The default is the route's name."),
                    option("selector", &config::selector)
                        .not_empty()
                        .consumer_only()
@@ -177,14 +186,15 @@ struct config : broker::settings, broker::header_settings {
                        .warns(R"([{"is":"true","with":{"topic":"*"},"text":"has no effect with topic"}])")
                        .doc("Rejects each message while `queue` does not exist, instead of failing the route. With an association, the "
                             "message is returned to its sender."),
-                   option("max_message_size", &config::max_message_size)
+                   option("max_message_bytes", &config::max_message_bytes)
                        .by_default(4 << 20)
                        .size()
                        .at_least(1)
                        .at_most(100 << 20)
                        .doc("The maximum size of a message. A larger one is dead-lettered."),
-                   option("wait_timeout_ms", &config::wait_timeout_ms)
-                       .by_default(1000)
+                   option("wait_timeout", &config::wait_timeout_ms)
+                       .duration()
+                       .by_default("1s")
                        .at_least(1)
                        .doc("How long one MQGET call waits on an empty queue. It never waits more than two seconds, because a stop has to "
                             "wait for the call."),
@@ -240,13 +250,13 @@ struct config : broker::settings, broker::header_settings {
                        .value("request", reply_format_from::request)
                        .value("none", reply_format_from::none)
                        .doc("The MQMD format of a reply that has none of its own. With `request`, the reply is MQSTR if its request was. "
-                            "The default is `request` on an input or with `target: jms`, and otherwise `none`."),
+                            "The default is `request`."),
                    option("reply_correlation", &config::reply_correlation)
                        .value("report_options", reply_correlation_by::report_options)
                        .value("correlation_id", reply_correlation_by::correlation_id)
                        .consumer_only()
-                       .doc("The correlation id of replies. By default the request's report options decide. `correlation_id` returns the "
-                            "request's correlation id if it has one, and otherwise its MsgId."),
+                       .doc("The correlation id of replies. By default the request's report options decide. `correlation_id`, the "
+                            "default with `target: jms`, returns the request's correlation id if it has one, and otherwise its MsgId."),
                    option("ccsid", &config::ccsid)
                        .at_least(1)
                        .warns(R"([{"sides":["publisher"],"without":["format","target","reply_format"],)"
@@ -293,21 +303,20 @@ struct config : broker::settings, broker::header_settings {
                sdk::options(option("disable_status_inq", &config::disable_status_inq)
                                 .by_default(false)
                                 .doc("Makes no MQINQ calls. The input then reports no lag and uses no backout queue."),
-                            support::id_retention_option(&config::id_retention),
-                            option("internal_buffer_size", &config::internal_buffer_size)
-                                .by_default(100)
-                                .without_effect()
-                                .doc("Accepted for compatibility with mq-bridge and has no effect.")) +
+                            support::id_retention_option(&config::id_retention)) +
                login_options() + source_options() + request_options() + header_options();
     }
 
     // All throw bad_config.
     void check(std::uint32_t side) const;
+    void check_settings(std::uint32_t side) const;  // the part of check() that also applies to ibmmq_rpc
     config in_route(const sdk::context& made) const;
     void check_token() const;
     std::string connection_name() const;
     int report_options() const;
 
+    // Returns a copy with the defaults that follow from `target`.
+    config apply_target(std::uint32_t side) const;
     void warn_of_unused_options(sdk::host_ref host) const;  // of an output
     bool targets_jms() const noexcept { return readers == target_client::jms; }
     ebcdic_newline newline_rule(bool follows_jms) const noexcept {

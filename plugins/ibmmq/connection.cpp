@@ -116,7 +116,7 @@ std::optional<std::string> connection::name_of(MQHOBJ object, MQLONG selector) {
 completion connection::get(MQHOBJ from, MQGMO& options, wire_message& to, user_exit& exits, std::size_t most) {
     if (!got_) got_.emplace(handle_);
     // The queue manager returns a message unconverted if the result does not fit, so a buffer for conversion has its full size at once.
-    const std::size_t full_size = std::max(first_buffer, static_cast<std::size_t>(config_.max_message_size));
+    const std::size_t full_size = std::max(first_buffer, static_cast<std::size_t>(config_.max_message_bytes));
     if (buffer_.empty() || buffer_.size() > full_size) buffer_ = std::vector<char>(config_.manager_converts ? full_size : first_buffer);
     options.Version = 4;
     options.Options |= MQGMO_PROPERTIES_IN_HANDLE | MQGMO_FAIL_IF_QUIESCING;

@@ -106,7 +106,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         add(to, receipts, options, got);
         if (config_.overlap_requests) overlap_.add_message(!text_in(got_.descriptor.ReplyToQ).empty());
         is_in_group = config_.logical_order && (options.GroupStatus == 'G' || options.SegmentStatus == 'S');
-        const auto next_size = static_cast<std::size_t>(config_.manager_converts ? config_.max_message_size : 1);
+        const auto next_size = static_cast<std::size_t>(config_.manager_converts ? config_.max_message_bytes : 1);
         goes_on = !config_.logical_order && !is_suspect && to.takes(call, next_size) && taken_ + 1 < most_in_unit_;
     }
     unsettled_ += to.size();
@@ -132,8 +132,8 @@ void consumer::add(sdk::batch& to, std::vector<receipt>& receipts, const MQGMO& 
         const std::string why = move_to_backout_queue(got_);
         if (why.empty()) return;
         broken = sdk::join("it was backed out ", backouts, " times, and ", why);
-    } else if (std::ssize(got_.data) > config_.max_message_size) {
-        broken = sdk::join(got_.data.size(), " bytes exceed max_message_size (", config_.max_message_size, ')');
+    } else if (std::ssize(got_.data) > config_.max_message_bytes) {
+        broken = sdk::join(got_.data.size(), " bytes exceed max_message_bytes (", config_.max_message_bytes, ')');
     }
     receipts.push_back(backout_queue_ ? receipt{got_.descriptor, got_.properties, std::string(got_.data)}
                                       : receipt{got_.descriptor, {}, {}});

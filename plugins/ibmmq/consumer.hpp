@@ -24,8 +24,8 @@ struct receipt {
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
-        : broker::consumer<receipt>(made), config_(with.in_route(made)), is_lag_probe_(support::is_lag_probe(made)), exits_(made, config_),
-          stamper_(made, with.id_retention), overlap_(made) {
+        : broker::consumer<receipt>(made), config_(with.apply_target(made.side()).in_route(made)),
+          is_lag_probe_(support::is_lag_probe(made)), exits_(made, config_), stamper_(made, with.id_retention), overlap_(made) {
         if (made.requires_order() && promise(with).has(MQB_REDELIVERS_LATE))
             host().info("to keep the order after a crash, set open_exclusive: true; the queue then has one reader at a time");
     }

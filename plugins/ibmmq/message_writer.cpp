@@ -80,8 +80,8 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     if (config_.segmentation) to.MsgFlags |= MQMF_SEGMENTATION_ALLOWED;
     choose_format(message.metadata(), reply_context);
     convert_text();
-    if (std::ssize(made_.data) > config_.max_message_size)
-        throw sdk::rejected(made_.data.size(), " bytes exceed max_message_size (", config_.max_message_size, ')');
+    if (std::ssize(made_.data) > config_.max_message_bytes)
+        throw sdk::rejected(made_.data.size(), " bytes exceed max_message_bytes (", config_.max_message_bytes, ')');
     if (question) answer_to(*question, MQMT_REPLY, to);
     write_jms_fields(message, question != nullptr, reply_context);
     return made_;

@@ -11,7 +11,7 @@ namespace mqb::ibmmq {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), exits_(made, config_) {
+        : broker::publisher(made, with), config_(with.apply_target(made.side()).in_route(made)), exits_(made, config_) {
         order_on_request(made, promise(with));
         config_.warn_of_unused_options(host());
     }

@@ -29,10 +29,10 @@ struct config {
                 .doc("Set it if a `transform` step has already replaced the strings that have `contentMediaType: application/json` with "
                      "the JSON that they contain. That JSON must then match `contentSchema`."),
             option("on_error", &config::policy)
-                .by_default("reject")
-                .value("reject", payload::on_error::fail)
+                .by_default("fail")
+                .value("fail", payload::on_error::fail)
                 .value("drop", payload::on_error::drop)
-                .doc("Sets what happens to an invalid message. `reject` applies the route's error policy. `drop` discards and counts it."));
+                .doc("What happens to an invalid message. `fail` applies the route's error policy. `drop` discards and counts it."));
     }
 
     void check(std::uint32_t) const { (void)make_factory()({}); }

@@ -25,7 +25,7 @@ struct config : broker::settings {
     sdk::name_field queue;
     std::optional<std::string> reply_queue;
     queue_kind queue_type;
-    int version, message_class, message_type, max_message_size, timeout_ms, poll_interval_ms;
+    int version, message_class, message_type, max_message_bytes, timeout_ms, poll_interval_ms;
     bool persistent, reject_if_missing;
     // Not confirmed by a public source.
     int large_message_marker, correlation_id_offset, select_mode, delivery_mode, undeliverable_action, recoverable_delivery_mode,
@@ -76,18 +76,20 @@ struct config : broker::settings {
             option("persistent", &config::persistent)
                 .by_default(true)
                 .doc("Whether a message without the metadata `persistent` is sent as recoverable."),
-            option("max_message_size", &config::max_message_size)
+            option("max_message_bytes", &config::max_message_bytes)
                 .by_default(pams::max_large_message)
                 .size()
                 .at_least(1)
                 .at_most(pams::max_large_message)
                 .doc("The maximum size of a message. A larger one is dead-lettered."),
-            option("timeout_ms", &config::timeout_ms)
-                .by_default(5000)
+            option("request_timeout", &config::timeout_ms)
+                .duration()
+                .by_default("5s")
                 .at_least(100)
                 .doc("The time limit for attaching to MessageQ, for locating a queue, and for putting a message."),
-            option("poll_interval_ms", &config::poll_interval_ms)
-                .by_default(10)
+            option("poll_interval", &config::poll_interval_ms)
+                .duration()
+                .by_default("10ms")
                 .at_least(1)
                 .at_most(100)
                 .consumer_only()

@@ -10,8 +10,8 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         if (!to.takes(call, held_->data.size())) return;
         const wire_message got = *std::exchange(held_, std::nullopt);
         describe(got, head_);
-        if (std::ssize(got.data) > config_.max_message_size)
-            head_.set_fault(sdk::join(got.data.size(), " bytes exceed max_message_size (", config_.max_message_size, ')'));
+        if (std::ssize(got.data) > config_.max_message_bytes)
+            head_.set_fault(sdk::join(got.data.size(), " bytes exceed max_message_bytes (", config_.max_message_bytes, ')'));
         head_.add_to(to, got.data).lane(lane_).delivery_count(got.may_be_duplicate ? 2 : 1);
         receipts.push_back({lane_, got.source, got.is_recoverable ? std::optional(got.number) : std::nullopt});
         if (!got.is_recoverable && std::exchange(warns_of_loss_, false))

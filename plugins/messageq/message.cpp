@@ -64,7 +64,7 @@ void describe(const wire_message& message, broker::arrival& to) {
 }
 
 wire_message wire_message_of(sdk::message_view message, const config& with, broker::omissions& left_out) {
-    const std::size_t limit = std::min(with.largest_message(), static_cast<std::size_t>(with.max_message_size));
+    const std::size_t limit = std::min(with.largest_message(), static_cast<std::size_t>(with.max_message_bytes));
     if (message.text().size() > limit) throw sdk::rejected(message.text().size(), " bytes exceed the maximum message size (", limit, ')');
     wire_message out{message.text(), static_cast<std::int16_t>(with.message_class), static_cast<std::int16_t>(with.message_type), 0,
                      with.persistent};

@@ -33,7 +33,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     const bool is_reply = role && (role->value().ends_with("reply") || role->value() == "returned");
     try {
         has_timed_out_ = !connection_->put(target_of(message), made, is_reply);
-        constexpr std::string_view timed_out = "pams_put_msg timed out; raise timeout_ms if the bus is slow";
+        constexpr std::string_view timed_out = "pams_put_msg timed out; raise request_timeout if the bus is slow";
         if (has_timed_out_ && is_order_required()) throw sdk::disconnected(timed_out);
         if (has_timed_out_)
             uncertain(number, timed_out);

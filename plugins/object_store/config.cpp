@@ -26,8 +26,10 @@ void check_provider(const config& settings, std::uint32_t side) {
 }
 
 void check_checkpoint(const config& with) {
+    if (with.resume == true && !with.group) throw sdk::bad_config("resume: true needs a group");
+    if (with.resume == false && with.group) throw sdk::bad_config("group: names a saved position, but resume is false; remove one of them");
     if (!with.checkpoint_store) return;
-    if (!with.cursor_id) throw sdk::bad_config("checkpoint_store: needs cursor_id");
+    if (!with.group) throw sdk::bad_config("checkpoint_store: needs group");
     if (support::is_host_store(with.checkpoint_store)) return;
     const location source("url", with.url);
     const bool allows_pattern = !with.prefix_only.value_or(false);
@@ -96,7 +98,7 @@ void check_whole_objects(const config& settings, std::uint32_t side) {
     formats::refuse_with_whole(settings.partition_columns.value_or(false), "partition_columns");
     formats::refuse_with_whole(settings.on_change == change_policy::continue_reading, "on_change");
     if (settings.remove && settings.move_to) throw sdk::bad_config("move_to: cannot be combined with `delete`; remove one of them");
-    if (settings.removes_objects() && settings.cursor_id)
+    if (settings.removes_objects() && settings.group)
         throw sdk::bad_config(
             settings.remove ? "delete" : "move_to",
             ": reads every object that is left, so it needs no position; remove `resume`, `group` and `checkpoint_store`");
@@ -133,7 +135,7 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config(object_name.is_set() ? "object_name" : "on_delete", ": needs `format: whole`");
 }
 
-// Routes that could be written before the index existed get no new objects in their buckets unless they ask for it.
+// The surface turns it on. It is unset only for `position_index: null`, which must keep the layout that such a bucket already has.
 bool config::has_position_index() const {
     return names_by_position() && position_index.value_or(date_partition_time || (format.is_plugin() && key_prefix.has_tokens()));
 }

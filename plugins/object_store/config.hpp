@@ -48,18 +48,18 @@ struct config : aws::settings, object_properties, formats::format_options {
     std::string url, name_by, date_partition_style, date_partition_unit, on_decode_error, fsync;
     sdk::name_field key_prefix, object_name;
     sdk::template_field date_partition_time;
-    std::uint32_t max_concurrent_uploads;
+    std::uint32_t concurrency;
     std::optional<rolling_config> rolling;
-    std::optional<std::string> extension, cursor_id, move_to;
+    std::optional<std::string> extension, group, move_to;
     support::checkpoint_option checkpoint_store;
     std::optional<azure::settings> azure_login;
-    std::optional<bool> skip_hidden, prefix_only, must_exist, partition_columns, escape_partitions;
-    std::optional<std::uint64_t> max_object_bytes, fsync_interval_ms;
+    std::optional<bool> resume, prefix_only, must_exist, partition_columns, escape_partitions;
+    std::optional<std::uint64_t> max_object_bytes;
     std::optional<bool> idempotency, position_index;
     std::uint64_t part_bytes;
-    int polling_interval_ms, rescan_interval_ms;
-    change_policy on_change;
-    bool date_partition, warn_of_dropped_keys;
+    int poll_interval_ms, rescan_interval_ms;
+    std::optional<change_policy> on_change;  // the consumer fills it in
+    bool date_partition, skip_hidden, warn_of_dropped_keys;
     bool remove = false, unique_keys = false, format_by_name = false;
     std::vector<std::string> exclude;
     std::string on_delete;
@@ -68,17 +68,14 @@ struct config : aws::settings, object_properties, formats::format_options {
         using sdk::option;
         return sdk::options(
             option("format", &config::format)
-                .by_default("normal")
-                .doc("The record format, as for `file`, or the name of a format plugin such as `parquet`."),
+                .doc("The record format: `lines`, `jsonl`, `json_array`, `csv`, `tsv`, `envelope` (with id and metadata), `fixed`, `rdw`, "
+                     "`whole` (one message for each file), or a plugin such as `parquet`. By default, the extension selects it."),
             plugin_option(), source_types_option(),
-            option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."),
+            option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."), unknown_field_option(),
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
-            option("length_includes_rdw", &config::length_includes_rdw)
-                .by_default(true)
-                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix, as on z/OS. Set it to false "
-                     "for files of GnuCOBOL."),
             option("delimiter", &config::delimiter)
-                .doc("The bytes that end a record, as text or as hex after `0x`. Only `format: raw` allows several bytes. The default is a "
+                .doc("The bytes that end a record, as text or as hex after `0x`. Only `format: lines` allows several bytes. The default is "
+                     "a "
                      "line feed."),
             option("encoding", &config::encoding)
                 .consumer_only()
@@ -92,9 +89,9 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .value("brotli")
                 .value("auto")
                 .by_default_in_uri("auto")
-                .doc("The compression of each object. The default is none, except in a format that compresses itself, as Parquet does; "
-                     "only such a format takes `snappy` and `brotli`. If it is unset or `auto`, an input recognizes each compressed "
-                     "object by its first bytes. With `auto`, an output uses the default."),
+                .doc("The compression of each object. Without a known extension, an output uses none, or the default of a format that "
+                     "compresses itself, as Parquet does; only such a format takes `snappy` and `brotli`. By default or with `auto`, an "
+                     "input recognizes each compressed object by its first bytes."),
             option("encryption", &config::encryption)
                 .doc("Encrypts each object on an output, after compressing it, and decrypts it on an input. The options are those of "
                      "`file`."));
@@ -102,10 +99,14 @@ struct config : aws::settings, object_properties, formats::format_options {
     static constexpr auto input_options() {
         using sdk::option;
         return sdk::options(
-            option("cursor_id", &config::cursor_id)
+            option("resume", &config::resume)
+                .consumer_only()
+                .doc(
+                    "Whether the input saves its position and continues there after a restart. The default is true, except in `transfer`."),
+            option("group", &config::group)
                 .not_empty()
                 .consumer_only()
-                .doc("The name under which the position is saved. Without it, each run reads all objects."),
+                .doc("The name under which the position is saved. The default is the route's name."),
             option("checkpoint_store", &config::checkpoint_store)
                 .schema(
                     R"("type":["string","object"],"x-mqb-checkpoint-store":["file","s3","s3a","az","azure","abfs","abfss","local-store"])")
@@ -113,8 +114,7 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .consumer_only()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
                 .doc("Where the position is saved: `file:///PATH`, a store, or an `s3://` or `az://` prefix outside `url`. The default is "
-                     "the "
-                     "state directory."),
+                     "the state directory."),
             option("delete", &config::remove)
                 .by_default(false)
                 .consumer_only()
@@ -136,27 +136,26 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .consumer_only()
                 .doc("Reads each object in the text format that its own extension names, instead of `format`."),
             option("skip_hidden", &config::skip_hidden)
+                .by_default(true)
                 .consumer_only()
-                .doc("Skips objects and directories whose names begin with `_` or `.`, such as `_SUCCESS`. By default, a pattern skips "
-                     "them, and a prefix reads them with a warning."),
+                .doc("Skips objects and directories whose names begin with `_` or `.`, such as `_SUCCESS`."),
             option("prefix_only", &config::prefix_only)
                 .consumer_only()
                 .doc("Always treats `url` as a prefix, and never as one object or a pattern, even if there are no objects below it."),
-            option("must_exist", &config::must_exist)
-                .consumer_only()
-                .doc("Fails a drain if `url` selects no object. It is on by default in Azure and for a plugin's format, if `url` ends in "
-                     "the format's extension and has no wildcard."),
+            option("must_exist", &config::must_exist).consumer_only().doc("Fails a drain if `url` selects no object."),
             option("partition_columns", &config::partition_columns)
                 .consumer_only()
-                .doc("Adds each directory `NAME=VALUE` of an object's key to its records, as a string. By default, the input only warns if "
-                     "a record lacks such a field."),
-            option("polling_interval_ms", &config::polling_interval_ms)
-                .by_default(1000)
+                .doc("Adds each directory `NAME=VALUE` of an object's key to its records, as a string. It is on by default for CSV, TSV, "
+                     "JSON, Parquet and Avro."),
+            option("poll_interval", &config::poll_interval_ms)
+                .duration()
+                .by_default("1s")
                 .at_least(1)
                 .consumer_only()
                 .doc("How often the input looks for new objects."),
-            option("rescan_interval_ms", &config::rescan_interval_ms)
-                .by_default(60'000)
+            option("rescan_interval", &config::rescan_interval_ms)
+                .duration()
+                .by_default("1m")
                 .at_least(1)
                 .consumer_only()
                 .doc("How often the input lists more than 1,000 objects again from the start, to find new ones whose keys sort before its "
@@ -167,21 +166,20 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .consumer_only()
                 .doc("The maximum size of an object. A larger one counts as undecodable. For encrypted objects, which are held in memory, "
                      "the default is 256 MiB."),
-            option("max_record_bytes", &config::max_record_bytes)
+            option("max_message_bytes", &config::max_record_bytes)
                 .by_default(100 << 20)
                 .size()
                 .at_least(1)
                 .consumer_only()
                 .doc("The maximum size of a record. A longer one is rejected."),
             option("on_change", &config::on_change)
-                .by_default("auto")
                 .value("auto", change_policy::by_store)
                 .value("continue", change_policy::continue_reading)
                 .value("reread", change_policy::reread)
                 .consumer_only()
-                .doc("How the input reads an object that has changed. `continue` delivers only the new records if the object still begins "
-                     "with what was read. `reread` delivers all records again. `auto` continues only Azure's append blobs and unchanged "
-                     "blobs."),
+                .doc("How the input reads an object that has changed. `continue`, the default, delivers only the new records if the "
+                     "object still begins with what was read. `reread` delivers all records again, as `format: whole` always does. `auto` "
+                     "continues only Azure's append blobs and unchanged blobs."),
             option("warn_of_dropped_keys", &config::warn_of_dropped_keys)
                 .by_default(false)
                 .publisher_only()
@@ -217,7 +215,7 @@ struct config : aws::settings, object_properties, formats::format_options {
             option("escape_partitions", &config::escape_partitions)
                 .publisher_only()
                 .doc("Percent-encodes the value in each directory `NAME=VALUE` of a templated `key_prefix`, as readers of Hive partitions "
-                     "expect. It is on by default for a plugin's format."),
+                     "expect. It is on by default if there is such a directory."),
             option("rolling", &config::rolling)
                 .templated_send_window("1024")
                 .publisher_only()
@@ -234,7 +232,7 @@ struct config : aws::settings, object_properties, formats::format_options {
             option("position_index", &config::position_index)
                 .publisher_only()
                 .doc("With `name_by: source_position`, records each object's positions under `_mqbridge/`, so that a gap does not end an "
-                     "object. It is on by default with `date_partition_time`, and for a plugin's format with a templated `key_prefix`."),
+                     "object. It is on by default."),
             option("idempotency", &config::idempotency).publisher_only().deprecated().doc("Deprecated; use `name_by: source_position`."),
             option("date_partition", &config::date_partition)
                 .by_default(true)
@@ -258,7 +256,7 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .publisher_only()
                 .doc("A template for the event time that selects the date directories instead of the time of writing, such as "
                      "`${metadata:timestamp}`. It must give an RFC 3339 time, a date, or milliseconds since 1970."),
-            option("max_concurrent_uploads", &config::max_concurrent_uploads)
+            option("concurrency", &config::concurrency)
                 .by_default(8)
                 .at_least(1)
                 .at_most(64)
@@ -281,11 +279,7 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .value("periodic")
                 .publisher_only()
                 .doc("Whether an object in a local directory is flushed to disk before its messages are acknowledged. Both `batch` and "
-                     "`periodic` flush it."),
-            option("fsync_interval_ms", &config::fsync_interval_ms)
-                .publisher_only()
-                .without_effect()
-                .doc("Accepted for compatibility with mq-bridge and has no effect."));
+                     "`periodic` flush it."));
     }
     static constexpr auto options() {
         return sdk::options(

@@ -47,13 +47,13 @@ bool has_text_extension(const object_info& object) try {
 
 // A drain without a position is expected to read everything, so that is only a debug line.
 void log_start(sdk::host_ref host, const config& settings, bool is_saved, bool drains) {
-    if (!settings.cursor_id)
+    if (!settings.group)
         host.log(drains ? MQB_LOG_DEBUG : MQB_LOG_INFO,
                  "starts at the first object and saves no position, so each start repeats all records; set `resume: true` to save one");
     else if (is_saved)
-        host.info("resumes at the saved position of the group '", *settings.cursor_id, "'");
+        host.info("resumes at the saved position of the group '", *settings.group, "'");
     else
-        host.info("starts at the first object, because the group '", *settings.cursor_id, "' has no saved position");
+        host.info("starts at the first object, because the group '", *settings.group, "' has no saved position");
 }
 
 }  // namespace
@@ -63,6 +63,7 @@ consumer::consumer(const sdk::context& made, const config& with)
       byte_budget_(made.byte_budget()) {
     state_.drains = made.drains();
     if (with.unique_keys) host().warning("unique_keys: an object that is overwritten just before its removal can be lost unnoticed");
+    config_.on_change = with.on_change.value_or(change_policy::continue_reading);
     if (with.is_whole()) {
         config_.on_change = change_policy::reread;
         config_.partition_columns = false;
@@ -77,7 +78,7 @@ consumer::consumer(const sdk::context& made, const config& with)
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity();
-    return with.cursor_id || with.removes_objects() ? all.keeps_position() : all;
+    return with.group || with.removes_objects() ? all.keeps_position() : all;
 }
 
 void consumer::open() {
@@ -86,7 +87,7 @@ void consumer::open() {
     if (config_.removes_objects() && !config_.unique_keys) objects_->store().check_conditional_delete();
     if (!has_loaded_ && objects_->is_missing()) host().warning("'", location("url", config_.url).path, "' does not exist yet");
     const bool can_save = config_.checkpoint_store || context_.store != nullptr || !context_.directory.empty();
-    if (config_.cursor_id && can_save) position_ = open_checkpoint(host(), context_, config_, state_);
+    if (config_.group && can_save) position_ = open_checkpoint(host(), context_, config_, state_);
     if (!has_loaded_ && !config_.removes_objects()) {
         // The store's clock may be this much behind without refusing a signature.
         const auto store_time = aws::wall_clock::now() + state_.clock_offset - std::chrono::minutes(15);
@@ -145,7 +146,7 @@ void consumer::rewind() {
 
 void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& receipts, const sdk::receive_call& call) {
     // Not an error of open(), because `check --connect` has no state directory.
-    if (config_.cursor_id && !position_) refuse_missing_store();
+    if (config_.group && !position_) refuse_missing_store();
     object_feed& feed = feed_.value();
     const object_info* const object = feed.next(call.drains());
     hurry(object != nullptr ? std::chrono::milliseconds{} : feed.pause());
@@ -387,7 +388,7 @@ std::optional<std::uint64_t> consumer::unread_bytes() {
 
 // The base class can report a lag only in messages.
 sdk::status consumer::control(sdk::control_call& call) {
-    if (call.name() == sdk::checkpoint_control::name && config_.cursor_id)
+    if (call.name() == sdk::checkpoint_control::name && config_.group)
         return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) {
             return sdk::checkpoint_reports{handle_by_key(open_checkpoint(host(), context_, config_, state_), request)};
         });

@@ -65,7 +65,7 @@ void object_feed::list_page(pass& current, bool drains) {
     }
     // If delivered objects are removed, no object counts as read because of its age, so the horizon stays at its start.
     if (!config_.removes_objects()) newest_ms_ = std::max(newest_ms_, current.newest_ms);
-    next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.polling_interval_ms);
+    next_poll_ = now + milliseconds(current.found > 0 ? 0 : config_.poll_interval_ms);
     if (current.after.empty() && !absent_since_.empty()) next_poll_ = std::min(next_poll_, now + deletion_delay);
     pass_.reset();
 }

@@ -35,12 +35,12 @@ private:
 }  // namespace
 
 void refuse_missing_store() {
-    throw sdk::bad_config("cursor_id: needs checkpoint_store, or a state directory such as that of `copy --state-dir`");
+    throw sdk::bad_config("group: needs checkpoint_store, or a state directory such as that of `transfer --state-dir`");
 }
 
 support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoint_context& context, const config& settings,
                                     aws::endpoint_state& state) {
-    const std::string name = sdk::join(settings.url, ':', settings.cursor_id.value_or(""));
+    const std::string name = sdk::join(settings.url, ':', settings.group.value_or(""));
     std::unique_ptr<support::checkpoint_storage> storage = context.storage(settings.checkpoint_store, name);
     if (!storage && !settings.checkpoint_store) refuse_missing_store();
     if (!storage) {

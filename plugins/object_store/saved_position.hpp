@@ -5,7 +5,7 @@
 
 namespace mqb::object_store {
 
-// Requires `cursor_id`. `settings` and `state` must outlive the result. Errors: as for bucket.
+// Requires `group`. `settings` and `state` must outlive the result. Errors: as for bucket.
 support::checkpoint open_checkpoint(sdk::host_ref host, const support::checkpoint_context& context, const config& settings,
                                     aws::endpoint_state& state);
 

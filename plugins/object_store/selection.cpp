@@ -78,16 +78,7 @@ bool selection::selects(const object_info& object) {
     if (is_bookkeeping(object.key)) return false;
     const files::pattern& pattern = uses_pattern_ ? pattern_ : everything;
     if (pattern.matches(object.key)) return true;
-    if (!pattern.matches_even_if_hidden(object.key)) return false;
-    if (config_.skip_hidden) return !*config_.skip_hidden;
-    if (object.size > 0 && !std::exchange(has_reported_hidden_, true)) {
-        const std::string subject = store().url_of(object.key) + " and other objects with a name that begins with _ or . are ";
-        if (uses_pattern_)
-            host_.info(subject, "skipped; set skip_hidden: false to read them");
-        else
-            host_.warning(subject, "read as data; set skip_hidden: true if they are markers or unfinished files, and false otherwise");
-    }
-    return !uses_pattern_;
+    return !config_.skip_hidden && pattern.matches_even_if_hidden(object.key);
 }
 
 }  // namespace mqb::object_store

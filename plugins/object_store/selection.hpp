@@ -44,7 +44,7 @@ private:
     std::string name_;  // the rest of the URL below the parent; empty if it can only be a prefix
     files::pattern pattern_{"", files::object_policy};
     std::unique_ptr<bucket> prefix_, parent_;
-    bool uses_pattern_ = false, is_final_ = false, has_matched_ = false, has_empty_object_ = false, has_reported_hidden_ = false;
+    bool uses_pattern_ = false, is_final_ = false, has_matched_ = false, has_empty_object_ = false;
 };
 
 }  // namespace mqb::object_store

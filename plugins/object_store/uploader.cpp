@@ -5,7 +5,7 @@
 namespace mqb::object_store {
 
 uploader::uploader(sdk::host_ref host, const config& options, bool drains)
-    : host_(host), config_(options), connections_(options.max_concurrent_uploads) {
+    : host_(host), config_(options), connections_(options.concurrency) {
     for (connection& link : connections_) link.state.drains = drains;
 }
 

@@ -21,7 +21,8 @@ struct config {
                 .publisher_only()
                 .doc("Maps each column name to its type, such as `int64`, `decimal(18,2)` or `timestamp`. Without it, "
                      "the messages' types apply, or types are inferred."),
-            sdk::option("unknown_fields", &config::unknown_fields)
+            sdk::option("on_unknown_field", &config::unknown_fields)
+                .alias("unknown_fields")
                 .publisher_only()
                 .value("reject", unknown_field_policy::reject)
                 .value("infer", unknown_field_policy::infer)

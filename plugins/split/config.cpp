@@ -5,7 +5,7 @@ namespace mqb::splitting {
 formats::format_options config::for_layer() const {
     formats::format_options layer = static_cast<const formats::format_options&>(*this);
     layer.max_record_bytes = decoded_limit();
-    if (record_start && format.name() == "lines") layer.format = "raw";
+    if (is_array()) layer.format = "json_array";
     return layer;
 }
 

@@ -25,6 +25,7 @@ struct config : formats::format_options {
             plugin_option(R"("type":"object","x-mqb-formats":{"side":"consumer",)"
                           R"("built_in":["json","lines","csv","tsv","jsonl","json_array","fixed","rdw"]})"),
             source_types_option(), option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as on a `file` input."),
+            unknown_field_option(),
             option("encoding", &config::encoding)
                 .doc("The character encoding of a `csv`, `tsv`, `jsonl` or `json_array` payload that has no byte order mark, as on a "
                      "`file` input."),
@@ -32,9 +33,6 @@ struct config : formats::format_options {
                 .size()
                 .at_least(1)
                 .doc("The length of each record in bytes, with `format: fixed`."),
-            option("length_includes_rdw", &config::length_includes_rdw)
-                .by_default(true)
-                .doc("Whether the length of a record with `format: rdw` counts the four bytes of its prefix."),
             option("max_decoded_bytes", &config::max_decoded_bytes)
                 .size()
                 .at_least(1)

@@ -58,7 +58,7 @@ std::string said(const envelope& e) {
 
 void check_envelope(std::string_view text) {
     const padded one(text);
-    for (const record_format of : {record_format::normal, record_format::json, record_format::text}) {
+    for (const record_format of : {record_format::envelope, record_format::envelope_json, record_format::envelope_text}) {
         envelope_reader reader(of);
         const std::unique_ptr<char[]> to(new char[envelope_reader::most_room(text.size())]);
         const std::unique_ptr<char[]> to_any(new char[envelope_reader::most_room(text.size())]);

@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::size_t end = input.find('\n');
     const std::string text(input.substr(0, end));
     const std::string path(input.substr(end + 1));
-    for (const files::pattern_policy& policy : {files::file_policy, files::file_tree_policy, files::object_policy}) {
+    for (const files::pattern_policy& policy : {files::file_policy, files::object_policy}) {
         const files::pattern pattern(text, policy);
         const bool matches = pattern.matches_even_if_hidden(path);
         check(matches || !pattern.matches(path));

@@ -14,14 +14,14 @@ using texts = std::vector<std::string>;
 
 namespace {
 
-std::string config(const std::string& path, const std::string& more = R"("format":"raw")") {
-    return R"({"path":")" + path + R"(","mode":"group_subscribe","group_id":"g",)" + more + "}";
+std::string config(const std::string& path, const std::string& more = R"("format":"lines")") {
+    return R"({"path":")" + path + R"(","resume":true,"group":"g",)" + more + "}";
 }
 std::string sidecar(const scratch& dir) { return content_of(dir / "in.g.offset"); }
 
 // One run: what it was given, and what the host was warned of. It settles `most` messages and leaves the rest of their batch.
 struct run {
-    explicit run(const scratch& dir, std::uint32_t most = 1000, const std::string& more = R"("format":"raw")", bool drain = true) {
+    explicit run(const scratch& dir, std::uint32_t most = 1000, const std::string& more = R"("format":"lines")", bool drain = true) {
         consumer_under_test c(config(dir / "in", more), drain);
         connected = c.connect();
         if (!connected.empty()) return;
@@ -90,7 +90,7 @@ TEST_CASE("a second reader of a group is refused as long as there is the first, 
     scratch dir;
     write_file(dir / "in", "a\nb\n");
     const std::string refused = "4: '" + (dir / "in.g.offset") + "' already has a reader, process ";
-    const std::string rest = ": a group allows one reader; use another group_id";
+    const std::string rest = ": a group allows one reader; use another group";
     {
         consumer_under_test first(config(dir / "in"));
         CHECK(first.connect() == "");
@@ -123,7 +123,7 @@ TEST_CASE("groups do not know of each other") {
     scratch dir;
     write_file(dir / "in", "a\n");
     CHECK(run(dir).got == texts{"a"});
-    consumer_under_test other(R"({"path":")" + (dir / "in") + R"(","mode":"group_subscribe","group_id":"h","format":"raw"})");
+    consumer_under_test other(R"({"path":")" + (dir / "in") + R"(","resume":true,"group":"h","format":"lines"})");
     other.connect();
     CHECK(other.all() == texts{"a"});
     CHECK(content_of(dir / "in.h.offset") == "00000000000000000002");
@@ -140,7 +140,7 @@ TEST_CASE("rows of a CSV file keep the names of its header") {
 TEST_CASE("the position passes a broken record when that is settled, and not before") {
     scratch dir;
     write_file(dir / "in", "a\n" + std::string(40, 'x') + "\nb\n" + std::string(9, 'y') + "\n");
-    const std::string bound = R"("format":"raw","max_record_bytes":8)";
+    const std::string bound = R"("format":"lines","max_message_bytes":8)";
     const texts records{"a", "xxxxxxxx", "b", "yyyyyyyy"};
     CHECK(run(dir, 1, bound).got == texts{"a", "xxxxxxxx"});
     CHECK(sidecar(dir) == "00000000000000000002");
@@ -165,7 +165,7 @@ TEST_CASE("the position passes a broken record when that is settled, and not bef
 TEST_CASE("without a position the tail is where it was at the first start") {
     scratch dir;
     write_file(dir / "in", "old\n");
-    const std::string tail = R"("format":"raw","read_from_tail":true)";
+    const std::string tail = R"("format":"lines","read_from_tail":true)";
     CHECK(run(dir, 1000, tail).got.empty());
     CHECK(sidecar(dir) == "00000000000000000004");
     write_file(dir / "in", "new\n", true);
@@ -326,10 +326,10 @@ TEST_CASE("a group needs a name that can be part of a file's name, and a file") 
             return std::string();
         } catch (const std::runtime_error& e) { return std::string(e.what()); }
     };
-    CHECK(refused(R"({"path":"in","mode":"group_subscribe"})") == "mode: group_subscribe needs a `group_id`");
-    CHECK(refused(R"({"path":"in","mode":"group_subscribe","group_id":""})") == "mode: group_subscribe needs a `group_id`");
-    CHECK(refused(R"({"path":"in","mode":"group_subscribe","group_id":"../x"})") ==
-          "group_id: a name of at most 128 bytes without \"/\" was expected, not \"../x\"");
-    CHECK(refused(R"({"path":"/dev/stdin","mode":"group_subscribe","group_id":"g"})") ==
-          "path: /dev/stdin has no position that could be saved; `mode: consume` reads it");
+    CHECK(refused(R"({"path":"in","resume":true})") == "resume: true needs a `group`");
+    CHECK(refused(R"({"path":"in","resume":true,"group":""})") == "resume: true needs a `group`");
+    CHECK(refused(R"({"path":"in","resume":true,"group":"../x"})") ==
+          "group: a name of at most 128 bytes without \"/\" was expected, not \"../x\"");
+    CHECK(refused(R"({"path":"/dev/stdin","resume":true,"group":"g"})") ==
+          "path: /dev/stdin has no position that could be saved; `resume: false` reads it");
 }

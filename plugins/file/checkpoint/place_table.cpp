@@ -124,7 +124,7 @@ std::uint64_t place_table::load() {
 std::string place_table::open() {
     if (journal_ >= 0) return {};
     const int error = lock_.take();
-    if (error == EWOULDBLOCK) throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another group_id");
+    if (error == EWOULDBLOCK) throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another group");
     std::string note;
     if (error != 0) note = sdk::join("'", lock_.path(), "' cannot be locked: ", reason(error));
     journal_ = ::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0666);

@@ -118,7 +118,7 @@ sdk::checkpoint_reports show_pattern(const config& settings) {
 }  // namespace
 
 sdk::checkpoint_reports handle_position_request(const config& settings, const sdk::checkpoint_request& request) {
-    const bool deletes = settings.remove && settings.mode == read_mode::consume;
+    const bool deletes = settings.remove && settings.starts_over();
     if (!settings.is_group() && !deletes) return {};
     if (!reads_pattern(settings)) return {handle_single_file(settings, request)};
     if (!settings.is_group()) return {};

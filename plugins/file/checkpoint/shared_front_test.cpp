@@ -15,12 +15,12 @@ namespace fs = std::filesystem;
 
 namespace {
 
-std::string config(const scratch& dir, const std::string& more = R"("format":"raw")") {
+std::string config(const scratch& dir, const std::string& more = R"("format":"lines")") {
     return R"({"path":")" + (dir / "in") + R"(","delete":true,)" + more + "}";
 }
 
 struct reader : consumer_under_test {
-    explicit reader(const scratch& dir, const std::string& more = R"("format":"raw")", bool drain = true)
+    explicit reader(const scratch& dir, const std::string& more = R"("format":"lines")", bool drain = true)
         : consumer_under_test(config(dir, more), drain) {
         REQUIRE(connect() == "");
     }
@@ -69,7 +69,7 @@ TEST_CASE("a last record that is too long and lacks its delimiter is taken when 
         scratch dir;
         write_file(dir / "in", "1\n0123456789");
         {
-            reader c(dir, R"("format":"raw","max_record_bytes":4)", drains);
+            reader c(dir, R"("format":"lines","max_message_bytes":4)", drains);
             CHECK(c.all() == texts{"1"});
             CHECK(c.last == MQB_OK);
             write_file(dir / "in", "abc", true);
@@ -160,7 +160,7 @@ TEST_CASE("a file is cut when at least half of it and 16 MiB are settled, and co
 TEST_CASE("a reader that has come to the end cuts once a second, and goes on with what comes") {
     scratch dir;
     write_file(dir / "in", "1\n2\nha");
-    reader c(dir, R"("format":"raw")", false);
+    reader c(dir, R"("format":"lines")", false);
     CHECK(c.all() == texts{"1", "2"});
     c.host.time += 1'000'000'000;
     CHECK(c.all() == texts{"ha"});  // and nothing came to it meanwhile
@@ -184,7 +184,7 @@ TEST_CASE("what a writer puts into the old file, before or after it was cut, is 
     write_file(dir / "in", "1\n");
     std::ofstream writer(dir / "in", std::ios::app);
     {
-        reader c(dir, R"("format":"raw")", false);
+        reader c(dir, R"("format":"lines")", false);
         CHECK(c.all() == texts{"1"});
         c.host.time += 1'000'000'000;
         CHECK(c.all().empty());
@@ -286,7 +286,7 @@ TEST_CASE("a file that was renamed is not cut, and the one that has the path is"
     scratch dir;
     write_file(dir / "in", "1\n2\n");
     {
-        reader c(dir, R"("format":"raw")", false);
+        reader c(dir, R"("format":"lines")", false);
         c.receive(1);
         c.settle(1);
         c.free_batch();
@@ -304,7 +304,7 @@ TEST_CASE("what is freed unsettled over a rotation comes again, and is deleted i
     scratch dir;
     write_file(dir / "in", "1\n2\n");
     {
-        reader c(dir, R"("format":"raw")", false);
+        reader c(dir, R"("format":"lines")", false);
         c.receive();
         void* const first = c.batch;
         fs::rename(dir / "in", dir / "in.1");
@@ -324,7 +324,7 @@ TEST_CASE("what is freed unsettled over a rotation comes again, and is deleted i
 
 TEST_CASE("a record goes when every subscriber of the process has acknowledged it") {
     scratch dir;
-    const std::string subscribe = R"("format":"raw","mode":"subscribe")";
+    const std::string subscribe = R"("format":"lines","mode":"subscribe")";
     write_file(dir / "in", "old\n");
     {
         reader slow(dir, subscribe, false), quick(dir, subscribe, false);
@@ -367,8 +367,8 @@ TEST_CASE("deleting is for one reader of a file that can be deleted from") {
         } catch (const std::runtime_error& e) { return std::string(e.what()); }
     };
     CHECK(refused(R"({"path":"/dev/stdin","delete":true})") == "delete: records cannot be deleted from /dev/stdin");
-    CHECK(refused(R"({"path":"in","delete":true,"mode":"group_subscribe","group_id":"g"})") ==
-          "delete: a group saves its position; records are deleted with `mode: consume` or `subscribe`");
+    CHECK(refused(R"({"path":"in","delete":true,"resume":true,"group":"g"})") ==
+          "delete: a group saves its position; records are deleted only with `resume: false`");
     CHECK(refused(R"({"path":"in","delete":true,"mode":"subscribe","format":"csv"})") ==
           "delete: cannot be combined with `mode: subscribe` for CSV files");
     scratch dir;

@@ -24,7 +24,7 @@ config with_checkpoints(config chosen, const sdk::context& made) {
     if (!chosen.checkpoints_in_state || !chosen.is_group()) return chosen;
     chosen.checkpoint_directory = made.directory();
     chosen.lacks_state_directory = made.directory().empty();
-    if (chosen.lacks_state_directory) chosen.mode = read_mode::consume;
+    if (chosen.lacks_state_directory) chosen.resume = false;
     return chosen;
 }
 
@@ -43,12 +43,12 @@ consumer::consumer(const sdk::context& made, config chosen)
     config_.source_metadata = config_.source_metadata || sdk::environment_asks_for_source();
     if (sdk::must_give_stamps(made) && record_stamps::are_possible(config_)) stamps_ = std::make_unique<record_stamps>(made, config_);
     if (stamps_ && config_.is_group()) marks_.emplace(config_, stamps_->directory());
-    const bool rereads_files = config_.mode == read_mode::consume && !config_.remove;
+    const bool rereads_files = config_.starts_over() && !config_.remove;
     // A followed path has positions only in a plain file. A stamp would not show that a compressed rotation repeats its original.
     config_.detects_compression = (is_pattern_ || rereads_files) && !stamps_;
     if (config_.detect_replacement && rereads_files && !made.directory().empty())
         contents_.emplace(made, config_.is_array() ? " \t\r\n]" : "");
-    for (const std::string& text : config_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", config_.path, "': ", text);
+    for (const std::string& text : config_.warnings()) host().warning("file source '", config_.path, "': ", text);
 }
 
 // Without a group the position is not saved: after a restart everything comes again, what was settled included. To a subscriber nothing
@@ -57,7 +57,7 @@ sdk::promises consumer::promise(const config& settings) {
     const config chosen = normalized(settings, MQB_SIDE_CONSUMER);
     sdk::promises kept;
     kept.acknowledges(sdk::settles::prefix).needs_polling();
-    if (chosen.mode == read_mode::subscribe) kept.clear(MQB_ACKNOWLEDGES);
+    if (chosen.is_subscriber()) kept.clear(MQB_ACKNOWLEDGES);
     if (chosen.is_group() || chosen.remove || chosen.move_to) kept.keeps_position();
     if (chosen.path == standard_input) kept.finite();
     if (record_stamps::are_possible(chosen)) kept.set(MQB_GIVES_STAMPS);
@@ -133,7 +133,7 @@ void consumer::choose_epoch(std::uint64_t position) {
         host().info("standard input counts as a new source, so an output with `name_by: source_position` writes all its records; ",
                     "if this run repeats the data of an earlier one, set `detect_replacement: false`");
     if (contents_) contents_->end_file();
-    if (config_.mode != read_mode::consume || config_.remove || position > 0 || is_new_stream)
+    if (!config_.starts_over() || config_.remove || position > 0 || is_new_stream)
         epoch_ = began_;
     else if (contents_)
         epoch_ = contents_->begin_file(input(), !is_first, began_);
@@ -204,8 +204,7 @@ void consumer::free_buffers() {
 }
 
 void consumer::note_waiting(const sdk::receive_call& call) {
-    if (ended_ || call.drains() || config_.mode != read_mode::consume || !input().can_change() || std::exchange(logged_waiting_, true))
-        return;
+    if (ended_ || call.drains() || !config_.starts_over() || !input().can_change() || std::exchange(logged_waiting_, true)) return;
     host().info("file source '", config_.path, "': reached the end and is waiting for more data; use --drain to stop at the end");
 }
 
@@ -222,7 +221,7 @@ bool consumer::read_bytes(bool drains) {
     decoder_.filled(room.first(*size));
     // A followed file may be in the middle of a write, so it is never refused.
     const bool is_first_read = !packed_ && input().position() == *size;
-    if (is_first_read && input().has_end() && (drains || config_.refuses_wrong_size())) decoder_.check_size(input().size(), drains);
+    if (is_first_read && input().has_end()) decoder_.check_size(input().size(), drains);
     return true;
 }
 

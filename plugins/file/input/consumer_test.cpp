@@ -12,7 +12,7 @@ using texts = std::vector<std::string>;
 
 namespace {
 
-std::string config(const std::string& path, const std::string& more = R"("format":"raw")") {
+std::string config(const std::string& path, const std::string& more = R"("format":"lines")") {
     return R"({"path":")" + path + "\"," + more + "}";
 }
 
@@ -113,9 +113,9 @@ TEST_CASE("a record that is too long is given as a broken one with its beginning
     scratch dir;
     const std::string large(3 << 20, 'x');
     write_file(dir / "in", "ok1\n" + large + "\nok2\n" + large);
-    for (const std::string format : {"raw", "normal"})
+    for (const std::string format : {"lines", "envelope"})
         for (const std::uint32_t most : {1U, 2U, 512U}) {
-            consumer_under_test c(config(dir / "in", R"("format":")" + format + R"(","max_record_bytes":1048576)"));
+            consumer_under_test c(config(dir / "in", R"("format":")" + format + R"(","max_message_bytes":1048576)"));
             c.connect();
             const auto all = c.letters(most);
             CHECK(c.last == MQB_END);
@@ -128,7 +128,7 @@ TEST_CASE("a record that is too long is given as a broken one with its beginning
                 CHECK(all[i].payload == large.substr(0, 1 << 20));
                 CHECK(all[i].metadata.starts_with(
                     "mqb.error=file source '" + (dir / "in") + "': " + line + "record " + std::to_string(i + 1) + ", at byte " + at +
-                    ", has 3145728 bytes, more than max_record_bytes (1048576); only its first 1048576 bytes are kept;mqb.src.file_path=" +
+                    ", has 3145728 bytes, more than max_message_bytes (1048576); only its first 1048576 bytes are kept;mqb.src.file_path=" +
                     (dir / "in") + ";mqb.src.file_record="));
             }
             CHECK(c.host.counts["records_refused"] == 2);
@@ -153,7 +153,7 @@ TEST_CASE("a CSV row that is too long, and one that ends inside quotes, are brok
     scratch dir;
     write_file(dir / "in", "a,b\n1,2\n" + std::string(50, 'x') + ",y\n3,4\n5,\"open\n");
     for (const std::uint32_t most : {1U, 2U, 512U}) {
-        consumer_under_test c(config(dir / "in", R"("format":"csv","max_record_bytes":40)"));
+        consumer_under_test c(config(dir / "in", R"("format":"csv","max_message_bytes":40)"));
         c.connect();
         const auto all = c.letters(most);
         CHECK(c.last == MQB_END);
@@ -161,7 +161,7 @@ TEST_CASE("a CSV row that is too long, and one that ends inside quotes, are brok
         CHECK(all[0].payload == R"({"a":"1","b":"2"})");
         CHECK(all[1].payload == std::string(40, 'x'));
         CHECK(all[1].metadata.find(
-                  ": line 3, record 2, at byte 8, has 53 bytes, more than max_record_bytes (40); only its first 40 bytes are kept;") !=
+                  ": line 3, record 2, at byte 8, has 53 bytes, more than max_message_bytes (40); only its first 40 bytes are kept;") !=
               std::string::npos);
         CHECK(all[2].payload == R"({"a":"3","b":"4"})");
         CHECK(all[3].payload == "5,\"open\n");
@@ -195,7 +195,7 @@ TEST_CASE("a CSV header that cannot be read is no broken record: nothing behind 
     write_file(dir / "long", std::string(50, 'x') + ",y\n3,4\n");
     write_file(dir / "open", "a,\"b\n3,4\n");
     for (const std::string name : {"long", "open"}) {
-        consumer_under_test c(config(dir / name.c_str(), R"("format":"csv","max_record_bytes":40)"));
+        consumer_under_test c(config(dir / name.c_str(), R"("format":"csv","max_message_bytes":40)"));
         c.connect();
         for (int again = 0; again < 2; ++again) {
             CHECK(c.receive() == MQB_BAD_CONFIG);
@@ -217,21 +217,21 @@ TEST_CASE("a message says where it is from if that is wanted, beside the metadat
         return all;
     };
     const std::string raw = ":mq_bridge.original_format=raw;" + from;
-    CHECK(read("a\n\nb\nc", R"("format":"raw")") == texts{"a" + raw + "0;", "b" + raw + "1;", "c" + raw + "2;"});
+    CHECK(read("a\n\nb\nc", R"("format":"lines")") == texts{"a" + raw + "0;", "b" + raw + "1;", "c" + raw + "2;"});
     CHECK(read("a\n1\n2\n", R"("format":"csv")") == texts{R"({"a":"1"}:)" + from + "0;", R"({"a":"2"}:)" + from + "1;"});
-    CHECK(read("{\"message_id\":1,\"payload\":\"x\",\"metadata\":{\"k\":\"v\"}}\n", R"("format":"normal")") ==
+    CHECK(read("{\"message_id\":1,\"payload\":\"x\",\"metadata\":{\"k\":\"v\"}}\n", R"("format":"envelope")") ==
           texts{"x:k=v;" + from + "0;"});
     // The number of a group begins anew with each start, and its epoch tells one start from another.
-    const std::string group = R"("format":"raw","mode":"group_subscribe","group_id":"g")";
+    const std::string group = R"("format":"lines","resume":true,"group":"g")";
     CHECK(read("a\n", group) == texts{"a" + raw + "0;mqb.src.file_epoch=5;"});
     CHECK(read("a\nb\n", group) == texts{"b" + raw + "0;mqb.src.file_epoch=5;"});
 
     ::setenv("MQB_SOURCE_METADATA", "1", 1);
-    consumer_under_test asked(config(dir / "in", R"("format":"raw")"));
+    consumer_under_test asked(config(dir / "in", R"("format":"lines")"));
     ::unsetenv("MQB_SOURCE_METADATA");
     asked.connect();
     CHECK(asked.letters(1).at(0).metadata == raw.substr(1) + "0;");
-    consumer_under_test silent(config(dir / "in", R"("format":"raw")"));
+    consumer_under_test silent(config(dir / "in", R"("format":"lines")"));
     silent.connect();
     CHECK(silent.letters(1).at(0).metadata == "mq_bridge.original_format=raw;");
 }
@@ -241,7 +241,7 @@ TEST_CASE("a path as long as can be and a batch of many do not lose the metadata
     std::string text;
     for (int i = 0; i < 3000; ++i) text += std::to_string(i) + "\n";
     write_file(dir / "in", text);
-    consumer_under_test c(config(dir / "in", R"("format":"raw","source_metadata":true)"));
+    consumer_under_test c(config(dir / "in", R"("format":"lines","source_metadata":true)"));
     c.connect();
     const auto all = c.letters(100000);
     REQUIRE(all.size() == 3000);
@@ -254,7 +254,7 @@ TEST_CASE("a path as long as can be and a batch of many do not lose the metadata
 
 TEST_CASE("a subscriber gets what comes after it began, and all of a file that was not there") {
     scratch dir;
-    const std::string subscribe = R"("format":"raw","mode":"subscribe")";
+    const std::string subscribe = R"("format":"lines","mode":"subscribe")";
     write_file(dir / "in", "old\nhal");
     consumer_under_test c(config(dir / "in", subscribe), false);
     CHECK(c.connect() == "");
@@ -275,9 +275,9 @@ TEST_CASE("a subscriber gets what comes after it began, and all of a file that w
     CHECK(early.all() == texts{"first"});
     mqb::file::config chosen;
     CHECK(mqb::file::consumer::promise(chosen).has(MQB_ACKNOWLEDGES));
-    chosen.mode = mqb::file::read_mode::subscribe;
+    chosen.mode = "subscribe";
     CHECK_FALSE(mqb::file::consumer::promise(chosen).has(MQB_ACKNOWLEDGES));  // what it was given does not come to the next one
-    CHECK(refused(config("/dev/stdin", subscribe)) == "path: /dev/stdin cannot be read from its end; `mode: consume` reads it");
+    CHECK(refused(config("/dev/stdin", subscribe)) == "path: /dev/stdin cannot be read from its end; remove `mode`");
 }
 
 TEST_CASE("a batch freed unsettled ends its lane") {
@@ -324,8 +324,7 @@ TEST_CASE("what cannot be read is refused with path and reason") {
 TEST_CASE("what this version does not do is refused by name") {
     const auto text = [](const std::string& more) { return refused(config("in", more)); };
     CHECK(text(R"("format":"parquet")").find("parquet") != std::string::npos);
-    CHECK(text(R"("delimiter":"ab")") ==
-          "delimiter: one byte, or 0xNN, was expected, not \"ab\"; a longer one needs `format: raw`, also called `lines`");
+    CHECK(text(R"("delimiter":"ab")") == "delimiter: one byte, or 0xNN, was expected, not \"ab\"; a longer one needs `format: lines`");
     CHECK(text(R"("delimiter":",")") == "delimiter: \",\" may be part of a JSON record itself");
     CHECK(text(R"("format":"csv","csv":{"header":false})") == "csv: an input with `header: false` needs `columns`");
     CHECK(text(R"("format":"csv","csv":{"separator":"ab"})").starts_with("csv.separator"));
@@ -333,7 +332,7 @@ TEST_CASE("what this version does not do is refused by name") {
 }
 
 TEST_CASE("whatever fails to be read, once, is read after the next connect, and each row once") {
-    const std::string modes[]{R"("mode":"consume")", R"("mode":"group_subscribe","group_id":"g")", R"("delete":true)"};
+    const std::string modes[]{R"("resume":false)", R"("resume":true,"group":"g")", R"("delete":true)"};
     for (const std::string& mode : modes) {
         for (const std::string name : {"a.csv", "*.csv"}) {
             if (mode == modes[2] && name != "a.csv") continue;

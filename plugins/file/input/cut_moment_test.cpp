@@ -11,12 +11,12 @@ namespace fs = std::filesystem;
 
 namespace {
 
-const std::string consume = R"("mode":"consume")", group = R"("mode":"group_subscribe","group_id":"g")";
+const std::string consume = R"("resume":false)", group = R"("resume":true,"group":"g")";
 const std::string modes[]{consume, group};
 
 struct reader : consumer_under_test {
     reader(const std::string& path, const std::string& mode)
-        : consumer_under_test(R"({"path":")" + path + R"(","format":"raw",)" + mode + "}", false) {
+        : consumer_under_test(R"({"path":")" + path + R"(","format":"lines",)" + mode + "}", false) {
         REQUIRE(connect() == "");
     }
     // What was received, when all of it is settled.

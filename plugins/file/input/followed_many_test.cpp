@@ -14,11 +14,11 @@ namespace fs = std::filesystem;
 
 namespace {
 
-const std::string consume = R"("mode":"consume")", group = R"("mode":"group_subscribe","group_id":"g")";
+const std::string consume = R"("resume":false)", group = R"("resume":true,"group":"g")";
 
 struct reader : consumer_under_test {
     reader(const scratch& dir, const std::string& mode)
-        : consumer_under_test(R"({"path":")" + (dir / "in.log") + R"(","format":"raw",)" + mode + "}", false) {}
+        : consumer_under_test(R"({"path":")" + (dir / "in.log") + R"(","format":"lines",)" + mode + "}", false) {}
     texts rest() {
         texts given;
         for (int round = 0; round < 20; ++round) {

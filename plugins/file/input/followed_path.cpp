@@ -363,8 +363,8 @@ std::uint64_t followed_path::behind(std::uint64_t place) {
 
 followed_path::followed_path(const config& chosen, sdk::host_ref host, bool drains) : config_(chosen), host_(host), drains_(drains) {
     if (chosen.is_group())
-        place_.emplace(chosen.position_file(), "a group allows one reader; use another group_id", chosen.is_array());
-    else if (chosen.remove && chosen.mode == read_mode::consume)
+        place_.emplace(chosen.position_file(), "a group allows one reader; use another group", chosen.is_array());
+    else if (chosen.remove && chosen.starts_over())
         place_.emplace(chosen.path + ".consumed", "`delete` allows one reader");
 }
 
@@ -535,7 +535,7 @@ void followed_path::open_unsaved() {
     file first = make_first();
     open_first(*first);
     if (was_missing_ && beside_ && open_after(*beside_, nullptr)) return;
-    if (config_.mode == read_mode::subscribe) {
+    if (config_.is_subscriber()) {
         if (!was_missing_) first->bytes.go_to_end_of_records(config_.boundaries());
         first->settled = first->bytes.position();
     }
@@ -579,12 +579,11 @@ followed_path::~followed_path() {
 void followed_path::share_front(read_file& of) {
     if (of.front) return;
     // A subscriber starts after the last line feed, which is the first byte of a UTF-16LE character.
-    if (of.settled % 2 != 0 && config_.mode == read_mode::subscribe &&
-        start_of(of.bytes.descriptor(), config_).encoding == text_encoding::utf16le)
+    if (of.settled % 2 != 0 && config_.is_subscriber() && start_of(of.bytes.descriptor(), config_).encoding == text_encoding::utf16le)
         ++of.settled;
     of.front = shared_front::of(of.bytes);
     // What was there before a subscriber came is not its to delete.
-    of.removed = of.front->join(&of, of.settled, config_.mode == read_mode::subscribe);
+    of.removed = of.front->join(&of, of.settled, config_.is_subscriber());
     of.settled += of.removed;
 }
 

@@ -13,11 +13,11 @@ namespace fs = std::filesystem;
 
 namespace {
 
-const std::string group = R"("mode":"group_subscribe","group_id":"g")", tail = group + R"(,"read_from_tail":true)";
+const std::string group = R"("resume":true,"group":"g")", tail = group + R"(,"read_from_tail":true)";
 
 struct reader : consumer_under_test {
     explicit reader(const scratch& dir, const std::string& mode = group)
-        : consumer_under_test(R"({"path":")" + (dir / "in.log") + R"(","format":"raw",)" + mode + "}", false) {}
+        : consumer_under_test(R"({"path":")" + (dir / "in.log") + R"(","format":"lines",)" + mode + "}", false) {}
     // All that there is, settled.
     texts rest() {
         texts given;
@@ -132,7 +132,7 @@ TEST_CASE("a group that began without a file goes on with what was renamed while
 
 TEST_CASE("a tail without a folder begins at the beginning when both come") {
     scratch dir;
-    reader c(dir, R"("mode":"group_subscribe","group_id":"g","read_from_tail":true)");
+    reader c(dir, R"("resume":true,"group":"g","read_from_tail":true)");
     fs::remove(dir.path);
     CHECK(c.connect() != "");
     fs::create_directory(dir.path);
@@ -142,7 +142,7 @@ TEST_CASE("a tail without a folder begins at the beginning when both come") {
 }
 
 TEST_CASE("a subscriber, and who reads a file as a whole, get what had the name since the first look at it") {
-    for (const std::string mode : {R"("mode":"subscribe")", R"("mode":"consume")"}) {
+    for (const std::string mode : {R"("mode":"subscribe")", R"("resume":false)"}) {
         for (const bool copies : {false, true})
             for (const bool is_empty : {false, true}) {
                 CAPTURE(mode);

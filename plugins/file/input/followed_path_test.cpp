@@ -11,10 +11,10 @@ namespace fs = std::filesystem;
 
 namespace {
 
-const std::string modes[]{R"("mode":"consume")", R"("mode":"group_subscribe","group_id":"g")"};
+const std::string modes[]{R"("resume":false)", R"("resume":true,"group":"g")"};
 
 struct tail : consumer_under_test {
-    tail(const scratch& dir, const std::string& mode, const std::string& more = R"("format":"raw")", bool drain = false)
+    tail(const scratch& dir, const std::string& mode, const std::string& more = R"("format":"lines")", bool drain = false)
         : consumer_under_test(R"({"path":")" + (dir / "in.log") + "\"," + mode + "," + more + "}", drain) {
         REQUIRE(connect() == "");
     }
@@ -236,7 +236,7 @@ TEST_CASE("C061 a group finds after a restart what was renamed, and all that cam
             CHECK(c.host.warnings.empty());
         }
         CHECK(content_of(dir / "in.log.g.offset") == "00000000000000000002");
-        CHECK(tail(dir, modes[1], R"("format":"raw")", true).all().empty());
+        CHECK(tail(dir, modes[1], R"("format":"lines")", true).all().empty());
     }
 }
 
@@ -325,7 +325,7 @@ TEST_CASE("a kill between the two files of a position that goes over to the next
     const std::string before = content_of(dir / "in.log.g.offset");
     CHECK(before == "00000000000000000006");
     {
-        tail c(dir, modes[1], R"("format":"raw")", true);
+        tail c(dir, modes[1], R"("format":"lines")", true);
         c.receive(1);
         CHECK(c.got[0].payload == "4");
         CHECK(content_of(dir / "in.log.g.offset") == before);
@@ -356,7 +356,7 @@ TEST_CASE("half a record that is too long is one record in the copy of a file th
     for (const std::string& mode : modes) {
         scratch dir;
         write_file(dir / "in.log", "ok 1\n0123456789");
-        tail c(dir, mode, R"("format":"raw","max_record_bytes":8)");
+        tail c(dir, mode, R"("format":"lines","max_message_bytes":8)");
         CHECK(c.all() == texts{"ok 1"});
         write_file(dir / "in.log", "abcdef\nok 2\n", true);
         fs::copy_file(dir / "in.log", dir / "in.log.1");

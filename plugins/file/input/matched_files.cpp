@@ -463,9 +463,7 @@ bool matched_files::is_new_path(const std::string& path) {
     return read_paths_.size() < most_files && read_paths_.insert(checksum(path)).second;
 }
 
-bool matched_files::begins_at_end() const {
-    return config_.mode == read_mode::subscribe || (table_ && config_.read_from_tail && is_new_group_);
-}
+bool matched_files::begins_at_end() const { return config_.is_subscriber() || (table_ && config_.read_from_tail && is_new_group_); }
 
 matched_files::sight matched_files::look(std::uint64_t unread) {
     read_file& now = current();

@@ -65,7 +65,7 @@ TEST_CASE("half a record that is too long is one record when the rest of it come
     for (const std::string& mode : {consume, group}) {
         scratch dir;
         write_file(dir / "a.log", "ok 1\n0123456789");
-        reader c(dir, mode, false, "*.log", R"("format":"raw","max_record_bytes":8)");
+        reader c(dir, mode, false, "*.log", R"("format":"lines","max_message_bytes":8)");
         CHECK(c.next() == texts{"ok 1"});
         write_file(dir / "b.log", "b\n");
         CHECK(c.next() == texts{"b"});
@@ -450,7 +450,7 @@ TEST_CASE("a file whose name holds a wildcard is itself, and other sides take no
 }
 
 namespace {
-const std::string joined_for_an_hour = R"("format":"raw","record_start":"^[0-9]","record_timeout_ms":3600000)";
+const std::string joined_for_an_hour = R"("format":"lines","record_start":"^[0-9]","record_timeout":3600000)";
 }
 
 TEST_CASE("H06: a waiting record is delivered when its file leaves the pattern") {

@@ -39,7 +39,7 @@ TEST_CASE("a tail whose places cannot be saved at the start begins where it firs
     write_file(dir / "a.log", "old\n");
     const std::string mode = group + R"(,"read_from_tail":true)";
     {
-        consumer_under_test c(R"({"path":")" + (dir / "*.log") + R"(","format":"raw",)" + mode + "}", false);
+        consumer_under_test c(R"({"path":")" + (dir / "*.log") + R"(","format":"lines",)" + mode + "}", false);
         {
             const file_size_limit limit(0);
             CHECK(c.connect().starts_with(std::to_string(MQB_RETRY) + ": cannot write"));

@@ -5,12 +5,11 @@
 
 namespace mqb::file::testing {
 
-inline const std::string consume = R"("mode":"consume")", group = R"("mode":"group_subscribe","group_id":"g")",
-                         subscribe = R"("mode":"subscribe")";
+inline const std::string consume = R"("resume":false)", group = R"("resume":true,"group":"g")", subscribe = R"("mode":"subscribe")";
 
 struct reader : consumer_under_test {
     reader(const scratch& dir, const std::string& mode, bool drain = false, const std::string& pattern = "*.log",
-           const std::string& more = R"("format":"raw")")
+           const std::string& more = R"("format":"lines")")
         : consumer_under_test(R"({"path":")" + (dir / pattern.c_str()) + "\"," + mode + "," + more + "}", drain) {
         REQUIRE(connect() == "");
     }

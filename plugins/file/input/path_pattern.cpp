@@ -12,15 +12,6 @@
 #include "files/errors.hpp"
 
 namespace mqb::file {
-namespace {
-
-bool is_recursive(const config& settings) { return settings.format.is_plugin() || settings.recursive.value_or(false); }
-
-const files::pattern_policy& policy_of(const config& settings) {
-    return is_recursive(settings) ? files::file_tree_policy : files::file_policy;
-}
-
-}  // namespace
 
 bool is_pattern(std::string_view path) noexcept {
     const std::size_t bracket = path.find('[');
@@ -33,8 +24,7 @@ std::string pattern_folder(const std::string& path) {
     return end == 0 ? "/" : path.substr(0, end);
 }
 
-std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report,
-                                        const files::pattern_policy& policy) {
+std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report) {
     const std::string folder = pattern_folder(path);
     struct stat is {};
     const int error = ::stat(folder.c_str(), &is) != 0 ? errno
@@ -44,24 +34,25 @@ std::vector<std::string> matching_paths(const std::string& path, bool missing_is
         throw sdk::failure(
             error == ENOENT && !missing_is_final ? sdk::status::retry : sdk::status::bad_config,
             sdk::join("cannot read the directory '", folder, "' of file source '", path, "': ", std::generic_category().message(error)));
-    return files::pattern(path, policy).expand([&](const std::string& directory, int reason) {
+    return files::pattern(path, files::file_policy).expand([&](const std::string& directory, int reason) {
         if (files::is_shortage(reason)) throw sdk::retry_later("cannot list the files that match '", path, "'");
         if (report) report(directory, std::generic_category().message(reason));
     });
 }
 
 bool is_outside_pattern(const config& settings, const std::string& path) {
-    return !files::pattern(settings.path, policy_of(settings)).matches(path) && !settings.is_excluded(path);
+    return !files::pattern(settings.path, files::file_policy).matches(path) && !settings.is_excluded(path);
 }
 
 std::vector<std::string> selected_paths(const config& settings, bool missing_is_final, const unread_folder& report) {
     const unread_folder report_included = [&](const std::string& folder, const std::string& reason) {
         if (report && !settings.is_excluded(folder + '/')) report(folder, reason);
     };
-    std::vector<std::string> paths = matching_paths(settings.path, missing_is_final, report_included, policy_of(settings));
+    std::vector<std::string> paths = matching_paths(settings.path, missing_is_final, report_included);
+    const bool skips_directories = settings.format.is_plugin() || settings.path.find("**") != std::string::npos;
     std::error_code ignored;
     std::erase_if(paths, [&](const std::string& path) {
-        return settings.is_excluded(path) || (is_recursive(settings) && std::filesystem::is_directory(path, ignored));
+        return settings.is_excluded(path) || (skips_directories && std::filesystem::is_directory(path, ignored));
     });
     return paths;
 }

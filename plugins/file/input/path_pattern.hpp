@@ -22,8 +22,7 @@ using unread_folder = std::function<void(const std::string&, const std::string&)
 
 // What matches now, by name, byte by byte: no hidden files, and none that we keep beside others. Throws sdk::failure where the folder is
 // not there or cannot be read.
-std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report = {},
-                                        const files::pattern_policy& policy = files::file_policy);
+std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report = {});
 
 // Whether the pattern of an input neither matches this path nor excludes it.
 bool is_outside_pattern(const config& settings, const std::string& path);

@@ -21,7 +21,7 @@ bool record_stamps::are_possible(const config& settings) {
     const bool is_stream = settings.path == standard_input || settings.path == "-";
     if (settings.record_start) return false;  // a timeout can end a record, so a second reading may find other boundaries
     if (settings.is_group() && !settings.packed().is_plain()) return false;  // the positions of stamps could not be found again
-    return !is_stream && !settings.remove && !settings.move_to && settings.mode != read_mode::subscribe;
+    return !is_stream && !settings.remove && !settings.move_to && !settings.is_subscriber();
 }
 
 record_stamps::record_stamps(const sdk::context& context, const config& settings)

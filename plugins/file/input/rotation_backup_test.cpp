@@ -16,7 +16,7 @@ constexpr const char* backup_name = "app.log-2026010203.backup";
 
 struct reader : consumer_under_test {
     explicit reader(const scratch& dir, bool drain = false)
-        : consumer_under_test(R"({"path":")" + (dir / "app.log") + R"(","format":"raw","mode":"group_subscribe","group_id":"g"})", drain) {
+        : consumer_under_test(R"({"path":")" + (dir / "app.log") + R"(","format":"lines","resume":true,"group":"g"})", drain) {
         REQUIRE(connect() == "");
     }
     texts rest() {

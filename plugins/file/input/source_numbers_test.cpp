@@ -16,8 +16,8 @@ struct route {
 
     struct run {
         run(route& of, bool drain = false)
-            : reader(R"({"path":")" + of.in("in") + R"(","format":"raw","source_metadata":true)" + of.input + "}", drain),
-              writer(R"({"path":")" + of.in("parts") + R"(","format":"raw","name_by":"source_position"})") {
+            : reader(R"({"path":")" + of.in("in") + R"(","format":"lines","source_metadata":true)" + of.input + "}", drain),
+              writer(R"({"path":")" + of.in("parts") + R"(","format":"lines","name_by":"source_position"})") {
             reader.host.wall = of.wall += 1'000'000'000;
             CHECK(writer.connect() == "");
         }
@@ -98,8 +98,8 @@ TEST_CASE("a file that was not there at the first connect is in the parts once")
 TEST_CASE("files of a pattern are in the parts once, however many there are and whenever they came") {
     scratch dir;
     const auto pass = [&](std::uint64_t wall, auto during) {
-        consumer_under_test reader(R"({"path":")" + (dir / "*.log") + R"(","format":"raw","source_metadata":true})", false);
-        publisher_under_test writer(R"({"path":")" + (dir / "parts") + R"(","format":"raw","name_by":"source_position"})");
+        consumer_under_test reader(R"({"path":")" + (dir / "*.log") + R"(","format":"lines","source_metadata":true})", false);
+        publisher_under_test writer(R"({"path":")" + (dir / "parts") + R"(","format":"lines","name_by":"source_position"})");
         reader.host.wall = wall;
         CHECK(reader.connect() == "");
         CHECK(writer.connect() == "");

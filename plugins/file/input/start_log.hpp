@@ -13,7 +13,7 @@ inline void log_saved_start(sdk::host_ref host, const config& settings, std::str
     const bool overrides_start = settings.start || settings.read_from_tail;
     const std::string_view option = settings.start ? "`start`" : "`read_from_tail`";
     const std::string note = overrides_start ? sdk::join("; this overrides ", option, " until `mqbridge checkpoint reset`") : "";
-    host.info("file source '", settings.path, "': resumes at ", position, " of the group '", settings.group_id.value_or(""), "'", note);
+    host.info("file source '", settings.path, "': resumes at ", position, " of the group '", settings.group.value_or(""), "'", note);
 }
 
 // For an input without a saved position. A drain is expected to read the whole file, so that is only a debug line.
@@ -22,10 +22,10 @@ inline void log_new_start(sdk::host_ref host, const config& settings, bool drain
     const std::string subject = sdk::join("file source '", settings.path, "': starts at ");
     if (settings.is_group()) {
         const std::string_view place = settings.read_from_tail ? "the end" : "the beginning";
-        host.info(subject, place, ", because the group '", settings.group_id.value_or(""), "' has no saved position");
+        host.info(subject, place, ", because the group '", settings.group.value_or(""), "' has no saved position");
         return;
     }
-    if (settings.mode == read_mode::subscribe) {
+    if (settings.is_subscriber()) {
         host.info(subject, "the end and saves no position, so existing records are skipped");
         return;
     }

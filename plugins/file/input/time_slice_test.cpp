@@ -12,7 +12,7 @@ TEST_CASE("skipping spans several receives and loses nothing") {
     SUBCASE("an oversized record") { content = long_record; }
     SUBCASE("an oversized record in a group") {
         content = long_record;
-        options = R"("mode":"group_subscribe","group_id":"g")";
+        options = R"("resume":true,"group":"g")";
     }
     SUBCASE("an oversized compressed record") {
         content = testing::member_of(gzip, long_record);
@@ -29,7 +29,7 @@ TEST_CASE("skipping spans several receives and loses nothing") {
     }
     const testing::scratch dir;
     testing::write_file(dir / "in", content);
-    testing::consumer_under_test input(testing::raw_config(dir / "in", options + R"(,"max_record_bytes":1024)"));
+    testing::consumer_under_test input(testing::raw_config(dir / "in", options + R"(,"max_message_bytes":1024)"));
     REQUIRE(input.connect().empty());
     input.host.tick = 1'000'000'000;
 

@@ -66,7 +66,7 @@ TEST_CASE("a file that the pattern never saw is reported after its rotation") {
 
 TEST_CASE("a rotation is no gap if it is matched, excluded, empty, being compressed or older than the file that was read") {
     const scratch dir;
-    std::string pattern = "*.log", options = R"("format":"raw")";
+    std::string pattern = "*.log", options = R"("format":"lines")";
     std::function<void()> rotation = [&] {
         write_file(dir / "a.log", "2\n", true);
         rotate(dir, "a.log.1");
@@ -138,7 +138,7 @@ TEST_CASE("a rotation whose waiting record is delivered is no gap") {
     const scratch dir;
     write_file(dir / "a.log", "1\n one\n");
     write_file(dir / "b.log", "2\n two\n");
-    reader input(dir, group, false, "*.log", R"("format":"raw","record_start":"^[0-9]","record_timeout_ms":3600000)");
+    reader input(dir, group, false, "*.log", R"("format":"lines","record_start":"^[0-9]","record_timeout":3600000)");
     CHECK(input.all().empty());
     write_file(dir / "a.log", "3\n three\n", true);
     CHECK(input.next() == texts{"1\n one"});

@@ -46,7 +46,7 @@ TEST_CASE("a small send behind a large one keeps its place, and does not overtak
     const testing::scratch dir;
     const std::string large(100'000, 'x');
     std::optional<held_send> first, second, third;  // they outlive the writer thread
-    testing::publisher_under_test file(R"({"format":"raw","path":")" + dir / "out" + R"("})");
+    testing::publisher_under_test file(R"({"format":"lines","path":")" + dir / "out" + R"("})");
     REQUIRE(file.connect().empty());
     std::optional<testing::file_size_limit> limit;
     SUBCASE("the disk has room") {}
@@ -72,7 +72,7 @@ TEST_CASE("with one CPU, a large send is written on the caller's thread") {
         REQUIRE(::sched_setaffinity(0, sizeof one, &one) == 0);
         const testing::scratch dir;
         const std::string large(100'000, 'x');
-        testing::publisher_under_test file(R"({"format":"raw","path":")" + dir / "out" + R"("})");
+        testing::publisher_under_test file(R"({"format":"lines","path":")" + dir / "out" + R"("})");
         REQUIRE(file.connect().empty());
         CHECK(file.send({large}) == MQB_OK);
         CHECK_FALSE(file.was_pending);

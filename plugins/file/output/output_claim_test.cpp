@@ -14,7 +14,7 @@ using mqb::file::output_file;
 
 namespace {
 
-std::string config(const std::string& path, const std::string& more = R"("format":"raw")") {
+std::string config(const std::string& path, const std::string& more = R"("format":"lines")") {
     return R"({"path":")" + path + "\"," + more + "}";
 }
 

@@ -216,7 +216,7 @@ TEST_CASE("a file that is moved away under the publisher is left, and a new one 
 TEST_CASE("where no new file can be made, the messages wait") {
     scratch dir;
     std::filesystem::create_directory(dir / "logs");
-    publisher_under_test p(R"({"path":")" + (dir / "logs/out") + R"(","format":"raw"})");
+    publisher_under_test p(R"({"path":")" + (dir / "logs/out") + R"(","format":"lines"})");
     p.connect();
     p.send({"a"});
     std::filesystem::rename(dir / "logs", dir / "old");
@@ -231,7 +231,7 @@ TEST_CASE("where no new file can be made, the messages wait") {
 
 TEST_CASE("a new file that cannot be appended to is left alone however often it is tried") {
     const std::string ways[][2] = {{R"("format":"csv","csv":{"columns":["a"],"on_mismatch":"fail"})", "b\n1\n"},
-                                   {R"("format":"raw","compression":"gzip")", "a line\n"}};
+                                   {R"("format":"lines","compression":"gzip")", "a line\n"}};
     for (const auto& [way, other] : ways) {
         scratch dir;
         publisher_under_test p(R"({"path":")" + (dir / "out") + "\"," + way + "}");

@@ -10,7 +10,7 @@ using results = std::vector<std::int32_t>;
 namespace {
 
 std::string config(const std::string& path, const std::string& fsync) {
-    return R"({"path":")" + path + R"(","format":"raw","fsync":)" + fsync + "}";
+    return R"({"path":")" + path + R"(","format":"lines","fsync":)" + fsync + "}";
 }
 
 }  // namespace
@@ -80,7 +80,7 @@ TEST_CASE("fsync: what is whole of a batch that cannot be taken back is on the d
     }
     scratch dir;
     sync_under_test syncs;
-    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval_ms":1)"));
+    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval":1)"));
     p.connect();
     const std::size_t before = syncs.descriptors().size();
     syncs.fail_cuts(EPERM);
@@ -114,7 +114,7 @@ TEST_CASE("fsync: a folder that cannot be synchronised is told at the start, tha
 TEST_CASE("fsync periodic: a message is done at once, and on the disk without another one") {
     scratch dir;
     sync_under_test syncs;
-    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval_ms":20)"));
+    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval":20)"));
     p.connect();
     const std::size_t before = syncs.descriptors().size();
     syncs.hold();
@@ -130,7 +130,7 @@ TEST_CASE("fsync periodic: a message is done at once, and on the disk without an
 TEST_CASE("fsync periodic: a sync that failed closes the file, says what it means, and is never tried again") {
     scratch dir;
     sync_under_test syncs;
-    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval_ms":1)"));
+    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval":1)"));
     p.connect();
     const std::size_t before = syncs.descriptors().size();
     syncs.fail_next(EIO);
@@ -152,7 +152,7 @@ TEST_CASE("fsync periodic: a sync that failed closes the file, says what it mean
 TEST_CASE("fsync periodic: the end synchronises what is left, and says when that fails") {
     scratch dir;
     sync_under_test syncs;
-    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval_ms":3600000)"));
+    publisher_under_test p(config(dir / "out", R"("periodic","fsync_interval":3600000)"));
     p.connect();
     p.send({"a"});
     const std::size_t before = syncs.descriptors().size();

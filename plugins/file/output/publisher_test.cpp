@@ -7,7 +7,7 @@ using results = std::vector<std::int32_t>;
 
 namespace {
 
-std::string config(const std::string& path, const std::string& more = R"("format":"raw")") {
+std::string config(const std::string& path, const std::string& more = R"("format":"lines")") {
     return R"({"path":")" + path + "\"," + more + "}";
 }
 
@@ -30,12 +30,12 @@ TEST_CASE("batches are appended in order, in every format") {
     CHECK(raw.send({}) == MQB_OK);
     CHECK(content_of(dir / "raw") == "a\n\nb\r\nc\n");
 
-    publisher_under_test normal(config(dir / "normal", R"("format":"normal","fsync":"batch")"));
+    publisher_under_test normal(config(dir / "normal", R"("format":"envelope","fsync":"batch")"));
     normal.connect();
     normal.send({"{\"a\":1}"});
     CHECK(content_of(dir / "normal") == "{\"message_id\":\"00000000-0000-0000-0000-000000000001\",\"payload\":\"{\\\"a\\\":1}\"}\n");
 
-    publisher_under_test json(config(dir / "json", R"("format":"json","delimiter":"0x1e")"));
+    publisher_under_test json(config(dir / "json", R"("format":"envelope_json","delimiter":"0x1e")"));
     json.connect();
     json.send({"{\"a\":1}"});
     CHECK(content_of(dir / "json") ==
@@ -58,7 +58,7 @@ TEST_CASE("large payloads and large batches are written whole") {
 
 TEST_CASE("what is longer than max_message_bytes is refused, and the rest of its batch is written") {
     scratch dir;
-    publisher_under_test p(config(dir / "out", R"("format":"raw","max_message_bytes":3)"));
+    publisher_under_test p(config(dir / "out", R"("format":"lines","max_message_bytes":3)"));
     p.connect();
     CHECK(p.send({"long1", "abc", "long2", "", "long3"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED, MQB_DONE, MQB_REFUSED, MQB_DONE, MQB_REFUSED});
@@ -122,7 +122,7 @@ TEST_CASE("a folder that is gone while it runs is waited for") {
     scratch dir;
     const std::string folder = dir / "sub", out = folder + "/out";
     std::filesystem::create_directory(folder);
-    publisher_under_test p(R"({"path":")" + out + R"(","format":"raw"})");
+    publisher_under_test p(R"({"path":")" + out + R"(","format":"lines"})");
     CHECK(p.connect() == "");
     CHECK(p.send({"a"}) == MQB_OK);
     std::filesystem::remove_all(folder);

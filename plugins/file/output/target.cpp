@@ -64,7 +64,7 @@ config with_fsync(config chosen, const sdk::context& made) {
 
 target::target(const sdk::context& made, config chosen)
     : sdk::publisher(made), config_(with_fsync(std::move(chosen), made)), files_(made.raw().host, config_) {
-    for (const std::string& text : config_.warnings(MQB_SIDE_PUBLISHER)) host().warning("file target '", config_.path, "': ", text);
+    for (const std::string& text : config_.warnings()) host().warning("file target '", config_.path, "': ", text);
     if (!config_.path.has_tokens()) one_.emplace(made, config_);
 }
 

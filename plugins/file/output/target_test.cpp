@@ -172,7 +172,7 @@ TEST_CASE("no more files are open than may be; one that was closed is gone on wi
 TEST_CASE("fsync periodic: a file that is closed for want of room is on the disk before") {
     scratch dir;
     sync_under_test syncs;
-    files_under_test p(dir, R"("max_open_files":1,"fsync":"periodic","fsync_interval_ms":3600000)");
+    files_under_test p(dir, R"("max_open_files":1,"fsync":"periodic","fsync_interval":3600000)");
     CHECK(p.send({"a:1"}) == MQB_OK);
     const std::size_t before = syncs.descriptors().size();
     CHECK(p.send({"b:1"}) == MQB_OK);

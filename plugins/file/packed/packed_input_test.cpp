@@ -22,8 +22,9 @@ TEST_CASE("members one behind the other are read to the last, with padding, in e
         CHECK(csv.payloads == texts{R"({"a":"1","b":"2"})", R"({"a":"3","b":"4"})"});
 
         write_file(dir / "json", member_of(kind, "\xef\xbb\xbf{\"message_id\":1,\"payload\":{\"x\":1}}\n"));
-        CHECK(drained(R"({"path":")" + (dir / "json") + R"(","format":"json","compression":")" + std::string(name_of(kind)) + "\"}")
-                  .payloads == texts{R"({"x":1})"});
+        CHECK(
+            drained(R"({"path":")" + (dir / "json") + R"(","format":"envelope_json","compression":")" + std::string(name_of(kind)) + "\"}")
+                .payloads == texts{R"({"x":1})"});
     }
 }
 
@@ -261,7 +262,7 @@ TEST_CASE("a bomb gives what fits into the bounds, piece by piece") {
         const std::string zeros = member_of(kind, std::string(8 << 20, '\0'));
         for (int i = 0; i < 8; ++i) bomb += zeros;
         write_file(dir / "in", bomb + member_of(kind, "\nafter\n"));
-        consumer_under_test c(compressed_config(dir / "in", kind, R"(,"max_record_bytes":1000)"));
+        consumer_under_test c(compressed_config(dir / "in", kind, R"(,"max_message_bytes":1000)"));
         c.connect();
         const std::vector<letter> given = c.letters();
         CHECK(c.last == MQB_END);

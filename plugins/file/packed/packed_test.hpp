@@ -52,7 +52,7 @@ inline std::string block_of(const encryption_config& keys, std::string_view text
 
 // `more`: other options, such as R"("compression":"gzip")".
 inline std::string raw_config(const std::string& path, const std::string& more) {
-    return R"({"path":")" + path + R"(","format":"raw",)" + more + "}";
+    return R"({"path":")" + path + R"(","format":"lines",)" + more + "}";
 }
 inline std::string compressed_config(const std::string& path, codec::compression kind, const std::string& more = "") {
     return raw_config(path, R"("compression":")" + std::string(codec::name_of(kind)) + "\"" + more);

@@ -45,7 +45,7 @@ bool sealed_blocks::open_next() {
     if (unread.size() < block_head_size) return false;
     const std::uint64_t length = block_size(unread);
     if (length > max_block_size_)
-        throw damage("claims to have ", length, " bytes, more than ", max_block_size_, ", which is max_record_bytes plus 64 MiB");
+        throw damage("claims to have ", length, " bytes, more than ", max_block_size_, ", which is max_message_bytes plus 64 MiB");
     if (unread.size() - block_head_size < length) return false;
     text_.clear(usual_size);
     unread_from_ = 0;

@@ -30,11 +30,11 @@ input::input(const sdk::context& context, config settings)
       is_pattern_(reads_pattern(settings_)), is_record_inbox_(settings_.removes_files() && !settings_.is_whole()) {
     if (is_record_inbox_ && !context.directory().empty()) {
         const std::uint64_t name = checksum(std::filesystem::absolute(settings_.path_text()).lexically_normal().string());
-        table_.emplace(sdk::join(context.directory(), '/', name, ".inbox.", settings_.format.name()));
+        table_.emplace(sdk::join(context.directory(), '/', name, ".inbox.", settings_.format.stored_name()));
     }
     settings_.source_metadata = settings_.source_metadata || sdk::environment_asks_for_source();
     if (settings_.removes_files()) set_idle_period(std::chrono::seconds(1));
-    for (const std::string& text : settings_.warnings(MQB_SIDE_CONSUMER)) host().warning("file source '", settings_.path, "': ", text);
+    for (const std::string& text : settings_.warnings()) host().warning("file source '", settings_.path, "': ", text);
 }
 
 sdk::promises input::promise(const config& settings) {
@@ -73,7 +73,7 @@ void input::load_progress() {
         saved = table_->load();
     }
     acknowledged_ = saved.value_or(progress_map{});
-    const bool skips_existing = settings_.mode == read_mode::subscribe || (table_ && !saved && settings_.read_from_tail);
+    const bool skips_existing = settings_.is_subscriber() || (table_ && !saved && settings_.read_from_tail);
     if (skips_existing)
         for (const listed_file& file : files)
             acknowledged_[progress_key(settings_, file.path, file.look)] = progress_at_end(file.path, file.look);

@@ -18,7 +18,7 @@ constexpr std::string_view staged_payload_prefix = ".mqbridge-";
 message_output::message_output(const sdk::context& context, config settings)
     : sdk::blocking_publisher(context), context_(context, std::move(settings)), path_(context_.settings.path_text()) {
     keep_order_of_retries();
-    for (const std::string& text : context_.settings.warnings(MQB_SIDE_PUBLISHER)) host().warning("file target '", path_, "': ", text);
+    for (const std::string& text : context_.settings.warnings()) host().warning("file target '", path_, "': ", text);
 }
 
 sdk::promises message_output::promise(const config& /*settings*/) { return sdk::promises{}.ordered().ordered_retry(); }

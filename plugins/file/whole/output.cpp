@@ -37,8 +37,7 @@ output::output(const sdk::context& context, config settings)
       max_held_bytes_(context.byte_budget() > 0 ? context.byte_budget() / 2 : 32 << 20),
       max_held_sends_(context.concurrency() > 1 ? context.concurrency() : default_send_window),
       has_concurrent_sends_(writes_series(context_.settings) || context.requires_ordered_retry()) {
-    for (const std::string& text : context_.settings.warnings(MQB_SIDE_PUBLISHER))
-        host().warning("file target '", context_.settings.path, "': ", text);
+    for (const std::string& text : context_.settings.warnings()) host().warning("file target '", context_.settings.path, "': ", text);
 }
 
 output::~output() {

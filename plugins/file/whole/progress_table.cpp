@@ -54,7 +54,7 @@ std::optional<progress_map> progress_table::load() const {
 
 void progress_table::lock() {
     const int error = lock_.take();
-    if (error == EWOULDBLOCK) throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another group_id");
+    if (error == EWOULDBLOCK) throw sdk::bad_config("'", path_, "' already has a reader: a group allows one reader; use another group");
     if (error != 0) throw unwritten(path_, error);
 }
 

@@ -85,7 +85,7 @@ void file_remover::prepare(bool drains) const {
     list_files(settings_, drains);  // an error here names the route's own path
     const std::string directories = pattern.ends_with("**") ? pattern + '/' : sibling_path(pattern, "");
     const std::string taken_files = sdk::join(directories, ".*", taken_suffix.substr(1));
-    for (const std::string& taken : matching_paths(taken_files, drains, {}, files::file_tree_policy)) recover(taken);
+    for (const std::string& taken : matching_paths(taken_files, drains)) recover(taken);
     if (!is_pattern(directories + "name")) {
         const std::string inbox = pattern_folder(pattern);
         if (::eaccess(inbox.c_str(), W_OK) != 0) check_write(errno, inbox);

@@ -8,7 +8,7 @@
 namespace mqb::ibmmq::rpc {
 
 void config::check(std::uint32_t side) const {
-    ibmmq::config::check(side);
+    check_settings(side);
     if (!input_queue && !output_queue) throw sdk::bad_config("needs input_queue, output_queue or both");
     for (const auto& [option, name] : {std::pair{"input_queue", input_queue}, {"output_queue", output_queue}})
         if (name && !is_object_name(*name))
@@ -17,8 +17,6 @@ void config::check(std::uint32_t side) const {
     if (xml_root && payload != payload_kind::xml) throw sdk::bad_config("xml_root: needs payload: xml");
     if (xml_root && !is_xml_name(*xml_root)) throw sdk::bad_config("xml_root: ", broker::quoted(*xml_root), " is not an XML name");
     if (ccsid && payload == payload_kind::bytes) throw sdk::bad_config("ccsid: needs payload: text or xml");
-    if (queue_manager_ccsid && payload == payload_kind::bytes) throw sdk::bad_config("queue_manager_ccsid: needs payload: text or xml");
-    if (queue_manager_ccsid && ccsid) throw sdk::bad_config("queue_manager_ccsid: cannot be combined with ccsid; remove one of them");
     if ((newline || byte_order_mark) && payload == payload_kind::bytes)
         throw sdk::bad_config("ebcdic_newline and byte_order_mark: need payload: text or xml");
     if (byte_order_mark == mark_handling::keep && counts_bytes())
@@ -40,7 +38,7 @@ void config::check(std::uint32_t side) const {
                                   blank_size);
         width += field.length;
     }
-    if (width > max_message_size) throw sdk::bad_config("fields: their total length exceeds max_message_size");
+    if (width > max_message_bytes) throw sdk::bad_config("fields: their total length exceeds max_message_bytes");
 }
 
 config config::in_route(const sdk::context& made) const {

@@ -38,7 +38,7 @@ struct config : ibmmq::config {
     std::vector<std::string> reply_queues;
     std::optional<std::uint32_t> max_waiting;
     std::uint32_t call_timeout_ms, max_wait_ms, conversation_timeout_ms, max_conversations, max_connections;
-    bool replies_on_connection, queue_manager_ccsid;
+    bool replies_on_connection;
 
     static constexpr auto options() {
         using sdk::option;
@@ -63,18 +63,16 @@ struct config : ibmmq::config {
                    option("length_unit", &config::unit)
                        .value("characters", length_unit::characters)
                        .value("bytes", length_unit::bytes)
-                       .doc("What the lengths of `fields` count. The default is characters; records of C and COBOL programs need bytes."),
+                       .doc("What the lengths of `fields` count. The default is bytes, or characters with `byte_order_mark: keep`."),
                    option("xml_root", &config::xml_root)
                        .not_empty()
                        .doc("The root element of an `xml` payload that is sent. The default is `message`."),
                    option("ccsid", &config::ccsid)
                        .at_least(1)
-                       .doc("The code page of a text or XML payload that is sent. The default is UTF-8, or follows `queue_manager_ccsid`."),
-                   option("queue_manager_ccsid", &config::queue_manager_ccsid)
-                       .by_default(false)
-                       .doc("Takes `ccsid` from the queue manager when the route connects."),
+                       .doc("The code page of a text or XML payload that is sent. The default is the queue manager's for text, and UTF-8 "
+                            "for XML."),
                    option("persistent", &config::persistent).by_default(true).doc("The persistence of sent messages."),
-                   option("max_message_size", &config::max_message_size)
+                   option("max_message_bytes", &config::max_message_bytes)
                        .by_default(4 << 20)
                        .size()
                        .at_least(1)
@@ -84,15 +82,18 @@ struct config : ibmmq::config {
                        .by_default(false)
                        .doc("Answers requests without `reply_to`. Set it for a `websocket`, `zeromq` or `memory` input; `http` does not "
                             "need it."),
-                   option("call_timeout_ms", &config::call_timeout_ms)
-                       .by_default(10000)
+                   option("request_timeout", &config::call_timeout_ms)
+                       .duration()
+                       .by_default("10s")
                        .at_least(1)
                        .doc("How long `call` waits for its reply if it has no `wait_ms`."),
-                   option("max_wait_ms", &config::max_wait_ms)
-                       .by_default(25000)
+                   option("max_wait", &config::max_wait_ms)
+                       .duration()
+                       .by_default("25s")
                        .doc("The largest `wait_ms`. Keep it below the request timeout of the route's input."),
-                   option("conversation_timeout_ms", &config::conversation_timeout_ms)
-                       .by_default(60000)
+                   option("conversation_timeout", &config::conversation_timeout_ms)
+                       .duration()
+                       .by_default("1m")
                        .at_least(1)
                        .doc("A conversation without a call for this long is backed out."),
                    option("max_conversations", &config::max_conversations)
@@ -116,7 +117,9 @@ struct config : ibmmq::config {
                text_options() + exit_options() + login_options();
     }
 
-    bool counts_bytes() const noexcept { return unit == length_unit::bytes; }
+    bool counts_bytes() const noexcept {
+        return unit ? unit == length_unit::bytes : !fields.empty() && byte_order_mark != mark_handling::keep;
+    }
 
     // Both throw bad_config.
     void check(std::uint32_t side) const;

@@ -44,8 +44,7 @@ std::chrono::milliseconds wait_of(const sdk::json_value& object, std::uint32_t b
     const sdk::json_value* const value = object.find("wait_ms");
     if (value == nullptr) return std::chrono::milliseconds(by_default);
     const auto wait = value->as_integer<std::uint32_t>();
-    if (!wait || *wait > with.max_wait_ms)
-        throw sdk::rejected("wait_ms must be an integer from 0 to max_wait_ms (", with.max_wait_ms, " ms)");
+    if (!wait || *wait > with.max_wait_ms) throw sdk::rejected("wait_ms must be an integer from 0 to max_wait (", with.max_wait_ms, " ms)");
     return std::chrono::milliseconds(*wait);
 }
 
@@ -55,7 +54,7 @@ void parse_request(std::string_view json, const config& with, request& out) {
     sdk::json_value object;
     try {
         object =
-            sdk::parse_json(base::without_byte_order_mark(json), {.bytes = 6 * static_cast<std::size_t>(with.max_message_size) + 4096});
+            sdk::parse_json(base::without_byte_order_mark(json), {.bytes = 6 * static_cast<std::size_t>(with.max_message_bytes) + 4096});
     } catch (const sdk::json_error& invalid) { throw sdk::rejected("the request is not valid JSON: ", std::string_view(invalid.what())); }
     out.id = text_member(object, "id");
     out.what = operation_of(object);

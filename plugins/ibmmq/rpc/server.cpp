@@ -19,7 +19,7 @@ std::string new_conversation_id() {
 void server::open() {
     session probe(host(), config_, exits_);
     probe.connect();
-    if (config_.queue_manager_ccsid) config_.ccsid = probe.inquire_ccsid();
+    if (inquires_ccsid_) config_.ccsid = probe.inquire_ccsid();
 }
 
 sdk::status server::send(sdk::send_call& call) {
@@ -204,10 +204,9 @@ void server::serve() {
     for (const auto& [number, one] : slots_) {
         if (one.running != 0 || one.idle_since > oldest || !conversations_.contains(one.conversation)) continue;
         host().count("conversations_expired", 1);
-        end_conversation(one.conversation,
-                         {errors::conversation_expired,
-                          sdk::join("the conversation was backed out, because it had no call for conversation_timeout_ms (",
-                                    config_.conversation_timeout_ms, " ms)")});
+        end_conversation(one.conversation, {errors::conversation_expired,
+                                            sdk::join("the conversation was backed out, because it had no call for conversation_timeout (",
+                                                      sdk::detail::duration_text(config_.conversation_timeout_ms), ')')});
     }
     std::erase_if(slots_, [&](const auto& one) {
         return one.second.running == 0 && !one.second.conversation.empty() && !conversations_.contains(one.second.conversation);

@@ -79,6 +79,7 @@ private:
     void end_conversation(std::string id, answer why);
 
     config config_;  // open() can set its ccsid, while there are no workers
+    const bool inquires_ccsid_ = !config_.ccsid && config_.payload == payload_kind::text;
     const user_exit exits_;
     const bool needs_reply_to_;  // a broker drops the response to a message without a reply address
     std::uint64_t next_number_ = 0;

@@ -154,7 +154,7 @@ answer session::attempt(const request& call, const std::atomic<bool>& is_cancell
 }
 
 void session::note_record(std::string_view utf8, std::size_t encoded_size) {
-    if (config_.fields.empty() || config_.unit || !sdk::is_utf8(utf8)) return;
+    if (config_.fields.empty() || config_.unit || config_.counts_bytes() || !sdk::is_utf8(utf8)) return;
     const std::size_t characters = count_characters(utf8);
     if (characters != utf8.size() && characters != encoded_size) depends_on_length_unit_ = true;
 }

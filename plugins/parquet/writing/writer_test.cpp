@@ -232,7 +232,7 @@ TEST_CASE("a stated type refuses what it would change or guess, and then leaves 
 }
 
 TEST_CASE("a declaration precedes stated types, which precede inference") {
-    table destination = table_with(R"({"schema":{"a":"int64"},"unknown_fields":"infer"})");
+    table destination = table_with(R"({"schema":{"a":"int64"},"on_unknown_field":"infer"})");
     memory_file file(destination);
     CHECK(file.append(R"({"a":1,"b":2,"c":3})", R"({"a":"date as days","c":"date as days","d":"int8 not null"})") == "accepted");
     file.rows->finish();

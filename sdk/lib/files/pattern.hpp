@@ -1,4 +1,4 @@
-// Shell patterns for paths and keys. `*`, `?` and `[…]` match within one name.
+// Shell patterns for paths and keys. `*`, `?` and `[…]` match within one name, and the part `**` matches any number of names.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +9,9 @@
 
 namespace mqb::files {
 
-// The endpoints differ in these rules, and each keeps those of its releases. Under every policy, a name that begins with a dot is
+// The endpoints differ in these rules. Under every policy, a name that begins with a dot is
 // hidden: only a part of the pattern that begins like it matches it.
 struct pattern_policy {
-    bool has_deep_stars = false;    // the part `**` matches any number of names
     bool has_deep_slash = false;    // a final slash matches at any depth
     bool hides_underscore = false;  // as in _SUCCESS, but not in a partition such as _day=1
     bool has_escapes = false;       // a backslash escapes; without that, a part also matches its own text
@@ -20,8 +19,7 @@ struct pattern_policy {
 };
 
 inline constexpr pattern_policy file_policy{.has_escapes = true, .skips_sidecars = true};
-inline constexpr pattern_policy file_tree_policy{.has_deep_stars = true, .has_escapes = true, .skips_sidecars = true};
-inline constexpr pattern_policy object_policy{.has_deep_stars = true, .has_deep_slash = true, .hides_underscore = true};
+inline constexpr pattern_policy object_policy{.has_deep_slash = true, .hides_underscore = true};
 
 inline std::size_t first_wildcard(std::string_view text) noexcept { return text.find_first_of("*?["); }
 
@@ -42,7 +40,7 @@ public:
 private:
     using path_list = std::vector<std::string>;
 
-    bool is_deep(const std::string& part) const { return policy_.has_deep_stars && part == "**"; }
+    static bool is_deep(const std::string& part) { return part == "**"; }
     bool matches(std::string_view path, bool hides) const;
     bool matches_name(const std::string& part, const std::string& name, bool hides) const;
     path_list entries(const path_list& directories, const std::string& part, const error_handler& on_error) const;

@@ -14,35 +14,35 @@ namespace {
 struct pattern_case {
     const char* text;
     const char* path;
-    std::array<bool, 3> matches;  // under each of `policies`
+    std::array<bool, 2> matches;  // under each of `policies`
 };
 
-constexpr std::array policies{file_policy, file_tree_policy, object_policy};
+constexpr std::array policies{file_policy, object_policy};
 constexpr pattern_case pattern_cases[] = {
-    {"day=*/part-?.[cj]*", "day=1/part-0.csv", {true, true, true}},
-    {"*.csv", "a/b.csv", {false, false, false}},
-    {"a?b", "a/b", {false, false, false}},
-    {"*/b", "a/b", {true, true, true}},
-    {"**/*.csv", "b.csv", {false, true, true}},
-    {"**/*.csv", "a/b.csv", {true, true, true}},
-    {"a/**/z/*.csv", "a/z/x/z/b.csv", {false, true, true}},
-    {"a/**", "a/b/c", {false, true, true}},
-    {"day=*/", "day=1/b", {true, true, true}},
-    {"day=*/", "day=1/hour=2/b", {false, false, true}},
-    {"day=*/", "day=1", {false, false, false}},
-    {"*", ".b.crc", {false, false, false}},
-    {"[.]*", ".b.crc", {false, false, false}},
-    {".*.crc", ".b.crc", {true, true, true}},
-    {"**/*", ".git/b", {false, false, false}},
-    {"**/*", "_temporary/d.jsonl", {true, true, false}},
-    {"*/_log/*", "a/_log/b", {true, true, true}},
-    {"**/*", "_day=1/b", {true, true, true}},
-    {"*", "g.tmp", {false, false, true}},
-    {"a.log*", "a.log.group.offset", {false, false, true}},
-    {"report[1].csv", "report1.csv", {true, true, true}},
-    {"report[1].csv", "report[1].csv", {false, false, true}},
-    {"report\\[1].*", "report[1].csv", {true, true, false}},
-    {"a\\*", "a\\b", {false, false, true}},
+    {"day=*/part-?.[cj]*", "day=1/part-0.csv", {true, true}},
+    {"*.csv", "a/b.csv", {false, false}},
+    {"a?b", "a/b", {false, false}},
+    {"*/b", "a/b", {true, true}},
+    {"**/*.csv", "b.csv", {true, true}},
+    {"**/*.csv", "a/b.csv", {true, true}},
+    {"a/**/z/*.csv", "a/z/x/z/b.csv", {true, true}},
+    {"a/**", "a/b/c", {true, true}},
+    {"day=*/", "day=1/b", {true, true}},
+    {"day=*/", "day=1/hour=2/b", {false, true}},
+    {"day=*/", "day=1", {false, false}},
+    {"*", ".b.crc", {false, false}},
+    {"[.]*", ".b.crc", {false, false}},
+    {".*.crc", ".b.crc", {true, true}},
+    {"**/*", ".git/b", {false, false}},
+    {"**/*", "_temporary/d.jsonl", {true, false}},
+    {"*/_log/*", "a/_log/b", {true, true}},
+    {"**/*", "_day=1/b", {true, true}},
+    {"*", "g.tmp", {false, true}},
+    {"a.log*", "a.log.group.offset", {false, true}},
+    {"report[1].csv", "report1.csv", {true, true}},
+    {"report[1].csv", "report[1].csv", {false, true}},
+    {"report\\[1].*", "report[1].csv", {true, false}},
+    {"a\\*", "a\\b", {false, true}},
 };
 
 std::vector<std::string> expanded(const std::string& text, const pattern_policy& policy) {
@@ -70,7 +70,7 @@ TEST_CASE("a file pattern spells its paths as glob does, because positions are s
     std::filesystem::create_directory_symlink("a", directory.root + "link");
     std::filesystem::create_symlink("nowhere", directory.root + "a/broken.log");
     std::filesystem::create_symlink("loop", directory.root + "loop");
-    for (const char* text : {"*", "*/*.log", "a//*.log", "./a/../*/x.log", "*/b/x.log", "*/broken.log", "a[/*", "a/.*/x.log", "**/x.log"}) {
+    for (const char* text : {"*", "*/*.log", "a//*.log", "./a/../*/x.log", "*/b/x.log", "*/broken.log", "a[/*", "a/.*/x.log"}) {
         glob_t found{};
         REQUIRE(::glob((directory.root + text).c_str(), 0, nullptr, &found) == 0);
         const std::vector<std::string> expected(found.gl_pathv, found.gl_pathv + found.gl_pathc);
@@ -83,7 +83,7 @@ TEST_CASE("a link to an outer directory does not make the search endless") {
     const scratch directory;
     directory.put("a/x");
     std::filesystem::create_directory_symlink("..", directory.root + "a/up");
-    CHECK(expanded(directory.root + "**/x", file_tree_policy) == std::vector{directory.root + "a/x"});
+    CHECK(expanded(directory.root + "**/x", file_policy) == std::vector{directory.root + "a/x"});
 }
 
 TEST_CASE("hidden names can be included, and only deep parts lift the limit of parts") {

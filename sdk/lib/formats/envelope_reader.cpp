@@ -118,7 +118,7 @@ envelope whole_line(std::string_view line, char* to, std::string_view why) noexc
 }  // namespace
 
 envelope envelope_reader::read(std::string_view line, char* to) {
-    if (format_ != record_format::json)
+    if (format_ != record_format::envelope_json)
         if (const auto plain = read_plain_envelope(line, to)) return *plain;
     return read_any(line, to);
 }
@@ -156,9 +156,9 @@ envelope envelope_reader::read_any(std::string_view line, char* to) {
             size = sdk::read_base64(payload_at, {text, static_cast<std::size_t>(json::put_unescaped(text, *inside) - text)});
         }
         if (!size) return whole_line(line, to, "its `payload_base64` is not base64");
-    } else if (const auto inside = string_inside(*found.payload); inside && format_ != record_format::json) {
+    } else if (const auto inside = string_inside(*found.payload); inside && format_ != record_format::envelope_json) {
         size = static_cast<std::size_t>(json::put_unescaped(payload_at, *inside) - payload_at);
-    } else if (metadata.says_bytes || format_ != record_format::json) {
+    } else if (metadata.says_bytes || format_ != record_format::envelope_json) {
         size = read_byte_array(*found.payload, payload_at);
     }
     if (!size) {

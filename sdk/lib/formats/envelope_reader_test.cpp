@@ -42,18 +42,18 @@ constexpr auto none = "00000000-0000-0000-0000-000000000000";
 
 TEST_CASE("an envelope gives id, payload and metadata") {
     const auto line = R"( {"message_id":"zz","payload":"a\"\u00e9\n","metadata":{"k":"v","q\"":""}} )";
-    for (const record_format of : {record_format::normal, record_format::text}) {
+    for (const record_format of : {record_format::envelope, record_format::envelope_text}) {
         const read_line r = read(of, line);
         CHECK(r.id == "0880955f-d5ab-1be9-5aa0-733055c74bcd");
         CHECK(r.payload == "a\"\xc3\xa9\n");
         CHECK(r.metadata == "k=v;q\"=;");
         CHECK(r.why_raw == "");
     }
-    CHECK(read(record_format::json, line).payload == R"("a\"\u00e9\n")");
+    CHECK(read(record_format::envelope_json, line).payload == R"("a\"\u00e9\n")");
 }
 
 TEST_CASE("a payload of another JSON type keeps its text") {
-    for (const record_format of : {record_format::normal, record_format::json, record_format::text}) {
+    for (const record_format of : {record_format::envelope, record_format::envelope_json, record_format::envelope_text}) {
         CHECK(read(of, R"({"message_id":"zz","payload":{"b":1, "a":[1, 2]},"metadata":{"k":"v"}})").payload == R"({"b":1, "a":[1, 2]})");
         CHECK(read(of, R"({"message_id":5,"payload":1.50})").payload == "1.50");
         CHECK(read(of, R"({"message_id":5,"payload":null})").payload == "null");
@@ -64,28 +64,29 @@ TEST_CASE("a payload of another JSON type keeps its text") {
 }
 
 TEST_CASE("an array of bytes is bytes, in `json` only where it is marked") {
-    CHECK(read(record_format::normal, R"({"message_id":7,"payload":[104, 105]})").payload == "hi");
-    CHECK(read(record_format::normal, R"({"message_id":7,"payload":[]})").payload == "");
-    CHECK(read(record_format::json, R"({"message_id":7,"payload":[104,105]})").payload == "[104,105]");
+    CHECK(read(record_format::envelope, R"({"message_id":7,"payload":[104, 105]})").payload == "hi");
+    CHECK(read(record_format::envelope, R"({"message_id":7,"payload":[]})").payload == "");
+    CHECK(read(record_format::envelope_json, R"({"message_id":7,"payload":[104,105]})").payload == "[104,105]");
     const read_line marked =
-        read(record_format::json, R"({"message_id":7,"payload":[255,0],"metadata":{"mq_bridge.payload_bytes":"1","k":"v"}})");
+        read(record_format::envelope_json, R"({"message_id":7,"payload":[255,0],"metadata":{"mq_bridge.payload_bytes":"1","k":"v"}})");
     CHECK(marked.payload == std::string("\xff\0", 2));
     CHECK(marked.metadata == "k=v;");
-    const read_line foreign = read(record_format::json, R"({"message_id":7,"payload":[1],"metadata":{"mq_bridge.payload_bytes":"2"}})");
+    const read_line foreign =
+        read(record_format::envelope_json, R"({"message_id":7,"payload":[1],"metadata":{"mq_bridge.payload_bytes":"2"}})");
     CHECK(foreign.payload == "[1]");
     CHECK(foreign.metadata == "mq_bridge.payload_bytes=2;");
-    CHECK(read(record_format::json, R"({"message_id":1,"payload":"hello","metadata":{"mq_bridge.payload_bytes":"1"}})").payload ==
+    CHECK(read(record_format::envelope_json, R"({"message_id":1,"payload":"hello","metadata":{"mq_bridge.payload_bytes":"1"}})").payload ==
           "\"hello\"");
 }
 
 TEST_CASE("payload_base64 is bytes") {
-    CHECK(read(record_format::normal, R"({"message_id":"10","payload_base64":"\/wA="})").payload == std::string("\xff\0", 2));
-    CHECK(read(record_format::json, R"({"payload_base64":"","message_id":5})").payload == "");
+    CHECK(read(record_format::envelope, R"({"message_id":"10","payload_base64":"\/wA="})").payload == std::string("\xff\0", 2));
+    CHECK(read(record_format::envelope_json, R"({"payload_base64":"","message_id":5})").payload == "");
 }
 
 TEST_CASE("ids have every spelling of the contract") {
     const auto id = [](std::string id_text) {
-        return read(record_format::normal, R"({"message_id":)" + id_text + R"(,"payload":"x"})").id;
+        return read(record_format::envelope, R"({"message_id":)" + id_text + R"(,"payload":"x"})").id;
     };
     CHECK(id("5") == five);
     CHECK(id("\"5\"") == five);
@@ -107,7 +108,7 @@ TEST_CASE("a line that is no envelope is the payload, and says why") {
                              "a\xff"
                              "b"}) {
         CAPTURE(line);
-        const read_line r = read(record_format::normal, line);
+        const read_line r = read(record_format::envelope, line);
         CHECK(r.payload == line);
         CHECK(r.id == none);
         CHECK(r.metadata == "mq_bridge.original_format=raw;");
@@ -117,7 +118,7 @@ TEST_CASE("a line that is no envelope is the payload, and says why") {
 
 TEST_CASE("source positions are dropped and other keys ignored") {
     const read_line r =
-        read(record_format::normal, R"({"extra":[1],"message_id":5,"payload":"x","metadata":{"mqb.src.x":"1","k":"v"},"more":{}})");
+        read(record_format::envelope, R"({"extra":[1],"message_id":5,"payload":"x","metadata":{"mqb.src.x":"1","k":"v"},"more":{}})");
     CHECK(r.payload == "x");
     CHECK(r.metadata == "k=v;");
 }
@@ -126,5 +127,5 @@ TEST_CASE("no line needs more room than most_room says") {
     std::string line = R"({"message_id":"1","metadata":{)";
     for (int i = 0; i < 100; ++i) line += std::string(i ? "," : "") + '"' + static_cast<char>('a' + i % 26) + R"(":"")";
     line += R"(},"payload_base64":")" + std::string(400, 'A') + "\"}";
-    CHECK(read(record_format::normal, line).payload == std::string(300, '\0'));  // under the sanitizer: no write too far
+    CHECK(read(record_format::envelope, line).payload == std::string(300, '\0'));  // under the sanitizer: no write too far
 }

@@ -59,12 +59,12 @@ void envelope_writer::append(const mqb_message& message, text_buffer& to) {
 
     to.append(R"({"message_id":")");
     to.written(sdk::put_uuid(to.room(sdk::uuid_text_size), message.id));
-    if (format_ == record_format::json) {
+    if (format_ == record_format::envelope_json) {
         as_bytes = !can_embed(payload);
     } else {
         as_bytes = !is_utf8(payload);
     }
-    if (as_bytes && format_ == record_format::normal) {
+    if (as_bytes && format_ == record_format::envelope) {
         as_bytes = false;
         to.append(R"(","payload_base64":")");
         append_base64(payload, to);
@@ -72,7 +72,7 @@ void envelope_writer::append(const mqb_message& message, text_buffer& to) {
     } else if (as_bytes) {
         to.append(R"(","payload":)");
         append_byte_array(payload, to);
-    } else if (format_ == record_format::json) {
+    } else if (format_ == record_format::envelope_json) {
         to.append(R"(","payload":)");
         const std::size_t payload_at = to.size();
         to.append(payload);
@@ -120,7 +120,7 @@ void envelope_writer::append_metadata(sdk::metadata_view block, bool as_bytes, b
     if (as_bytes) append(payload_bytes_key, "1");
     if (any) {
         to.append('}');
-    } else if (format_ != record_format::normal) {
+    } else if (format_ != record_format::envelope) {
         to.append(R"(,"metadata":{})");
     }
 }

@@ -47,21 +47,21 @@ std::string written(record_format of, std::string_view payload, const metadata_b
 }  // namespace
 
 TEST_CASE("a text payload is written as each format says") {
-    CHECK(written(record_format::normal, R"({"b":1, "a":[1, 2]})") == R"("payload":"{\"b\":1, \"a\":[1, 2]}"})");
-    CHECK(written(record_format::json, R"({"b":1, "a":[1, 2]})") == R"("payload":{"b":1, "a":[1, 2]},"metadata":{}})");
-    CHECK(written(record_format::text, R"({"b":1, "a":[1, 2]})") == R"("payload":"{\"b\":1, \"a\":[1, 2]}","metadata":{}})");
-    CHECK(written(record_format::json, "1.50") == R"("payload":1.50,"metadata":{}})");
-    CHECK(written(record_format::json, "{\"a\":\n1}\n") == R"("payload":{"a":1},"metadata":{}})");
-    CHECK(written(record_format::normal, "caf\xc3\xa9\x01") == "\"payload\":\"caf\xc3\xa9\\u0001\"}");
-    CHECK(written(record_format::normal, "") == R"("payload":""})");
+    CHECK(written(record_format::envelope, R"({"b":1, "a":[1, 2]})") == R"("payload":"{\"b\":1, \"a\":[1, 2]}"})");
+    CHECK(written(record_format::envelope_json, R"({"b":1, "a":[1, 2]})") == R"("payload":{"b":1, "a":[1, 2]},"metadata":{}})");
+    CHECK(written(record_format::envelope_text, R"({"b":1, "a":[1, 2]})") == R"("payload":"{\"b\":1, \"a\":[1, 2]}","metadata":{}})");
+    CHECK(written(record_format::envelope_json, "1.50") == R"("payload":1.50,"metadata":{}})");
+    CHECK(written(record_format::envelope_json, "{\"a\":\n1}\n") == R"("payload":{"a":1},"metadata":{}})");
+    CHECK(written(record_format::envelope, "caf\xc3\xa9\x01") == "\"payload\":\"caf\xc3\xa9\\u0001\"}");
+    CHECK(written(record_format::envelope, "") == R"("payload":""})");
 }
 
 TEST_CASE("what is neither JSON nor text is bytes") {
-    CHECK(written(record_format::json, "hi") == R"("payload":[104,105],"metadata":{"mq_bridge.payload_bytes":"1"}})");
-    CHECK(written(record_format::json, "") == R"("payload":[],"metadata":{"mq_bridge.payload_bytes":"1"}})");
-    CHECK(written(record_format::text, std::string_view("\xff\0", 2)) ==
+    CHECK(written(record_format::envelope_json, "hi") == R"("payload":[104,105],"metadata":{"mq_bridge.payload_bytes":"1"}})");
+    CHECK(written(record_format::envelope_json, "") == R"("payload":[],"metadata":{"mq_bridge.payload_bytes":"1"}})");
+    CHECK(written(record_format::envelope_text, std::string_view("\xff\0", 2)) ==
           R"("payload":[255,0],"metadata":{"mq_bridge.payload_bytes":"1"}})");
-    CHECK(written(record_format::normal, std::string_view("\xff\0", 2)) == R"("payload_base64":"/wA="})");
+    CHECK(written(record_format::envelope, std::string_view("\xff\0", 2)) == R"("payload_base64":"/wA="})");
 }
 
 TEST_CASE("metadata are written as text, the last of repeated keys, without what is private") {
@@ -72,28 +72,29 @@ TEST_CASE("metadata are written as text, the last of repeated keys, without what
         .put(MQB_META_NULL, "none", "")
         .text("k", "v\"")
         .put(MQB_META_BOOL, "b", "\1");
-    CHECK(written(record_format::normal, "x", m) == R"("payload":"x","metadata":{"none":"","k":"v\"","b":"true"}})");
-    CHECK(written(record_format::json, "hi", metadata_block{}.text("k", "v")) ==
+    CHECK(written(record_format::envelope, "x", m) == R"("payload":"x","metadata":{"none":"","k":"v\"","b":"true"}})");
+    CHECK(written(record_format::envelope_json, "hi", metadata_block{}.text("k", "v")) ==
           R"("payload":[104,105],"metadata":{"k":"v","mq_bridge.payload_bytes":"1"}})");
-    CHECK(written(record_format::normal, "x", metadata_block{}.text("bad\xff", "\xfe")) ==
+    CHECK(written(record_format::envelope, "x", metadata_block{}.text("bad\xff", "\xfe")) ==
           "\"payload\":\"x\",\"metadata\":{\"bad\xef\xbf\xbd\":\"\xef\xbf\xbd\"}}");
-    CHECK(written(record_format::normal, "x", metadata_block{}.text("mqb.src.path", "x")) == R"("payload":"x"})");
+    CHECK(written(record_format::envelope, "x", metadata_block{}.text("mqb.src.path", "x")) == R"("payload":"x"})");
 }
 
 TEST_CASE("no payload at all is kept apart from an empty one") {
-    CHECK(written(record_format::normal, mqb_buffer{nullptr, 0, nullptr}) == R"("payload":"","metadata":{"mqb.kafka.tombstone":"true"}})");
+    CHECK(written(record_format::envelope, mqb_buffer{nullptr, 0, nullptr}) ==
+          R"("payload":"","metadata":{"mqb.kafka.tombstone":"true"}})");
 }
 
 TEST_CASE("the delimiter stands only at the end") {
-    CHECK(written(record_format::normal, "a;b", metadata_block{}.text("k;", "v"), ';') ==
+    CHECK(written(record_format::envelope, "a;b", metadata_block{}.text("k;", "v"), ';') ==
           R"("payload":"a\u003bb","metadata":{"k\u003b":"v"}})");
-    CHECK(written(record_format::json, "{\"a\": 1}", {}, ' ') == R"("payload":{"a":1},"metadata":{}})");
-    CHECK(written(record_format::normal, std::string_view("a\0b", 3), {}, '\0') == R"("payload":"a\u0000b"})");
+    CHECK(written(record_format::envelope_json, "{\"a\": 1}", {}, ' ') == R"("payload":{"a":1},"metadata":{}})");
+    CHECK(written(record_format::envelope, std::string_view("a\0b", 3), {}, '\0') == R"("payload":"a\u0000b"})");
 }
 
 TEST_CASE("a large payload is written whole") {
     const std::string large(100000, '\n');
     std::string expected;
     for (std::size_t i = 0; i < large.size(); ++i) expected += "\\n";
-    CHECK(written(record_format::normal, large) == "\"payload\":\"" + expected + "\"}");
+    CHECK(written(record_format::envelope, large) == "\"payload\":\"" + expected + "\"}");
 }

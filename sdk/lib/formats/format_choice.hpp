@@ -22,11 +22,20 @@ public:
     operator record_format() const noexcept { return kind_; }
     // As configured, so it may be an alias.
     const std::string& name() const noexcept { return name_; }
+    // The format's part in the names of state files. It must never change.
+    std::string_view stored_name() const noexcept {
+        switch (kind_) {
+            case record_format::envelope: return "normal";
+            case record_format::envelope_json: return "json";
+            case record_format::envelope_text: return "text";
+            default: return name_ == "lines" ? std::string_view("raw") : std::string_view(name_);
+        }
+    }
     bool is_plugin() const noexcept { return kind_ == record_format::plugin; }
 
 private:
-    std::string name_ = "normal";
-    record_format kind_ = record_format::normal;
+    std::string name_ = "envelope";
+    record_format kind_ = record_format::envelope;
 };
 
 namespace detail {
@@ -34,7 +43,7 @@ namespace detail {
 constexpr void write_names(sdk::detail::schema_writer& schema) {
     std::string_view comma;
     for (const built_in_format& entry : built_in_formats) {
-        for (const std::string_view name : {entry.info.name, entry.alias}) {
+        for (const std::string_view name : {entry.aliases[0], entry.info.name, entry.aliases[1]}) {
             if (name.empty()) continue;
             schema.put(comma);
             schema.quoted(name);
@@ -68,8 +77,7 @@ constexpr std::size_t write_file_formats(char* text) {
     schema.put(R"(],"extensions":{)");
     write_extensions(schema);
     schema.put(R"(},"compression":"compression","send_window":4096,"copy":{"other":"raw","stream":"jsonl",)");
-    schema.put(R"("targets":{"csv":{"csv.escape_formulas":"true"},"tsv":{"csv.escape_formulas":"true"},)");
-    schema.put(R"("plugin>csv":{"csv.nested":"json"},"plugin>tsv":{"csv.nested":"json"}}}})");
+    schema.put(R"("targets":{"plugin>csv":{"csv.nested":"json"},"plugin>tsv":{"csv.nested":"json"}}}})");
     return schema.size;
 }
 

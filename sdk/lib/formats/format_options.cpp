@@ -16,15 +16,15 @@ void check_text_framing(const format_options& options) {
     const std::size_t size = options.delimiter_text().size();
     if (size != 1 && !is_raw)
         throw sdk::bad_config("delimiter: one byte, or 0xNN, was expected, not \"", *options.delimiter,
-                              "\"; a longer one needs `format: raw`, also called `lines`");
+                              "\"; a longer one needs `format: lines`");
     if (size == 0 || size > max_delimiter)
         throw sdk::bad_config("delimiter: expected 1 to ", max_delimiter, " bytes, as text or as 0x and pairs of hex digits");
     if (size > 1 && options.delimiter->starts_with('\\'))
         throw sdk::bad_config("delimiter: escapes need double quotes in YAML; for a backslash, use hex, such as 0x5c6e");
     if (size > 1 && options.encoding) throw sdk::bad_config("delimiter: must be one byte if `encoding` is set");
-    if (options.record_timeout_ms && !options.record_start) throw sdk::bad_config("record_timeout_ms: needs `record_start`");
+    if (options.record_timeout_ms && !options.record_start) throw sdk::bad_config("record_timeout: needs `record_start`");
     if (!options.record_start) return;
-    if (!is_raw) throw sdk::bad_config("record_start: needs `format: raw`, also called `lines`");
+    if (!is_raw) throw sdk::bad_config("record_start: needs `format: lines`");
     const text_splitter checked_pattern(options);
 }
 
@@ -46,18 +46,17 @@ void check_framing(const format_options& settings, std::uint32_t side) {
     const bool is_fixed = settings.format == record_format::fixed;
     if (is_fixed && !settings.record_bytes) throw sdk::bad_config("format: fixed needs `record_bytes`, the length of a record");
     if (!is_fixed && settings.record_bytes) throw sdk::bad_config("record_bytes: needs `format: fixed`");
-    if (settings.format != record_format::rdw && !settings.length_includes_rdw)
+    if (settings.format != record_format::rdw && settings.length_includes_rdw == false)
         throw sdk::bad_config("length_includes_rdw: needs `format: rdw`");
     if (settings.format != record_format::rdw && settings.length_prefix != prefix_kind::rdw)
         throw sdk::bad_config("length_prefix: needs `format: rdw`");
-    if (!is_fixed && settings.refuses_wrong_size()) throw sdk::bad_config("on_wrong_size: needs `format: fixed`");
     if (!is_binary(settings.format) && settings.header_bytes + settings.footer_bytes > 0)
         throw sdk::bad_config(settings.header_bytes > 0 ? "header_bytes" : "footer_bytes", ": needs `format: fixed` or `format: rdw`");
     if (!is_binary(settings.format)) return;
-    if (settings.delimiter) throw sdk::bad_config("delimiter: binary records have none; use `format: raw` for lines");
+    if (settings.delimiter) throw sdk::bad_config("delimiter: binary records have none; use `format: lines` for lines");
     if (settings.encoding) throw sdk::bad_config("encoding: binary records are not converted; decode them with a `copybook` step");
     if (side == MQB_SIDE_CONSUMER && settings.record_bytes > settings.max_record_bytes)
-        throw sdk::bad_config("record_bytes: is greater than `max_record_bytes`");
+        throw sdk::bad_config("record_bytes: is greater than `max_message_bytes`");
 }
 
 void check_plugin(const format_options& options) {
@@ -91,6 +90,8 @@ void format_options::check_format(std::uint32_t side) const {
     const char byte = delimiter_byte();
     if (format != record_format::raw && !is_table(format) && is_json_syntax(byte))
         throw sdk::bad_config("delimiter: \"", *delimiter, "\" may be part of a JSON record itself");
+    if (!on_unknown_field.empty() && !csv.on_mismatch.empty())
+        throw sdk::bad_config("on_unknown_field: is another name for `csv.on_mismatch`, which is also set; remove one of them");
     if (is_table(format)) check_csv(*this, side);
     if (format == record_format::json_array && byte != '\n')
         throw sdk::bad_config("delimiter: cannot be combined with `format: json_array`; use `format: jsonl`");
@@ -131,7 +132,8 @@ text_decoder format_options::decoder(text_encoding detected) const {
 
 std::optional<record_frame> format_options::frame() const {
     if (!is_binary(format)) return std::nullopt;
-    return record_frame{record_bytes.value_or(0), length_includes_rdw, length_prefix, header_bytes, footer_bytes};
+    const bool is_rdw = length_prefix == prefix_kind::rdw || length_prefix == prefix_kind::rdw_le;
+    return record_frame{record_bytes.value_or(0), length_includes_rdw.value_or(is_rdw), length_prefix, header_bytes, footer_bytes};
 }
 
 packing format_options::packing_of(std::string_view name) const {
@@ -164,7 +166,7 @@ csv_dialect format_options::dialect() const {
     chosen.types = csv.types;
     chosen.trim = csv.trim;
     chosen.drop_empty = csv.drop_empty;
-    chosen.refuse_mismatch = csv.on_mismatch == "fail";
+    chosen.refuse_mismatch = on_unknown_field != "warn" && csv.on_mismatch != "warn";
     chosen.assume_windows = !encoding;
     chosen.decimal_mark = csv.decimal_mark == "," ? ',' : '.';
     chosen.null_values = csv.null_values;
@@ -175,7 +177,7 @@ csv_dialect format_options::dialect() const {
 bool format_options::has_csv_settings() const {
     return csv.separator.value_or(",") != "," || csv.trim || csv.drop_empty || csv.skip_rows || !csv.null_values.empty() ||
            csv.decimal_mark == "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() || !csv.types.empty() ||
-           csv.nested != "flatten" || csv.on_mismatch != "warn";
+           csv.nested != "flatten" || csv.on_mismatch == "fail" || on_unknown_field == "reject";
 }
 
 }  // namespace mqb::formats

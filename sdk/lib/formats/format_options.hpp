@@ -22,16 +22,16 @@ struct format_options {
     format_choice format;
     sdk::json_value plugin_options;  // the option `format_options`
     csv_config csv;
+    std::string on_unknown_field;  // empty if unset
     std::optional<std::string> delimiter;
     std::optional<std::string> record_start;
     std::optional<std::uint32_t> record_timeout_ms;
     bool is_syslog = false;  // for a stream_reader: a raw record may start with its decimal length
     std::optional<std::string> encoding;
     std::optional<std::uint64_t> record_bytes;
-    bool length_includes_rdw = true;
+    std::optional<bool> length_includes_rdw;
     prefix_kind length_prefix = prefix_kind::rdw;
     std::uint64_t header_bytes = 0, footer_bytes = 0;
-    std::string on_wrong_size;
     std::uint64_t max_record_bytes = default_max_record_bytes;
     std::string compression;  // empty: none, or the default of a format that compresses itself
     std::optional<encryption_config> encryption;
@@ -53,12 +53,23 @@ struct format_options {
             .doc("Passes the types of a format such as `parquet` or `avro` to the output, in the metadata `mqb.types`.");
     }
 
+    template <class Owner = format_options>
+    static constexpr auto unknown_field_option(std::string Owner::*member = &Owner::on_unknown_field) {
+        return sdk::option("on_unknown_field", member)
+            .value("reject")
+            .value("warn")
+            .doc(
+                "What happens to a CSV row whose fields do not match the columns: `reject`, the default, rejects it, and `warn` delivers "
+                "it without the extra cells.");
+    }
+
     static constexpr std::string_view record_start_doc =
         "A regular expression for the first line of a record. Other lines are joined to the record before them.";
 
     template <class Owner = format_options>
     static constexpr auto record_timeout_option() {
-        return sdk::option("record_timeout_ms", &Owner::record_timeout_ms)
+        return sdk::option("record_timeout", &Owner::record_timeout_ms)
+            .duration()
             .consumer_only()
             .at_least(1)
             .at_most(86'400'000)
@@ -81,6 +92,9 @@ struct format_options {
         constexpr int max_margin = 16 << 20;
         return sdk::options(
             with_prefixes(declare("length_prefix", &format_options::length_prefix, false)),
+            declare("length_includes_rdw", &format_options::length_includes_rdw, false)
+                .doc("Whether the length of a record with `format: rdw` counts its prefix, as on z/OS but not in GnuCOBOL. The default is "
+                     "true, except with a `uint` prefix."),
             declare("record_start", &format_options::record_start, true).not_empty().doc(record_start_doc),
             declare("header_bytes", &format_options::header_bytes, true)
                 .size()
@@ -89,12 +103,7 @@ struct format_options {
             declare("footer_bytes", &format_options::footer_bytes, true)
                 .size()
                 .at_most(max_margin)
-                .doc("The bytes after the last record of `format: fixed` or `rdw`, which are skipped."),
-            declare("on_wrong_size", &format_options::on_wrong_size, true)
-                .by_default("warn")
-                .value("warn")
-                .value("fail")
-                .doc("What happens before the first record of `format: fixed` if the total size is not that of whole records."));
+                .doc("The bytes after the last record of `format: fixed` or `rdw`, which are skipped."));
     }
 
     // Throws bad_config for what a schema cannot express. The other functions require options that have passed.
@@ -118,7 +127,6 @@ struct format_options {
     text_decoder decoder(text_encoding detected) const;
     // Of a binary format.
     std::optional<record_frame> frame() const;
-    bool refuses_wrong_size() const noexcept { return on_wrong_size == "fail"; }
     csv_dialect dialect() const;
     bool has_csv_settings() const;
     bool detects_line_ends() const noexcept { return !delimiter && format != record_format::raw; }

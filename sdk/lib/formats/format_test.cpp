@@ -225,7 +225,7 @@ TEST_CASE_FIXTURE(fixture, "a malformed record has a position, and resuming does
     options.max_record_bytes = 4;
     CHECK(
         read("1\n123456\n3\n") ==
-        strings{"1", "f: line 2, record 2, at byte 2, has 6 bytes, more than max_record_bytes (4); only its first 4 bytes are kept", "3"});
+        strings{"1", "f: line 2, record 2, at byte 2, has 6 bytes, more than max_message_bytes (4); only its first 4 bytes are kept", "3"});
     CHECK(read("1\n123456\n3\n", 2) == strings{"3"});
     CHECK(host.events().size() == 1);
     CHECK_THROWS_WITH_AS(read("1\n", 2), "it has 1 records, but 2 were read from it before", undecodable);
@@ -250,7 +250,7 @@ TEST_CASE_FIXTURE(fixture, "a warning is logged once for each name") {
 TEST_CASE_FIXTURE(fixture, "a plugin's rejections name the file and the record") {
     options.max_record_bytes = 4;
     CHECK(read("a;bad;longer;b;") ==
-          strings{"a", "f, record 2: a bad word", "f, record 3: it has 6 bytes, more than max_record_bytes", "b"});
+          strings{"a", "f, record 2: a bad word", "f, record 3: it has 6 bytes, more than max_message_bytes", "b"});
     CHECK(read("a;bad;", 2) == strings{"f, position 6: a bad word"});
 }
 

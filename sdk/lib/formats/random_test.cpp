@@ -195,7 +195,8 @@ TEST_CASE("what is written as an envelope is read back the same") {
                             std::string_view("\xff")};
         const std::string payload = text_of(r, parts, 6), key = "k" + text_of(r, {"\"", "\\", ";", "\xc3\xa9", "x"}, 4),
                           value = text_of(r, {"\"", "\n", ";", "\xc3\xa9"}, 4);
-        const record_format of = std::array{record_format::normal, record_format::json, record_format::text}[below(r, 3)];
+        const record_format of =
+            std::array{record_format::envelope, record_format::envelope_json, record_format::envelope_text}[below(r, 3)];
         const char delimiter = "\n;|/\x1e\x82"[below(r, 6)];
 
         std::vector<std::uint8_t> block(8 + key.size() + value.size());
@@ -216,7 +217,7 @@ TEST_CASE("what is written as an envelope is read back the same") {
         CHECK(std::memcmp(read.id.data(), message.id, 16) == 0);
         CHECK(read.metadata == std::string_view(reinterpret_cast<const char*>(block.data()), block.size()));
         // JSON with white space at its ends, or with an escaped delimiter in it, is the same value in other words.
-        if (of != record_format::json || delimiter == '\n') CHECK(read.payload == payload);
+        if (of != record_format::envelope_json || delimiter == '\n') CHECK(read.payload == payload);
     }
 }
 
@@ -254,10 +255,10 @@ TEST_CASE("lines of any bytes are read without stepping outside, by the short wa
         const std::string line =
             (half ? R"({"message_id":"7","payload":"a\"b")" : "") + text_of(r, parts, half ? 5 : 20) + (half ? "}" : "");
         const std::unique_ptr<char[]> room(new char[envelope_reader::most_room(line.size())]);
-        const envelope read = envelope_reader(record_format::normal).read(line, room.get());
+        const envelope read = envelope_reader(record_format::envelope).read(line, room.get());
         if (!read.why_raw.empty()) CHECK(read.payload == line);
         const std::unique_ptr<char[]> other(new char[envelope_reader::most_room(line.size())]);
-        const envelope any = envelope_reader(record_format::normal).read_any(line, other.get());
+        const envelope any = envelope_reader(record_format::envelope).read_any(line, other.get());
         CHECK(read.id == any.id);
         CHECK(read.payload == any.payload);
         CHECK(read.metadata == any.metadata);

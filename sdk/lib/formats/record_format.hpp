@@ -5,12 +5,12 @@
 
 namespace mqb::formats {
 
-enum class record_format { normal, json, text, raw, csv, tsv, jsonl, json_array, fixed, rdw, plugin };
+enum class record_format { envelope, envelope_json, envelope_text, raw, csv, tsv, jsonl, json_array, fixed, rdw, plugin };
 
 constexpr bool is_binary(record_format format) noexcept { return format == record_format::fixed || format == record_format::rdw; }
 constexpr bool is_table(record_format format) noexcept { return format == record_format::csv || format == record_format::tsv; }
 constexpr bool is_envelope(record_format format) noexcept {
-    return format == record_format::normal || format == record_format::json || format == record_format::text;
+    return format == record_format::envelope || format == record_format::envelope_json || format == record_format::envelope_text;
 }
 
 // Counts the delivered rows from which cells were dropped, on inputs and outputs.

@@ -34,7 +34,7 @@ bool copy_and_find(std::string_view text, char wanted, char* to) noexcept {
 }  // namespace
 
 record_writer::record_writer(const format_options& of, std::string path)
-    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(of.csv.on_mismatch == "fail"), frame_(of.frame()),
+    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(dialect_.refuse_mismatch), frame_(of.frame()),
       delimiter_(of.delimiter_text()) {
     if (is_table(of.format))
         csv_.emplace(dialect_, of.csv.nested == "flatten", strict_);

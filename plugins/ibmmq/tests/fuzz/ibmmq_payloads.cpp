@@ -42,11 +42,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::string_view input(reinterpret_cast<const char*>(data), size);
     for (const MQLONG encoding : {MQENC_NATIVE, 785}) read_headers(input, encoding);
     rpc::config with{};
-    with.input_queue = "IN", with.output_queue = "OUT", with.max_message_size = 1 << 20;
+    with.input_queue = "IN", with.output_queue = "OUT", with.max_message_bytes = 1 << 20;
     with.reply_queues = {"APP.*"};
     for (const auto kind : {rpc::payload_kind::xml, rpc::payload_kind::bytes, rpc::payload_kind::text})
         with.payload = kind, serve(input, with);
     with.fields = {{"a", 3}, {"b", 40}};
+    with.unit = rpc::length_unit::characters;
     serve(input, with);
     with.fields.front().type = rpc::field_type::integer;
     with.unit = rpc::length_unit::bytes;

@@ -10,9 +10,9 @@ namespace mqb::formats {
 // The block `csv`.
 struct csv_config {
     std::optional<std::string> separator;
-    std::string quote = "\"", nested = "flatten", on_mismatch = "warn", decimal_mark = ".";
-    bool header = true, trim = false, drop_empty = false;
-    std::optional<bool> escape_formulas;
+    std::string quote = "\"", nested = "flatten", decimal_mark = ".";
+    std::string on_mismatch;  // empty if unset
+    bool header = true, trim = false, drop_empty = false, escape_formulas = true;
     std::optional<std::uint64_t> skip_rows;
     std::vector<std::string> columns, null_values;
     std::map<std::string, csv_type> types;
@@ -70,15 +70,14 @@ struct csv_config {
                 .publisher_only()
                 .doc("How a nested object is written: `flatten` makes columns named `parent.child`, and `json` puts it in one cell."),
             sdk::option("escape_formulas", &csv_config::escape_formulas)
+                .by_default(true)
                 .publisher_only()
-                .doc("Puts `'` before strings and column names that a spreadsheet would evaluate as formulas. If unset, the first one "
-                     "gives a warning."),
+                .doc("Puts `'` before strings and column names that a spreadsheet would evaluate as formulas."),
             sdk::option("on_mismatch", &csv_config::on_mismatch)
-                .by_default("warn")
                 .value("warn")
                 .value("fail")
-                .doc("What happens to a row whose fields or keys do not match the columns: `warn` delivers it without the extra cells, and "
-                     "`fail` rejects it."));
+                .doc("What happens to a row whose fields or keys do not match the columns: `fail`, the default, rejects it, and `warn` "
+                     "delivers it without the extra cells. It is another form of `on_unknown_field`."));
     }
 };
 

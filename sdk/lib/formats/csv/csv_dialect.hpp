@@ -25,7 +25,7 @@ struct csv_dialect {
     bool assume_windows = false;   // a cell that is not UTF-8 is Windows-1252; otherwise invalid bytes become U+FFFD
     char decimal_mark = '.';
     std::vector<std::string> null_values;
-    std::optional<bool> escape_formulas;  // unset: warn about the first formula
+    bool escape_formulas = false;
 };
 
 // What separators may be when they are guessed, in order of preference.

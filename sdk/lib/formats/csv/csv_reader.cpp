@@ -327,7 +327,7 @@ csv_reader::quoting csv_reader::check_quoted(std::string_view quoted, std::strin
 }
 
 void csv_reader::note_mismatch(std::size_t fields) {
-    note_wrong(sdk::join("the row has ", fields, " fields instead of ", keys_.count(), ", and `csv.on_mismatch` is `fail`"), 0);
+    note_wrong(sdk::join("the row has ", fields, " fields instead of ", keys_.count(), ", and `on_unknown_field` is `reject`"), 0);
 }
 
 void csv_reader::note_wrong_type(std::string_view cell, std::size_t column) {

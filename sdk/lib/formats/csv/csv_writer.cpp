@@ -45,8 +45,7 @@ void csv_writer::follow(std::vector<std::string> columns) {
 
 void csv_writer::unescape(std::vector<std::string>& header) const {
     for (std::string& name : header)
-        if (dialect_.escape_formulas.value_or(false) && name.starts_with('\'') && is_formula(std::string_view(name).substr(1)))
-            name.erase(0, 1);
+        if (dialect_.escape_formulas && name.starts_with('\'') && is_formula(std::string_view(name).substr(1))) name.erase(0, 1);
 }
 
 bool csv_writer::refuse(std::string text) {
@@ -92,8 +91,7 @@ std::string_view csv_writer::refuse_payload(std::string_view payload) {
 
 // Only a string that may start like a formula is unescaped to check it.
 bool csv_writer::put_string(std::size_t column, std::string_view inside, const char* readable, text_buffer& to) {
-    if (inside.empty() || !(starts_formula(inside.front()) || inside.front() == '\\') ||
-        !dialect_.escape_formulas.value_or(!warned_formula_))
+    if (inside.empty() || !(starts_formula(inside.front()) || inside.front() == '\\') || !dialect_.escape_formulas)
         return cell_.put_string(inside, readable, to);
     std::string text(inside.size() + chunk_padding, '\0');
     text.resize(static_cast<std::size_t>(json::put_unescaped(text.data(), inside) - text.data()));
@@ -109,17 +107,10 @@ void csv_writer::count_formula(std::size_t column) {
 }
 
 bool csv_writer::put_guarded(std::size_t column, std::string_view text, text_buffer& to) {
-    if (is_formula(text)) {
-        if (dialect_.escape_formulas.value_or(false)) {
-            count_formula(column);
-            const std::string escaped = sdk::join('\'', text);
-            return cell_.put_text(escaped, escaped.data() + escaped.size(), to);
-        }
-        if (!dialect_.escape_formulas && !std::exchange(warned_formula_, true))
-            warnings_.emplace_back(
-                "a cell starts like a formula, which a spreadsheet would evaluate. Set `csv.escape_formulas: true` to prefix such cells "
-                "with ', "
-                "or `false` to silence this warning");
+    if (dialect_.escape_formulas && is_formula(text)) {
+        count_formula(column);
+        const std::string escaped = sdk::join('\'', text);
+        return cell_.put_text(escaped, escaped.data() + escaped.size(), to);
     }
     return cell_.put_text(text, text.data() + text.size(), to);
 }
@@ -150,7 +141,7 @@ bool csv_writer::fill(std::string_view payload) {
                 return refuse(sdk::join("the key '", leaves_.path(), "' has no column", flatten_ ? nesting_advice(leaves_.path()) : ""));
             if (dropped_keys_.size() < max_named_keys && dropped_keys_.insert(excerpt(leaves_.path())).second)
                 warnings_.push_back(sdk::join("the key '", excerpt(leaves_.path()), "' has no column, so its value is dropped (record ",
-                                              row_, "). List all keys in `csv.columns`, or set `csv.on_mismatch: fail`",
+                                              row_, "). List all keys in `csv.columns`, or set `on_unknown_field: reject`",
                                               flatten_ ? nesting_advice(leaves_.path()) : ""));
             continue;
         }

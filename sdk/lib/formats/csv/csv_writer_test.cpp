@@ -49,7 +49,7 @@ TEST_CASE("the first record names the columns, and its values stand as written")
     CHECK(s.writer.take_warnings().empty());
     CHECK(s({R"({"id":2,"s":"q\"uote","extra":9})"}) == "2,,,\"q\"\"uote\",,,\n");
     CHECK(s.writer.take_warnings() == std::vector<std::string>{"the key 'extra' has no column, so its value is dropped (record 2). List "
-                                                               "all keys in `csv.columns`, or set `csv.on_mismatch: fail`",
+                                                               "all keys in `csv.columns`, or set `on_unknown_field: reject`",
                                                                "the column 'o.x' has no value"});
     CHECK(s({R"({"id":3,"o":5,"s":"line\nbreak"})"}) == "3,,,\"line\nbreak\",,,\n");
     REQUIRE(s.writer.take_warnings().size() == 1);  // only for the new key

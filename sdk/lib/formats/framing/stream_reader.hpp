@@ -8,7 +8,7 @@ namespace mqb::formats {
 
 enum class stream_state {
     open,
-    idle,   // nothing has arrived for record_timeout_ms
+    idle,   // nothing has arrived for record_timeout
     ended,  // the last record needs no delimiter; another stream may follow once everything is taken
     cut,    // a partial record is malformed
 };

@@ -106,10 +106,10 @@ private:
              "a field starts with a quote that may be data, so quotes may have been removed or rows merged. Set `csv.quote: none` if the "
              "file does not use quoting");
         warn(short_row, row, "a CSV row has fewer fields than there are columns: the missing ones are empty. Check `csv.separator`");
-        warn(
-            long_row, row,
-            "a CSV row has more fields than there are columns: the extra ones are dropped. Set `csv.on_mismatch: fail` to reject such rows",
-            reader_->columns().size() > 2 ? "" : ". If line 1 is a title and not the header, set `csv.skip_rows`");
+        warn(long_row, row,
+             "a CSV row has more fields than there are columns: the extra ones are dropped. Set `on_unknown_field: reject` to reject such "
+             "rows",
+             reader_->columns().size() > 2 ? "" : ". If line 1 is a title and not the header, set `csv.skip_rows`");
         warn(unnamed_data, row,
              "`csv.drop_empty` drops data in a column that has no name. Name it with `csv.columns`, or unset the option");
         warn(not_utf8, row,

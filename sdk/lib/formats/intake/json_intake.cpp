@@ -99,14 +99,15 @@ private:
                 not_envelope,
                 is_document
                     ? sdk::join("each line is delivered as a payload, but ", not_json_lines)
-                    : sdk::join("a line is not an envelope because ", line.why_raw,
-                                ", so the whole line is the payload. Use `format: raw` for plain lines or `format: jsonl` for JSON Lines"),
+                    : sdk::join(
+                          "a line is not an envelope because ", line.why_raw,
+                          ", so the whole line is the payload. Use `format: lines` for plain lines or `format: jsonl` for JSON Lines"),
                 text.data());
         }
         if (!line.ignored_keys.empty() && is_new(ignored_keys))
             warn_once(ignored_keys,
                       sdk::join("the line is read as an envelope, so these keys are ignored: ", line.ignored_keys,
-                                ". Use `format: raw` or `format: jsonl` to keep the whole line"),
+                                ". Use `format: lines` or `format: jsonl` to keep the whole line"),
                       text.data());
     }
 

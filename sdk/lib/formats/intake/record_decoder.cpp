@@ -62,7 +62,7 @@ void record_decoder::check_size(std::uint64_t size, bool may_refuse) {
     const std::optional<record_frame> frame = options_.frame();
     const std::string problem = frame && options_.record_bytes ? frame->size_problem(size) : "";
     if (problem.empty()) return;
-    if (may_refuse && options_.refuses_wrong_size()) throw undecodable(problem + ", or set `on_wrong_size: warn`");
+    if (may_refuse) throw undecodable(problem);
     warn(problem);
 }
 
@@ -201,7 +201,7 @@ std::string record_decoder::describe_malformed() const {
     const std::string place = sdk::join(line, "record ", records_ + 1, start, ", at byte ", malformed_.begin);
     if (malformed_.kind == found::wrong_type) return sdk::join(place, ": ", intake_->why_wrong());
     if (malformed_.kind == found::too_long)
-        return sdk::join(place, ", has ", malformed_.size, " bytes, more than max_record_bytes (", options_.max_record_bytes, ')');
+        return sdk::join(place, ", has ", malformed_.size, " bytes, more than max_message_bytes (", options_.max_record_bytes, ')');
     const std::string_view container = is_table(options_.format) ? "quoted field" : "JSON document";
     return sdk::join("it ends inside a ", container, " (", place, "); the file looks truncated");
 }

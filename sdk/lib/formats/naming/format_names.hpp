@@ -10,7 +10,8 @@
 namespace mqb::formats {
 
 inline constexpr std::pair<std::string_view, std::string_view> formats_by_extension[] = {
-    {".csv", "csv"}, {".tsv", "tsv"}, {".jsonl", "jsonl"}, {".ndjson", "jsonl"}, {".json", "json_array"}, {".log", "raw"}, {".txt", "raw"}};
+    {".csv", "csv"},         {".tsv", "tsv"},   {".jsonl", "jsonl"}, {".ndjson", "jsonl"},
+    {".json", "json_array"}, {".log", "lines"}, {".txt", "lines"}};
 
 // The name without the number or date that a rotation has appended.
 inline std::string_view without_addition(std::string_view name) {

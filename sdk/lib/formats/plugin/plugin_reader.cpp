@@ -93,7 +93,7 @@ void plugin_reader::accept(destination& target, const mqb_format_record& record)
 std::string plugin_reader::rejection_of(const mqb_format_record& record) const {
     if (record.rejection.size == 0 && record.payload.size <= owner_.options().max_record_bytes) return {};
     std::string problem(sdk::view(record.rejection));
-    if (problem.empty()) problem = sdk::join("it has ", record.payload.size, " bytes, more than max_record_bytes");
+    if (problem.empty()) problem = sdk::join("it has ", record.payload.size, " bytes, more than max_message_bytes");
     const std::string place = settings_.position == 0 ? sdk::join("record ", records_) : sdk::join("position ", record.position);
     std::string rejection;
     sdk::append_as_utf8(sdk::join(settings_.name, ", ", place, ": ", problem), rejection);
