@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import textwrap
 import time
 import unittest
 
@@ -150,6 +151,10 @@ class Case(unittest.TestCase):
         path = self.folder / name
         path.write_text(text)
         return path
+
+    def write_routes(self, text, name="routes.yaml"):
+        """A route file with these named routes, which begin in its second line and third column."""
+        return self.write(name, "routes:\n" + textwrap.indent(text, "  "))
 
     def start(self, *arguments):
         running = Running(self.folder, arguments)

@@ -5,7 +5,6 @@ import os
 import socket
 import struct
 import subprocess
-import textwrap
 
 import bridge
 
@@ -85,10 +84,6 @@ class Case(bridge.Case):
   input: {{{factory}: {{socket: {self.broker.path}, queue: in-{number}, shape: {source}, lanes: {LANES}{options}}}}}
   output: {{{OUTPUTS[sink]}: {{socket: {self.broker.path}, queue: out-{number}, shape: {sink}, lanes: {LANES}{answers}}}}}
 """
-
-    def write_routes(self, text, name="routes.yaml"):
-        """The route file for results of `route`."""
-        return self.write(name, "routes:\n" + textwrap.indent(text, "  "))
 
     def assert_source_is_empty(self, number, count):
         at_source = self.broker.summary(f"in-{number}")
