@@ -1,4 +1,3 @@
-edition: 2
 routes:
   rpc:
     batch_size: 1

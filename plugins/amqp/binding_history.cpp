@@ -32,7 +32,7 @@ std::string describe_arguments(const arguments& all) {
 
 // Records store these texts, so a new wording would report every binding as removed. A temporary queue's bindings end with it.
 std::vector<std::string> describe_bindings(const config& options) {
-    if (options.subscribe_mode || !options.binds()) return {};
+    if (options.broadcasts() || !options.binds()) return {};
     const std::vector<std::string> everything{options.exchange_type == "topic" ? "#" : ""};
     std::vector<std::string> descriptions;
     for (const std::string& key : options.bindings.empty() ? everything : options.bindings)

@@ -23,21 +23,21 @@ struct config : broker::settings, broker::header_settings {
     std::optional<std::string> exchange_type, queue_type, start, sasl_mechanism;
     std::vector<std::string> bindings;
     arguments exchange_arguments, queue_arguments, binding_arguments;
-    bool subscribe_mode, no_persistence, no_declare_queue, mandatory, pending_first;
+    bool resume, subscribe_mode, persistent, create, mandatory, pending_first;
     static constexpr std::uint16_t initial_prefetch = 100, max_adaptive_prefetch = 5000;
-    std::optional<std::uint16_t> prefetch_count;
+    std::optional<std::uint16_t> max_in_flight;
     std::uint32_t max_destinations;
     bool has_default_exchange_type = false;  // in_route() has set exchange_type
 
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view scalar = R"("type":["string","integer","boolean"])";
-        constexpr std::string_view needs_declaring =
-            R"([{"with":{"no_declare_queue":"true"},"text":"has no effect with no_declare_queue: true"}])";
+        constexpr std::string_view needs_declaring = R"([{"with":{"create":"false"},"text":"has no effect with create: false"}])";
         return sdk::options(
                    option("url", &config::url)
                        .required()
                        .not_empty()
+                       .comma_list()
                        .uri_driver()
                        .address("server")
                        .doc("The server, as `amqp[s]://user:password@host:port/vhost`. Separate several servers with commas. The URL "
@@ -47,15 +47,16 @@ struct config : broker::settings, broker::header_settings {
                        .not_empty()
                        .destination(".*#")
                        .address("name .*#")
-                       .doc("The queue; the default is the route's name. An output takes a template, and uses it as the routing key unless "
-                            "`routing_key` is set."),
+                       .doc("The queue to read or write. It is required, except with `routing_key`, or with `exchange` and `resume: "
+                            "false`. On an output, it can be a template, and it is also the routing key unless `routing_key` is set. An "
+                            "input puts each message's routing key in the metadata `mqb.src.amqp_routing_key`."),
                    option("exchange", &config::exchange)
                        .by_default("")
                        .destination()
                        .any_name()
                        .address("scope")
                        .warns(
-                           R"([{"sides":["consumer"],"without":["bindings","binding_arguments","subscribe_mode"],"text":"has no effect on an input without bindings; to bind the queue, add a list such as bindings: [order.#]"}])")
+                           R"([{"sides":["consumer"],"without":["bindings","binding_arguments","resume","subscribe_mode"],"text":"has no effect on an input without bindings; to bind the queue, add a list such as bindings: [order.#]"}])")
                        .doc("The exchange that an output publishes to, or that an input binds its queue to with `bindings`. On an output, "
                             "it can be a template."),
                    option("exchange_type", &config::exchange_type)
@@ -93,29 +94,37 @@ struct config : broker::settings, broker::header_settings {
                        .doc("The arguments with which the queue is declared, such as `x-dead-letter-exchange`."),
                    option("start", &config::start)
                        .consumer_only()
-                       .warns(R"([{"without":["queue_type"],"with":{"no_declare_queue":"true"},"local_state":true,)"
+                       .warns(R"([{"without":["queue_type"],"with":{"create":"false"},"local_state":true,)"
                               R"("text":"the position in the stream is saved in the state directory"}])")
                        .doc("Where the input starts in a RabbitMQ stream if it has no saved position: `earliest` (the default), `latest`, "
                             "an offset or an RFC 3339 time."),
+                   option("resume", &config::resume)
+                       .by_default(true)
+                       .consumer_only()
+                       .warns(R"([{"is":"false","loss":true,"text":"the input's queue is deleted when its connection ends"}])")
+                       .doc("Whether the input reads a queue that keeps messages while it is stopped. With `false`, it binds a temporary "
+                            "queue to an exchange, and receives messages only while it is connected."),
                    option("subscribe_mode", &config::subscribe_mode)
                        .by_default(false)
                        .warns(
                            R"([{"is":"true","sides":["consumer"],"loss":true,"text":"the input's queue is deleted when its connection ends"}])")
                        .doc("Broadcasts each message to all connected inputs, each of which has its own temporary queue. Unless you set "
-                            "bindings or a routing key, it uses a fanout exchange with the name in `exchange` or `queue`."),
-                   option("prefetch_count", &config::prefetch_count)
+                            "bindings or a routing key, it uses a fanout exchange with the name in `exchange` or `queue`. On an input, it "
+                            "is the same as `resume: false`."),
+                   option("max_in_flight", &config::max_in_flight)
                        .warns(R"([{"unset":true,"held_default":100}])")
                        .at_least(1)
                        .consumer_only()
                        .doc("The prefetch count: the maximum number of unacknowledged messages. By default it adapts to the round trip and "
                             "the rate, from 100 to 5000."),
                    broker::pending_first_option(&config::pending_first),
-                   option("no_persistence", &config::no_persistence)
-                       .by_default(false)
-                       .doc("Declares a transient queue and publishes transient messages, which a broker restart loses."),
-                   option("no_declare_queue", &config::no_declare_queue)
-                       .by_default(false)
-                       .doc("Uses the existing queue with whatever type and arguments it has."),
+                   option("persistent", &config::persistent)
+                       .by_default(true)
+                       .doc("Declares a durable queue and publishes persistent messages, which survive a restart of the broker."),
+                   option("create", &config::create)
+                       .by_default(true)
+                       .doc("Creates the queue if it is missing. An existing queue must match `queue_type` and `queue_arguments` if one of "
+                            "them is set. With `false`, the queue must exist, and can have any type and arguments."),
                    option("mandatory", &config::mandatory)
                        .by_default(true)
                        .publisher_only()
@@ -139,8 +148,10 @@ struct config : broker::settings, broker::header_settings {
 
     bool has_single_active_consumer() const {
         const auto argument = queue_arguments.find("x-single-active-consumer");
-        return !no_declare_queue && argument != queue_arguments.end() && argument->second.boolean;
+        return create && argument != queue_arguments.end() && argument->second.boolean;
     }
+    bool broadcasts() const noexcept { return subscribe_mode || !resume; }
+    std::string_view broadcast_setting() const noexcept { return resume ? "subscribe_mode: true" : "resume: false"; }
     bool has_queue_settings() const noexcept { return queue_type || !queue_arguments.empty(); }
     bool binds() const noexcept { return !bindings.empty() || !binding_arguments.empty(); }
 };

@@ -13,12 +13,12 @@ sdk::promises consumer::promise(const config& with) {
         .takes(MQB_REJECT)
         .takes(MQB_REPLY)
         .takes(MQB_REPLY_MORE)
-        .unsettled(with.prefetch_count.value_or(config::max_adaptive_prefetch), 0);
-    if (!with.subscribe_mode && with.queue_type != "stream" && !with.has_single_active_consumer()) {
+        .unsettled(with.max_in_flight.value_or(config::max_adaptive_prefetch), 0);
+    if (!with.broadcasts() && with.queue_type != "stream" && !with.has_single_active_consumer()) {
         all.redelivers_late();
         if (with.pending_first && number_in_url(with.servers().front(), "heartbeat", 10) != 0) all.orders_on_request();
     }
-    return with.subscribe_mode ? all : all.acknowledges(sdk::settles::message).keeps_position();
+    return with.broadcasts() ? all : all.acknowledges(sdk::settles::message).keeps_position();
 }
 
 sdk::status consumer::control(sdk::control_call& call) {
@@ -33,22 +33,21 @@ void consumer::open() {
     connection_.take_large_frames();
     if (!connection_.capability("consumer_cancel_notify").value_or(false) && !std::exchange(has_reported_silent_cancel_, true))
         host().info("the broker does not announce consumer_cancel_notify, so the input may not notice when its queue is deleted");
-    const bool binds = config_.subscribe_mode || config_.binds();
+    const bool binds = config_.broadcasts() || config_.binds();
     if (binds || config_.exchange_type) topology_.prepare_exchange(config_.exchange);
-    queue_ = config_.subscribe_mode ? topology_.declare_temporary_queue() : std::string(config_.queue);
+    queue_ = config_.broadcasts() ? topology_.declare_temporary_queue() : std::string(config_.queue);
     const queue_state state = topology_.state_of(queue_);
     can_count_ = state != queue_state::hidden;
-    if (!config_.subscribe_mode) {
+    if (!config_.broadcasts()) {
         history_.load();
         if (history_.was_read() && state == queue_state::absent) history_.note_deleted();
     }
-    has_known_arguments_ = config_.subscribe_mode ? !config_.no_declare_queue : topology_.prepare_queue(queue_);
-    if (config_.no_declare_queue) topology_.require_queue(queue_);
+    has_known_arguments_ = config_.broadcasts() ? config_.create : topology_.prepare_queue(queue_);
+    if (!config_.create) topology_.require_queue(queue_);
     if (binds) topology_.bind(queue_);
-    if (config_.no_persistence && !config_.subscribe_mode)
-        topology_.guarantee().weakened("no_persistence is set, so a broker restart loses messages");
-    if (!is_stream_)
-        is_stream_ = has_known_arguments_ || config_.subscribe_mode ? config_.queue_type == "stream" : topology_.inspect(queue_);
+    if (!config_.persistent && !config_.broadcasts())
+        topology_.guarantee().weakened("persistent is false, so a broker restart loses messages");
+    if (!is_stream_) is_stream_ = has_known_arguments_ || config_.broadcasts() ? config_.queue_type == "stream" : topology_.inspect(queue_);
     if (config_.start && !*is_stream_) throw sdk::bad_config("start: the queue \"", queue_, "\" is not a stream");
     for (const std::string& description : topology_.take_created()) report_created(description);
     opened_at_ = broker::clock::now();
@@ -84,7 +83,7 @@ void consumer::note_competitors(bool are_present) {
 void consumer::start_consuming() {
     is_consuming_ = true;
     if (!can_count_) quiet_.restart();
-    if (!*is_stream_ && !config_.subscribe_mode) history_.begin_reading();
+    if (!*is_stream_ && !config_.broadcasts()) history_.begin_reading();
     bindings_.report_changes();
     if (!*is_stream_) return subscription_.start(queue_, has_known_arguments_);
     if (!stream_.position().is_persistent()) topology_.guarantee().weakened("the position in a stream needs a state directory");
@@ -159,7 +158,7 @@ std::optional<queue_counts> consumer::ask_counts() {
     if (is_full() || !can_count_) return {};
     connection_.request_counts(queue_);
     if (!read_until(std::chrono::milliseconds(config_.connect_timeout_ms), [this] { return connection_.counts() || is_full(); }))
-        throw sdk::disconnected(connection_.address(), " did not answer within connect_timeout_ms");
+        throw sdk::disconnected(connection_.address(), " did not answer within connect_timeout");
     return connection_.counts();
 }
 
@@ -190,7 +189,7 @@ void consumer::fill_backlog() try {
 } catch (const sdk::failure& failure) {
     if (std::string_view(failure.what()).find("consumers per channel") == std::string_view::npos) throw;
     subscription_.forbid_changes();
-    throw sdk::disconnected(failure.what(), "; continuing with a fixed prefetch_count");
+    throw sdk::disconnected(failure.what(), "; continuing with a fixed max_in_flight");
 }
 
 // This may run on the route's thread, so a change that has to wait is left to the next settlement.

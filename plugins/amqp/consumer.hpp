@@ -44,7 +44,7 @@ private:
     std::optional<std::uint64_t> lag() override;
 
     // Independent of the byte budget: RabbitMQ drops a client that stops reading, and a quorum queue limits the redeliveries.
-    bool is_full() const noexcept { return backlog_bytes_ >= subscription::max_backlog_bytes; }  // prefetch_count knows no sizes
+    bool is_full() const noexcept { return backlog_bytes_ >= subscription::max_backlog_bytes; }  // max_in_flight knows no sizes
 
     static constexpr std::chrono::seconds competitor_interval{2};
 

@@ -69,7 +69,7 @@ property_writer::property_writer(sdk::host_ref host, const config& with, broker:
 basic& property_writer::of(sdk::message_view message, const broker::addressing* address) {
     made_ = {};
     made_._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
-    made_.delivery_mode = config_.no_persistence ? AMQP_DELIVERY_NONPERSISTENT : AMQP_DELIVERY_PERSISTENT;
+    made_.delivery_mode = config_.persistent ? AMQP_DELIVERY_PERSISTENT : AMQP_DELIVERY_NONPERSISTENT;
     headers_.clear();
     texts_.clear();
     recycle_amqp_pool(&pool_);

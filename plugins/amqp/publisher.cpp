@@ -22,11 +22,11 @@ sdk::promises publisher::promise(const config& with) {
 void publisher::open() {
     broker::reread_secrets(config_);
     connection_.open();
-    const bool has_queue = !config_.queue.empty() && !config_.subscribe_mode && !exchanges_.is_templated();
+    const bool has_queue = !config_.queue.empty() && !config_.broadcasts() && !exchanges_.is_templated();
     const bool is_confirmed = has_queue && topology_.prepare_queue(config_.queue);
     topology_.prepare_exchange(config_.exchange);
     if (has_queue && !is_confirmed && config_.exchange.empty() && !is_inspected_) topology_.inspect(config_.queue);
-    if (config_.no_persistence) topology_.guarantee().weakened("no_persistence is set, so a broker restart loses messages");
+    if (!config_.persistent) topology_.guarantee().weakened("persistent is false, so a broker restart loses messages");
     is_inspected_ = true;
     for (const std::string& description : topology_.take_created()) report_created(description);
     if (config_.request_reply) connection_.consume_without_acknowledging(direct_reply_to);
@@ -67,8 +67,7 @@ bool publisher::prepare(const std::string& exchange, const std::string& key, sdk
         return false;
     }
     if (is_direct && !requesters_.is_listening(key)) keys_.reject("has no consumer: the requester has gone");
-    const bool declares_queue =
-        exchange.empty() && !exchanges_.is_templated() && config_.queue.has_tokens() && !config_.no_declare_queue && !is_reply;
+    const bool declares_queue = exchange.empty() && !exchanges_.is_templated() && config_.queue.has_tokens() && config_.create && !is_reply;
     const std::string& name = declares_queue ? key : exchange;
     if ((!declares_queue && !exchanges_.is_templated()) || prepared_.find(name)) return true;
     hurry();  // the library queues the frames that arrive while it waits
@@ -101,7 +100,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {direct_reply_to, correlation_of(number)};
     const bool is_direct = exchange.empty() && is_direct_reply_address(key);
-    connection_.publish(exchange, key, config_.mandatory && !config_.subscribe_mode && !is_direct, message, address ? &*address : nullptr);
+    connection_.publish(exchange, key, config_.mandatory && !config_.broadcasts() && !is_direct, message, address ? &*address : nullptr);
     unconfirmed_.emplace_hint(unconfirmed_.end(), ++published_,
                               unconfirmed{number, is_templated() ? hash_of_destination(exchange, key) : 0});
     return true;
@@ -149,7 +148,7 @@ void publisher::take_returned(const incoming& returned) {
     const std::string why = names_queue ? sdk::join("the queue ", broker::quoted(config_.queue), " does not exist (", returned.why,
                                                     "); check the name, or create it")
                                         : returned.why;
-    if ((names_queue && !config_.no_declare_queue) || is_order_required()) throw sdk::disconnected(why);
+    if ((names_queue && config_.create) || is_order_required()) throw sdk::disconnected(why);
     for (const auto& [tag, one] : unconfirmed_) {
         const auto message = is_templated() && one.destination != returned.returned_from ? std::nullopt : message_of(one.number);
         if (!message || message->text() != returned.body) continue;

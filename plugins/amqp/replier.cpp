@@ -60,7 +60,7 @@ std::string replier::send(std::span<const pending_reply> replies, std::vector<st
         connection_.close(false);
         return failed.what();
     }
-    if (!unconfirmed.empty()) throw sdk::disconnected(connection_.address(), " has not confirmed a reply within connect_timeout_ms");
+    if (!unconfirmed.empty()) throw sdk::disconnected(connection_.address(), " has not confirmed a reply within connect_timeout");
     dropped.insert(dropped.end(), refused.begin(), refused.end());
     return {};
 }

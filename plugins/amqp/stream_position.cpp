@@ -104,7 +104,7 @@ void stream_position::write(std::string lines, std::string_view second_line) {
 }
 
 sdk::checkpoint_reports stream_position::handle(const sdk::checkpoint_request& request) {
-    const bool may_be_stream = config_.queue_type ? config_.queue_type == "stream" : config_.no_declare_queue;
+    const bool may_be_stream = config_.queue_type ? config_.queue_type == "stream" : !config_.create;
     if (!is_persistent() || !may_be_stream) return {};
     if (request.action == sdk::checkpoint_action::set) {
         const std::string wanted = request.position.find(' ') == std::string::npos ? "offset " + request.position : request.position;

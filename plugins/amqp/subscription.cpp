@@ -17,14 +17,14 @@ broker::window_limits limits_for(std::uint64_t byte_budget) {
 
 subscription::subscription(const sdk::context& context, const config& options, connection& link)
     : config_(options), connection_(link), is_ordered_(context.requires_order()),
-      is_fixed_(options.prefetch_count || options.has_single_active_consumer()), window_(limits_for(context.byte_budget())),
+      is_fixed_(options.max_in_flight || options.has_single_active_consumer()), window_(limits_for(context.byte_budget())),
       max_duplicates_(std::uint64_t{context.batch_messages()} * (sdk::send_window_of(context) + 2)) {}
 
 void subscription::start(std::string_view queue, bool has_known_arguments, std::optional<amqp_field_value_t> offset) {
     queue_ = queue;
     state_ = {};
-    state_.prefetch = config_.prefetch_count.value_or(config::initial_prefetch);
-    const bool may_be_quorum = !offset && !config_.subscribe_mode && config_.queue_type != "classic";
+    state_.prefetch = config_.max_in_flight.value_or(config::initial_prefetch);
+    const bool may_be_quorum = !offset && !config_.broadcasts() && config_.queue_type != "classic";
     state_.is_adaptive = !is_fixed_ && !(is_ordered_ && may_be_quorum) && connection_.is_rabbitmq();
     if (offset || has_known_arguments) state_.sharing = queue_sharing::allowed;
     window_.reset();

@@ -8,7 +8,7 @@ mqb_add_python_test(e2e.amqp_faults amqp_faults_test.py PLUGINS amqp SHARED amqp
 mqb_add_python_test(e2e.amqp_replies amqp_replies_test.py PLUGINS amqp association SHARED amqp)
 mqb_add_python_test(e2e.amqp_trace amqp_trace_test.py PLUGINS amqp SHARED amqp)
 mqb_add_python_test(e2e.amqp_window amqp_window_test.py PLUGINS amqp http SHARED amqp COST 30)
-mqb_add_python_test(e2e.amqp_edition amqp_edition_test.py PLUGINS amqp http SHARED amqp)
+mqb_add_python_test(e2e.amqp_options amqp_options_test.py PLUGINS amqp http SHARED amqp)
 mqb_add_python_test(e2e.amqp_topology amqp_topology_test.py PLUGINS amqp http SHARED amqp)
 mqb_add_python_test(e2e.amqp_permissions amqp_permissions_test.py PLUGINS amqp http SHARED amqp COST 30)
 mqb_add_python_test(e2e.amqp_peek brokers/peek_test.py Rabbit PLUGINS amqp SHARED amqp)

@@ -71,7 +71,7 @@ void topology::require_existing(std::string_view queue, const std::optional<refu
 
 std::optional<refusal> topology::try_declaring_exchange(std::string_view name, std::string_view type) {
     return on_.attempt([&] {
-        amqp_exchange_declare(on_.get(), side_channel, bytes_of(name), bytes_of(type), false, !config_.no_persistence, false, false,
+        amqp_exchange_declare(on_.get(), side_channel, bytes_of(name), bytes_of(type), false, config_.persistent, false, false,
                               table(config_.exchange_arguments).get());
     });
 }
@@ -81,7 +81,7 @@ void topology::prepare_exchange(std::string_view name) {
     const auto refused = on_.attempt([&] {
         amqp_exchange_declare(on_.get(), side_channel, bytes_of(name), bytes_of("direct"), true, false, false, false, amqp_empty_table);
     });
-    if (config_.exchange_type && !(config_.subscribe_mode && config_.no_declare_queue))
+    if (config_.exchange_type && !(config_.broadcasts() && !config_.create))
         declare_exchange(name, has_code(refused, AMQP_NOT_FOUND));
     else if (!has_code(refused, AMQP_ACCESS_REFUSED))
         require_exchange(name, refused);
@@ -135,20 +135,20 @@ void topology::require_queue(std::string_view name) {
 }
 
 bool topology::prepare_queue(std::string_view name) try {
-    if (config_.no_declare_queue) return false;
+    if (!config_.create) return false;
     const queue_state state = state_of(name);
     const bool may_differ = !config_.has_queue_settings() && (state == queue_state::present || state == queue_state::hidden);
     // An input declares even such a queue, to learn whether it can have a single active consumer.
     if (may_differ && !is_input_) return false;
     arguments all = config_.queue_arguments;
     if (config_.queue_type) all.emplace("x-queue-type", text_value(*config_.queue_type));
-    auto refused = try_declaring(name, !config_.no_persistence || denies_transient_, all);
-    if (config_.no_persistence && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
+    auto refused = try_declaring(name, config_.persistent || denies_transient_, all);
+    if (!config_.persistent && mentions(refused, "arg 'durable'")) refused = try_declaring(name, true, all);
     if (may_differ && refused) return false;
     if (state == queue_state::absent && has_code(refused, AMQP_ACCESS_REFUSED))
         require(refused,
                 sdk::join("; the queue ", broker::quoted(name), " does not exist, and creating it needs the configure permission"));
-    require(refused, "; no_declare_queue: true uses the existing queue without declaring it");
+    require(refused, "; create: false uses the existing queue without declaring it");
     if (state == queue_state::absent) note_created("queue", name);
     if (!std::exchange(has_named_limits_, true)) warn_of_queue_limits(host_, config_, name);
     return true;
@@ -228,7 +228,7 @@ bool topology::inspect(std::string_view queue) {
     if (state == queue_state::absent && !is_input_ && !config_.routing_key)
         host_.warn(name + " does not exist, so no message can be delivered until it does; check the name, or set create: true");
     const bool may_be_missing = state == queue_state::hidden && !is_input_ && !config_.routing_key;
-    if (may_be_missing && !config_.mandatory && !config_.no_declare_queue)
+    if (may_be_missing && !config_.mandatory && config_.create)
         host_.warn(sdk::join("the user may neither create nor look for ", name, ", and with mandatory: false, the broker discards ",
                              "every message if it does not exist; remove mandatory, or set create: false to accept that"));
     if (config_.queue_type) return config_.queue_type == "stream";
@@ -238,7 +238,7 @@ bool topology::inspect(std::string_view queue) {
         host_.info("without the configure permission on ", name, ", the route cannot check that it ", may_be_missing ? "exists and " : "",
                    "is durable",
                    state == queue_state::hidden && is_input_ ? ", report its lag or deletion, or see its other consumers" : "");
-    if (mentions(difference, "arg 'durable'") && !config_.no_persistence)
+    if (mentions(difference, "arg 'durable'") && config_.persistent)
         guarantee_.weakened(name + " is not durable, so a broker restart loses its messages");
     if (mentions(difference, "arg 'auto_delete'"))
         guarantee_.weakened(name + " is deleted with its messages when its last consumer disconnects");
@@ -249,11 +249,11 @@ bool topology::inspect(std::string_view queue) {
 }
 
 bool topology::is_lasting_classic(std::string_view queue) {
-    if (config_.subscribe_mode || config_.queue_type.value_or("classic") != "classic") return false;
-    if (config_.queue_type && !config_.no_declare_queue) return true;
+    if (config_.broadcasts() || config_.queue_type.value_or("classic") != "classic") return false;
+    if (config_.queue_type && config_.create) return true;
     arguments expected = config_.queue_arguments;
     expected.insert_or_assign("x-queue-type", text_value("classic"));
-    return state_of(queue) == queue_state::present && !try_declaring(queue, !config_.no_persistence || denies_transient_, expected);
+    return state_of(queue) == queue_state::present && !try_declaring(queue, config_.persistent || denies_transient_, expected);
 }
 
 }  // namespace mqb::amqp

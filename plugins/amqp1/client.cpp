@@ -6,9 +6,9 @@ namespace mqb::amqp1 {
 
 void client::open(const container& identity) {
     broker::reread_secrets(config_);
-    if (config_.azure) tokens_.refresh();
+    if (config_.is_azure()) tokens_.refresh();
     connection_.open(identity);
-    if (config_.azure) authorizer_.emplace(host_, connection_, tokens_);
+    if (config_.is_azure()) authorizer_.emplace(host_, connection_, tokens_);
     if (rabbitmq::is_server_of(connection_)) rabbitmq_.emplace(connection_);
 }
 
@@ -30,7 +30,7 @@ broker::clock::time_point client::next_deadline() const noexcept {
 // Without a capability, Artemis treats a new address as a topic, which accepts messages and discards them.
 link_settings client::settings_for(const std::string& name, destination_type type) const {
     if (rabbitmq_) return {.address = type == destination_type::topic ? rabbitmq::topic_address(name) : rabbitmq::queue_address(name)};
-    if (config_.azure) return {.address = name};
+    if (config_.is_azure()) return {.address = name};
     constexpr std::array<std::string_view, 4> capabilities = {"queue", "topic", "temporary-queue", "temporary-topic"};
     return {.address = name, .capabilities = {capabilities.at(static_cast<std::size_t>(type))}};
 }

@@ -21,7 +21,7 @@ void check_server(const config& options, const broker::url& server) {
     if (!server.path.empty()) throw sdk::bad_config("url: takes no path; set queue or topic, or for RabbitMQ virtual_host: \"vhost:NAME\"");
     const bool has_user = options.username || server.user;
     const bool has_password = options.password || server.password;
-    if (options.azure && (has_user || has_password || options.sasl_mechanism))
+    if (options.is_azure() && (has_user || has_password || options.sasl_mechanism))
         throw sdk::bad_config("azure: logs in with a token; remove the user name, the password and sasl_mechanism");
     const std::string mechanism = options.mechanism_for(server);
     if (mechanism == "PLAIN" && !(has_user && has_password)) throw sdk::bad_config("a login needs both username and password");
@@ -33,17 +33,35 @@ void check_server(const config& options, const broker::url& server) {
 }
 
 void check_azure(const config& options, std::uint32_t side) {
-    const azure_settings& azure = *options.azure;
+    if (options.azure && options.azure->token && options.token) throw sdk::bad_config("token: azure.token is also set; remove one of them");
+    if (options.azure && options.azure->oauth2 && options.oauth2)
+        throw sdk::bad_config("oauth2: azure.oauth2 is also set; remove one of them");
+    const azure_settings azure = options.azure_login();
     const bool logins[] = {azure.connection_string.has_value(), azure.token.has_value(), azure.oauth2.has_value()};
     if (std::ranges::count(logins, true) != 1) throw sdk::bad_config("azure: set exactly one of connection_string, token and oauth2");
     if (azure.connection_string && options.url) throw sdk::bad_config("url: remove it, because azure.connection_string names the server");
-    if (azure.token_lifetime_ms && !azure.connection_string) throw sdk::bad_config("azure.token_lifetime_ms: needs connection_string");
+    if (azure.token_lifetime_ms && !azure.connection_string) throw sdk::bad_config("azure.token_lifetime: needs connection_string");
     if (options.selector) throw sdk::bad_config("selector: is not supported with azure; add a rule to the subscription instead");
-    if (side == MQB_SIDE_CONSUMER && !options.has_durable_source()) throw sdk::bad_config("topic: needs subscription on Azure Service Bus");
+    if (side == MQB_SIDE_CONSUMER && !options.has_durable_source())
+        throw sdk::bad_config("topic: needs group, the name of its subscription, on Azure Service Bus");
     if (options.request_reply && !options.reply_queue) throw sdk::bad_config("request_reply: needs reply_queue on Azure Service Bus");
 }
 
+// Empty unless a connection string names a queue.
+std::string entity_of(const config& options) {
+    if (!options.azure || !options.azure->connection_string) return {};
+    return connection_string::parse(*options.azure->connection_string).entity;
+}
+
 }  // namespace
+
+azure_settings config::azure_login() const {
+    azure_settings login = azure.value_or(azure_settings{});
+    if (token) login.token = token;
+    if (oauth2) login.oauth2 = oauth2;
+    if (login.oauth2 && !login.oauth2->scope) login.oauth2->scope = "https://servicebus.azure.net/.default";
+    return login;
+}
 
 std::vector<broker::url> config::servers() const {
     const std::uint16_t port = tls.is_on() ? 5671 : 5672;
@@ -54,7 +72,7 @@ std::vector<broker::url> config::servers() const {
 }
 
 std::string config::mechanism_for(const broker::url& server) const {
-    if (azure || sasl_mechanism == "anonymous") return "ANONYMOUS";
+    if (is_azure() || sasl_mechanism == "anonymous") return "ANONYMOUS";
     if (sasl_mechanism) return sasl_mechanism == "plain" ? "PLAIN" : "EXTERNAL";
     if (username || password || server.user) return "PLAIN";
     return tls.cert_file ? "EXTERNAL" : "ANONYMOUS";
@@ -63,26 +81,24 @@ std::string config::mechanism_for(const broker::url& server) const {
 void config::check(std::uint32_t side) const {
     check_shared();
     check_encoding();
-    if (azure) check_azure(*this, side);
+    if (is_azure()) check_azure(*this, side);
     for (const broker::url& server : servers()) check_server(*this, server);
     if (queue.is_set() && topic.is_set()) throw sdk::bad_config("topic: cannot be combined with queue");
+    if (!destination().is_set() && entity_of(*this).empty()) throw sdk::bad_config("queue: is missing; name a queue or a topic");
     broker::check_name_field(destination_option(), destination(), side);
-    if (subscription && !topic.is_set()) throw sdk::bad_config("subscription: needs topic");
-    if (subscription && subscription->find('|') != std::string::npos) throw sdk::bad_config("subscription: cannot contain |");
-    if (shared && !subscription) throw sdk::bad_config("shared: needs subscription");
+    if (subscription && !topic.is_set()) throw sdk::bad_config("group: needs topic");
+    if (subscription && subscription->find('|') != std::string::npos) throw sdk::bad_config("group: cannot contain |");
+    if (shared && !subscription) throw sdk::bad_config("shared: needs group");
     if (reply_queue && !request_reply) throw sdk::bad_config("reply_queue: needs request_reply: true");
 }
 
 config config::in_route(const sdk::context& context) const {
     config result = *this;
-    if (!destination().is_set() && azure && azure->connection_string)
-        result.queue = connection_string::parse(*azure->connection_string).entity;
-    if (!result.destination().is_set()) result.queue = context.route();
-    if (subscription && !shared && !azure && !client_id) result.client_id = "mqbridge";
-    if (azure && azure->oauth2 && !azure->oauth2->scope) result.azure->oauth2->scope = "https://servicebus.azure.net/.default";
+    if (!destination().is_set()) result.queue = entity_of(*this);
+    if (subscription && !shared && !is_azure() && !client_id) result.client_id = "mqbridge";
     result.source_metadata = source_metadata || sdk::environment_asks_for_source();
     for (const broker::url& server : servers()) {
-        const bool sends_secret = azure || password || server.password;
+        const bool sends_secret = is_azure() || password || server.password;
         warn_of_exposure(context.host(), server, sends_secret);
     }
     return result;

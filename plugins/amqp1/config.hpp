@@ -24,7 +24,8 @@ struct azure_settings {
                 .secret()
                 .not_empty()
                 .doc("The connection string of a shared access policy. It replaces `url`."),
-            option("token_lifetime_ms", &self::token_lifetime_ms)
+            option("token_lifetime", &self::token_lifetime_ms)
+                .duration()
                 .at_least(1000)
                 .doc("The lifetime of the tokens that are signed with the key in `connection_string`. The default is one hour."),
             option("token", &self::token)
@@ -40,15 +41,20 @@ struct config : broker::settings, message_options {
     std::optional<std::string> url, subscription, client_id, selector, reply_queue, virtual_host, sasl_mechanism;
     sdk::name_field queue, topic;
     std::optional<azure_settings> azure;
-    std::optional<std::uint32_t> prefetch_count;
+    // The short forms of azure.token and azure.oauth2.
+    std::optional<std::string> token;
+    std::optional<http_client::oauth2_settings> oauth2;
+    std::optional<std::uint32_t> max_in_flight;
     std::uint32_t idle_timeout_ms = 0, max_destinations = 0;
     bool shared = false, pending_first = true;
+    bool resume = true;  // the surface turns it into `group`
 
     static constexpr auto options() {
         using sdk::option;
         return sdk::options(
                    option("url", &config::url)
                        .not_empty()
+                       .comma_list()
                        .uri_driver()
                        .suggested("amqp://localhost:5672")
                        .address("server")
@@ -58,18 +64,25 @@ struct config : broker::settings, message_options {
                        .not_empty()
                        .destination("/:")
                        .address("name")
-                       .doc("The name of the queue. Without `topic`, the default is the route's name. On an output, it can be a template."),
+                       .doc("The name of the queue. It is required unless `topic` is set, or `azure.connection_string` names one. On an "
+                            "output, it can be a template."),
                    option("topic", &config::topic)
                        .not_empty()
                        .destination("/:.*#")
                        .address("name .*#")
-                       .warns(R"([{"sides":["consumer"],"without":["subscription"],"loss":true,)"
-                              R"("text":"without subscription, the input receives messages only while it is connected"}])")
+                       .warns(R"([{"sides":["consumer"],"without":["group"],"loss":true,)"
+                              R"("text":"without a group, the input receives messages only while it is connected"}])")
                        .doc("The name of a topic to use instead of a queue. On an output, it can be a template."),
-                   option("subscription", &config::subscription)
+                   option("group", &config::subscription)
+                       .alias("subscription")
                        .not_empty()
                        .consumer_only()
                        .doc("The name of a durable subscription to `topic`."),
+                   option("resume", &config::resume)
+                       .by_default(true)
+                       .consumer_only()
+                       .doc("Whether the input reads `topic` through a durable subscription. With `false`, it receives messages only while "
+                            "it is connected."),
                    option("shared", &config::shared)
                        .by_default(false)
                        .consumer_only()
@@ -83,8 +96,8 @@ struct config : broker::settings, message_options {
                        .not_empty()
                        .consumer_only()
                        .doc("A JMS message selector, such as `region = 'EU' AND amount > 100`."),
-                   option("prefetch_count", &config::prefetch_count)
-                       .warns(R"([{"unset":true,"without":["azure"],"held_default":1000}])")
+                   option("max_in_flight", &config::max_in_flight)
+                       .warns(R"([{"unset":true,"without":["azure","token","oauth2"],"held_default":1000}])")
                        .at_least(1)
                        .at_most(65535)
                        .consumer_only()
@@ -106,11 +119,19 @@ struct config : broker::settings, message_options {
                    option("virtual_host", &config::virtual_host)
                        .not_empty()
                        .doc("The host name that the connection requests. For RabbitMQ, write `vhost:NAME`."),
-                   option("idle_timeout_ms", &config::idle_timeout_ms)
+                   option("idle_timeout", &config::idle_timeout_ms)
+                       .duration()
                        .by_default(30000)
                        .at_least(1000)
                        .doc("The connection counts as lost when the server sends no heartbeat for this long."),
-                   option("azure", &config::azure).doc("Connects to Azure Service Bus with `connection_string`, `token` or `oauth2`.")) +
+                   option("azure", &config::azure).doc("Connects to Azure Service Bus with `connection_string`, `token` or `oauth2`."),
+                   option("token", &config::token)
+                       .secret()
+                       .not_empty()
+                       .doc("A JWT or a shared access signature for Azure Service Bus, as in `azure.token`. With `${file:…}`, a replaced "
+                            "token is used within seconds."),
+                   option("oauth2", &config::oauth2)
+                       .doc("Fetches tokens for Azure Service Bus from Microsoft Entra ID with a client secret, as `azure.oauth2` does.")) +
                encoding_options() + header_options() + settings::options();
     }
 
@@ -122,9 +143,12 @@ struct config : broker::settings, message_options {
     // Adds the defaults that depend on the route, and warns of risks.
     config in_route(const sdk::context& context) const;
 
+    bool is_azure() const noexcept { return azure || token || oauth2; }
+    // With the short forms merged in. It is a copy, because reread_secrets updates each option where the file wrote it.
+    azure_settings azure_login() const;
     const sdk::name_field& destination() const noexcept { return topic.is_set() ? topic : queue; }
     const char* destination_option() const noexcept { return topic.is_set() ? "topic" : "queue"; }
-    std::uint32_t max_unsettled() const noexcept { return prefetch_count.value_or(azure ? 100 : 5000); }
+    std::uint32_t max_unsettled() const noexcept { return max_in_flight.value_or(is_azure() ? 100 : 5000); }
     bool has_durable_source() const noexcept { return !topic.is_set() || subscription; }
 };
 

@@ -13,7 +13,7 @@ constexpr std::size_t initial_window = 1000;
 // Outcomes in transit can be lost in a crash, so the window grows only within the bound on duplicates.
 // grant_credit() limits the bytes.
 broker::window_limits limits_for(const config& options, const sdk::context& context) {
-    if (options.prefetch_count || options.azure) return {.fixed = options.max_unsettled()};
+    if (options.max_in_flight || options.is_azure()) return {.fixed = options.max_unsettled()};
     const std::uint64_t max_duplicates = std::uint64_t{context.batch_messages()} * (sdk::send_window_of(context) + 2);
     return {.initial = initial_window, .max_messages = std::clamp<std::size_t>(max_duplicates, initial_window, options.max_unsettled())};
 }
@@ -47,7 +47,7 @@ sdk::promises consumer::promise(const config& options) {
     sdk::promises promises;
     promises.takes(MQB_ACK).takes(MQB_REJECT).takes(MQB_REPLY).takes(MQB_REPLY_MORE).unsettled(options.max_unsettled(), 0);
     if (!options.has_durable_source()) return promises;
-    if (options.pending_first && !options.azure) promises.orders_on_request();
+    if (options.pending_first && !options.is_azure()) promises.orders_on_request();
     return promises.acknowledges(sdk::settles::message).keeps_position().redelivers_late();
 }
 
@@ -62,7 +62,7 @@ void consumer::open() {
     if (const auto created = source_.open()) report_created(*created);
     window_.reset();
     window_.note_round_trip(source_.input().attach_time());
-    if (config_.azure) locks_.emplace(host(), client_.transport(), source_.input());
+    if (config_.is_azure()) locks_.emplace(host(), client_.transport(), source_.input());
 }
 
 // Service Bus keeps the locks of a closed link until they expire. Other brokers requeue its messages.
@@ -179,7 +179,7 @@ bool consumer::is_drained() {
         return true;
     }
     const auto answer_time = std::min<broker::clock::duration>(2 * source_.input().attach_time(), 10 * tick);
-    if (!quiet_.is_due(config_.azure ? 10 * tick : tick / 2 + answer_time)) return false;
+    if (!quiet_.is_due(config_.is_azure() ? 10 * tick : tick / 2 + answer_time)) return false;
     ++empty_drains_;
     pn_link_drain(input, 0);
     client_.transport().write();
@@ -188,7 +188,7 @@ bool consumer::is_drained() {
 
 bool consumer::record(const receipt& delivery, const sdk::settle_entry& entry) {
     const bool is_rejected = entry.disposition() == MQB_REJECT;
-    if (is_rejected) explain_rejection(delivery, config_.azure.has_value(), entry.reason());
+    if (is_rejected) explain_rejection(delivery, config_.is_azure(), entry.reason());
     decided_.emplace_back(delivery, is_rejected ? PN_REJECTED : PN_ACCEPTED);
     return !locks_ || locks_->remove(delivery);
 }

@@ -5,7 +5,7 @@
 namespace mqb::amqp1 {
 
 void publisher::open() {
-    if (config_.no_persistence) guarantee_.weakened("no_persistence is set, so a broker restart loses messages");
+    if (!config_.persistent) guarantee_.weakened("persistent is false, so a broker restart loses messages");
     client_.open();
     if (names_.is_templated())
         namespace_claim_ = client_.try_authorize_namespace();
@@ -100,7 +100,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) try {
     if (!output->has_room()) return handle_no_room(number, *output);
     if (std::exchange(has_reported_no_credit_, false)) host().connected();
     send_context context;
-    if (!config_.azure) context.to = output->address();
+    if (!config_.is_azure()) context.to = output->address();
     context.to_type = target_.type;
     broker::addressing addressing;
     if (config_.request_reply) {
@@ -139,7 +139,7 @@ bool publisher::refuse_if_unreachable(broker::ticket number, const error_conditi
     const auto message = message_of(number);
     if (!message) return true;
     // A token that had expired looks like one without the right for this entity.
-    if (config_.azure && cause.is_forbidden() && !broker::association::is_for_requester(*message)) return false;
+    if (config_.is_azure() && cause.is_forbidden() && !broker::association::is_for_requester(*message)) return false;
     const bool has_no_service = cause.is_missing() && broker::association::is_request(*message);
     if (!has_no_service && !names_.is_templated()) return false;
     refused(number, has_no_service ? sdk::join(broker::association::no_target, reason) : reason);

@@ -7,7 +7,7 @@ void replier::send(sdk::message_view request, sdk::message_view reply) {
     if (const auto origin = requester::of_request(request); origin && origin->reply_to_type) destination.type = *origin->reply_to_type;
     sender& replies = link_with_room(destination);
     send_context context;
-    if (!config_.azure) context.to = replies.address();
+    if (!config_.is_azure()) context.to = replies.address();
     context.to_type = destination.type;
     context.request = request;
     replies.send(sent_, writer_.write(reply, context));
@@ -46,7 +46,8 @@ void replier::collect(sender& replies) {
     }
     if (!replies.has_ended() || replies.in_flight().empty()) return;
     const sdk::failure refusal = replies.refusal();
-    if (refusal.answer == sdk::status::retry || (config_.azure && replies.error().is_forbidden())) throw sdk::disconnected(refusal.what());
+    if (refusal.answer == sdk::status::retry || (config_.is_azure() && replies.error().is_forbidden()))
+        throw sdk::disconnected(refusal.what());
     decided_ += replies.in_flight().size();
     dropped_.insert(dropped_.end(), replies.in_flight().size(), refusal.what());
 }

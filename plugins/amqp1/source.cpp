@@ -69,7 +69,7 @@ link_settings source::prepare_on_rabbitmq(rabbitmq& rabbit) {
 
 // The link's name and capabilities follow the AMQP JMS mapping, so that JMS clients reach the same subscription.
 link_settings source::prepare_subscription() {
-    if (config_.azure) return {.address = sdk::join(std::string_view(config_.topic), "/Subscriptions/", *config_.subscription)};
+    if (config_.is_azure()) return {.address = sdk::join(std::string_view(config_.topic), "/Subscriptions/", *config_.subscription)};
     link_settings settings = client_.settings_for(config_.topic, destination_type::topic);
     settings.name = *config_.subscription;
     settings.is_durable = true;
@@ -134,7 +134,7 @@ void source::attach(const link_settings& settings) {
     claim_ = client_.authorize(settings.address);
     link_.emplace(client_.transport(), settings);
     if (config_.selector) link_->request_selector(*config_.selector);
-    if (config_.azure) pn_link_set_rcv_settle_mode(link_->raw(), PN_RCV_SECOND);  // peek-lock
+    if (config_.is_azure()) pn_link_set_rcv_settle_mode(link_->raw(), PN_RCV_SECOND);  // peek-lock
     if (!link_->try_attach()) {
         if (link_->error().description.find("Incorrect Routing Type") != std::string::npos)
             throw sdk::bad_config(link_->refusal().what(), "; for a multicast queue, write queue: ADDRESS::QUEUE");
@@ -142,7 +142,7 @@ void source::attach(const link_settings& settings) {
         throw blames_selector ? sdk::bad_config("selector: ", link_->refusal().what()) : link_->refusal();
     }
     if (config_.selector && link_->remote_selector().empty())
-        throw sdk::bad_config("selector: ", client_.transport().address(), " does not apply it; use the filter middleware instead");
+        throw sdk::bad_config("selector: ", client_.transport().address(), " does not apply it; use the step filter instead");
     if (config_.has_durable_source() && pn_link_remote_snd_settle_mode(link_->raw()) == PN_SND_SETTLED)
         guarantee_.weakened("the server removes messages from " + description_ + " when it sends them");
 }

@@ -4,6 +4,6 @@ mqb_add_python_test(conformance.amqp1 amqp1_kit_test.py PLUGINS amqp1 SHARED amq
 mqb_add_python_test(e2e.amqp1_service_bus amqp1_service_bus_test.py PLUGINS amqp1 split COST 15)
 mqb_add_python_test(e2e.service_bus_peer service_bus_peer_test.py PLUGINS amqp1 CONFIGURATIONS long)
 mqb_add_python_test(e2e.amqp1 amqp1_test.py PLUGINS amqp1 SHARED amqp1 COST 30)
-mqb_add_python_test(e2e.amqp1_edition amqp1_edition_test.py PLUGINS amqp1 SHARED amqp1)
+mqb_add_python_test(e2e.amqp1_options amqp1_options_test.py PLUGINS amqp1 SHARED amqp1)
 mqb_add_python_test(e2e.amqp1_peek brokers/peek_test.py Artemis PLUGINS amqp1 SHARED amqp1)
 mqb_add_python_test(e2e.amqp1_idle brokers/idle_test.py Artemis PLUGINS amqp1 SHARED amqp1)

@@ -57,7 +57,8 @@ struct request_config : shared_config {
                        .value("wait", full_policy::wait)
                        .doc("What happens to a request when the connection index has `max_pending` requests. `return` returns it to its "
                             "sender, and `wait` holds it until there is room."),
-                   option("purge_interval_ms", &self::purge_interval_ms)
+                   option("purge_interval", &self::purge_interval_ms)
+                       .duration()
                        .at_least(100)
                        .doc("How long a request waits in the connection index for its last reply, before it is purged. The default is 10 "
                             "minutes."),
@@ -77,7 +78,7 @@ struct request_config : shared_config {
         if (qmb && max_pending.value_or(0) > qmb::max_pending)
             throw sdk::bad_config("max_pending: is at most ", qmb::max_pending, " with qmb");
         if (!has_index() && (max_pending || purge_interval_ms || when_full == full_policy::wait))
-            throw sdk::bad_config("max_pending, when_full and purge_interval_ms: requests from MessageQ use no index");
+            throw sdk::bad_config("max_pending, when_full and purge_interval: requests from MessageQ use no index");
         if (dynamic_name && !store) throw sdk::bad_config("dynamic_name: needs store");
         if (dynamic_name.value_or("").size() > 255) throw sdk::bad_config("dynamic_name: has at most 255 bytes");
         if (initial_target && !dynamic_name) throw sdk::bad_config("initial_target: needs dynamic_name");
@@ -103,7 +104,8 @@ struct reply_config : shared_config {
                                 .value("partial", unmarked_reply::partial)
                                 .doc("How a reply without the metadata `mqb.message_type` is treated. `last` completes its request. With "
                                      "`partial`, the request stays in the connection index until it is purged."),
-                            option("linger_ms", &self::linger_ms)
+                            option("linger", &self::linger_ms)
+                                .duration()
                                 .by_default(60000)
                                 .at_least(100)
                                 .doc("How long a completed request is remembered, to detect repeated replies and to "

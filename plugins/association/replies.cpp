@@ -89,8 +89,8 @@ void replies::resolve(item& one, std::unordered_set<std::string>& in_batch, bool
     if (!is_pending && closed.empty()) {
         if (!is_table_used) reject("unknown", one, "no association has used this table; set the same store and `table` in both routes");
         if (reference.deadline && host().wall() / 1'000'000'000 >= *reference.deadline)
-            reject("late", one, "its request was purged after purge_interval_ms");
-        reject("unknown", one, "no request is pending for it; it may have been purged, or completed more than linger_ms ago");
+            reject("late", one, "its request was purged after purge_interval");
+        reject("unknown", one, "no request is pending for it; it may have been purged, or completed more than linger ago");
     }
     if (one.seen != nullptr) {
         if (one.seen->is_ok() || !in_batch.insert(one.seen->key).second) reject("repeated", one, "this partial reply has been delivered");

@@ -35,7 +35,7 @@ func newComponent(opening *request) (*component, error) {
 		return nil, err
 	}
 	c := &component{health: newHealth(), idleTimeout: 5 * time.Second}
-	if timeout, err := time.ParseDuration(fmt.Sprint(config["drain_idle_ms"], "ms")); err == nil {
+	if timeout, err := time.ParseDuration(fmt.Sprint(config["drain_idle"], "ms")); err == nil {
 		c.idleTimeout = timeout
 	}
 	resources := object{}

@@ -41,7 +41,7 @@ func manifest(version string) object {
 	result["version"] = version
 	endpoints := at(result, "schema", "properties").(object)
 	steps := at(result, "step", "schema", "properties").(object)
-	for _, name := range []string{"cache_resources", "rate_limit_resources", "request_timeout_ms", "max_message_bytes"} {
+	for _, name := range []string{"cache_resources", "rate_limit_resources", "request_timeout", "max_message_bytes"} {
 		steps[name] = endpoints[name]
 	}
 	environment := service.GlobalEnvironment()

@@ -87,7 +87,7 @@ int count_partitions(const client& of, const std::string& topic, int timeout_ms)
 
 required_topic require_topic(const client& of, const std::string& topic, const config& with, const topic_layout& layout) {
     int count = count_partitions(of, topic, with.connect_timeout_ms);
-    const bool creates = count == 0 && with.create_topic;
+    const bool creates = count == 0 && with.create;
     if (creates) {
         create(of, topic, layout, with.connect_timeout_ms);
         // The brokers hear of it a moment after the controller has answered.

@@ -331,7 +331,7 @@ void client::note(rd_kafka_event_t* error) {
         case RD_KAFKA_RESP_ERR__TRANSPORT:
         case RD_KAFKA_RESP_ERR__RESOLVE:
         case RD_KAFKA_RESP_ERR__TIMED_OUT: last_error_ = text, is_doubted_ = true; return;
-        case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED: throw sdk::bad_config(config_.group_id ? group_denial(*config_.group_id) : text);
+        case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED: throw sdk::bad_config(config_.group ? group_denial(*config_.group) : text);
         case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED: throw sdk::bad_config(fetch_denial(error));
         case RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT: throw sdk::bad_config(text);
         case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:

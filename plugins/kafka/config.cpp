@@ -3,6 +3,7 @@
 #include "client.hpp"
 #include "login/diagnosis.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/url.hpp>
 
 namespace mqb::kafka {
@@ -25,13 +26,20 @@ void check_properties(std::string_view field, const properties& all) {
         if (pair.size() != 2) throw sdk::bad_config(field, ": each entry must be [name, value]");
         if (const auto found = fixed.find(pair[0]); found != fixed.end() && found->second != pair[1])
             throw sdk::bad_config(field, ": ", pair[0], " must be ", found->second);
-        if (pair[0] == "group.id") throw sdk::bad_config(field, ": set group_id instead of group.id");
+        if (pair[0] == "group.id") throw sdk::bad_config(field, ": set group instead of group.id");
         if (pair[0] == "transactional.id")
             throw sdk::bad_config(field,
                                   ": transactional.id: remove it; a route with require: [exactly_once] chooses its own, or takes the "
                                   "transactional_id of a Kafka input");
         if (const std::string why = set_property(trial, pair[0], pair[1]); !why.empty()) throw sdk::bad_config(field, ": ", why);
     }
+}
+
+// Kafka's own documents write the names in capitals.
+void check_sasl_mechanism(std::string_view mechanism) {
+    const std::string name = base::lower_case(mechanism);
+    if (name != "plain" && name != "scram-sha-256" && name != "scram-sha-512")
+        throw sdk::bad_config("sasl_mechanism: must be plain, scram-sha-256 or scram-sha-512");
 }
 
 void check_repeated_properties(const config& settings) {
@@ -58,10 +66,10 @@ std::optional<std::string_view> value_of(const properties& all, std::string_view
     return value;
 }
 
-std::vector<std::string> config::topics(std::string_view route) const {
-    if (topic.has_tokens()) return {};
+std::vector<std::string> config::topics() const {
+    if (topic.has_tokens() || (topic.empty() && topic.list.empty())) return {};
     std::vector<std::string> all = topic.list;
-    if (all.empty()) all = topic.starts_with('^') ? topic.names() : broker::split(topic.empty() ? route : std::string_view(topic), ',');
+    if (all.empty()) all = topic.starts_with('^') ? topic.names() : broker::split(topic, ',');
     for (const std::string& name : all)
         if (!name.starts_with('^')) check_name("topic", name);
     return all;
@@ -73,7 +81,10 @@ void config::check(std::uint32_t side) const {
     if (url.find('@') != url.npos) throw sdk::bad_config("url: must not contain credentials; set username and password");
     if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");
     if (sasl_mechanism && !username) throw sdk::bad_config("sasl_mechanism: needs username and password");
-    const auto all = topics("route");
+    if (sasl_mechanism) check_sasl_mechanism(*sasl_mechanism);
+    if (!mirror && !topic.is_set() && topic.list.empty()) throw sdk::bad_config("topic: is missing; name the topic");
+    if (key && key_metadata) throw sdk::bad_config("key_metadata: cannot be combined with key; remove one of them");
+    const auto all = topics();
     broker::check_name_field("topic", topic, side);
     if (side == MQB_SIDE_PUBLISHER && (all.size() > 1 || topic.starts_with('^'))) throw sdk::bad_config("topic: an output takes one name");
     if (reply_topic) check_name("reply_topic", *reply_topic);
@@ -85,7 +96,7 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("partition: must be a number from 0, or a template");
     if (partitions == 0) throw sdk::bad_config("partitions: must be at least 1, or -1 for the broker's default");
     if (2 * transaction_interval() > transaction_timeout())
-        throw sdk::bad_config("transaction_interval_ms: must be at most half of transaction_timeout_ms");
+        throw sdk::bad_config("transaction_interval: must be at most half of transaction_timeout");
     if (uncommitted_ceiling.value_or(max_uncommitted) < max_uncommitted)
         throw sdk::bad_config("uncommitted_ceiling: is below max_uncommitted, which is ", max_uncommitted, "; raise it, or lower that");
     (void)start_position();

@@ -13,14 +13,15 @@
 namespace mqb::kafka {
 
 consumer::consumer(const sdk::context& made, config with)
-    : broker::log_consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics(made.route())), drains_(made.drains()),
+    : broker::log_consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics()), drains_(made.drains()),
       names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()), byte_budget_(made.byte_budget()),
-      gaps_(made, config_.group_id.value_or("")) {
+      gaps_(made, config_.group.value_or("")) {
     warn_of_login_risks(host(), config_, RD_KAFKA_CONSUMER);
     if (!is_library_patched())
         host().warning("librdkafka ", rd_kafka_version_str(),
                        " lacks mqbridge's patches, so this input can skip or repeat records after a rebalance; use a release of mqbridge, "
                        "or patch the library (see docs/installing.md)");
+    if (!config_.group && !config_.start) config_.start = "earliest";
     if (config_.mirror) mirror_.emplace(made, config_);
     if (sdk::must_give_stamps(made)) stamper_.emplace(config_);
     if (config_.detect_replacement && names_source_) replaced_.emplace(made, config_.connect_timeout_ms);
@@ -30,9 +31,7 @@ consumer::consumer(const sdk::context& made, config with)
         host().warning("the transaction options have no effect ",
                        stamper_ ? "when the output stores the positions" : "without require: [exactly_once] on the route");
     if (transaction_ && config_.commit_interval_ms)
-        host().warning("commit_interval_ms has no effect, because transactions commit the offsets; set transaction_interval_ms");
-    if (drains_ && !config_.group_id && !config_.start)
-        host().warning("without group_id the consumer starts at the latest offset, so --drain reads nothing; set group_id or start");
+        host().warning("commit_interval has no effect, because transactions commit the offsets; set transaction_interval");
     for (const std::string& topic : topics_)
         if (drains_ && !mirror_ && topic.starts_with('^'))
             throw sdk::bad_config("topic: a pattern cannot be drained; list the topics by name");
@@ -41,16 +40,16 @@ consumer::consumer(const sdk::context& made, config with)
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
     all.acknowledges(sdk::settles::prefix).stable_identity().takes(MQB_REPLY).takes(MQB_REPLY_MORE);
-    if (with.group_id && value_of(with.consumer_options, "isolation.level") != "read_uncommitted") {
+    if (with.group && value_of(with.consumer_options, "isolation.level") != "read_uncommitted") {
         all.exactly_once();
         if (record_stamper::is_supported) all.set(MQB_GIVES_STAMPS);
     }
-    return with.group_id ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
+    return with.group ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
 }
 
 void consumer::open() {
     broker::reread_secrets(config_);
-    properties ours{{"auto.offset.reset", config_.group_id || config_.start ? "earliest" : "latest"},
+    properties ours{{"auto.offset.reset", "earliest"},
                     {"partition.assignment.strategy", "cooperative-sticky"},
                     {"enable.partition.eof", "true"},
                     // 7 % of the rate; a damaged record would leave with a new checksum.
@@ -59,7 +58,7 @@ void consumer::open() {
                     {"session.timeout.ms", "10000"},
                     {"heartbeat.interval.ms", "1000"},
                     {"fetch.wait.max.ms", std::to_string(short_fetch_wait_ms)}};
-    if (config_.group_id) ours.push_back({"group.id", *config_.group_id});
+    if (config_.group) ours.push_back({"group.id", *config_.group});
     std::ranges::copy(fetch_limits(config_, byte_budget_), std::back_inserter(ours));
     bell_.emplace();
     client_.emplace(host(), config_, RD_KAFKA_CONSUMER, ours, *bell_).reach([this] { return is_stopping(); });
@@ -67,7 +66,7 @@ void consumer::open() {
     records_ = client_->new_queue();
     commits_ = client_->new_queue();
     if (mirror_) mirror_->open(*client_);
-    if (!config_.group_id) selection_.emplace(*client_, topics_);
+    if (!config_.group) selection_.emplace(*client_, topics_);
     require_topics();
     if (transaction_) transaction_->open(*client_, *bell_);
 }
@@ -321,7 +320,7 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
     rd_kafka_resp_err_t error = reply_sizes_.is_full() ? RD_KAFKA_RESP_ERR__QUEUE_FULL : produce();
     if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
         if (!await_replies(config_.connect_timeout_ms))
-            throw sdk::disconnected("the brokers did not confirm earlier replies within connect_timeout_ms");
+            throw sdk::disconnected("the brokers did not confirm earlier replies within connect_timeout");
         error = produce();
     }
     if (error) throw sdk::rejected("topic \"", name, "\": ", rd_kafka_err2str(error));
@@ -342,7 +341,7 @@ void consumer::go_back(std::span<const sdk::position_gap> gaps) {
 }
 
 std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::commit_mark> changed) {
-    if (!config_.group_id) return {};
+    if (!config_.group) return {};
     if (!marks_.is_loaded()) marks_.load(*client_, topics_, config_.connect_timeout_ms);
     return marks_.exchange(changed, partitions_);
 }

@@ -67,7 +67,7 @@ private:
     sdk::added_message add(const rd_kafka_message_t& from, partition& of, sdk::batch& to);
     void note_gap(const partition& of, std::int64_t next_offset);
     bool is_at_commit_limit() const noexcept {
-        return config_.group_id && settled_count_ - commit_window_.committed_count() >= max_uncommitted_.size();
+        return config_.group && settled_count_ - commit_window_.committed_count() >= max_uncommitted_.size();
     }
     void note_error(const rd_kafka_message_t& error, partition& of);
     void require_topics();

@@ -1,4 +1,4 @@
-// consumer_direct: an input without group_id finds and reads its partitions itself, so that it needs no permission on a group.
+// consumer_direct: an input without a group finds and reads its partitions itself, so that it needs no permission on a group.
 #include "consumer.hpp"
 
 namespace mqb::kafka {

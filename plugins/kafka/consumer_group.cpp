@@ -53,14 +53,14 @@ commit_pace::purpose consumer::commit_purpose() const {
 
 void consumer::note_throttle() {
     commit_pace_.note_throttle(broker::clock::now());
-    if (!config_.group_id || std::exchange(has_reported_throttle_, true)) return;
+    if (!config_.group || std::exchange(has_reported_throttle_, true)) return;
     host().info("the brokers throttle this input; while they do, it commits its offsets at most once a second");
 }
 
 // Records, rebalances and the answers to commits ring the doorbell. A member must also poll within max.poll.interval.ms.
 broker::clock::time_point consumer::next_idle_turn() noexcept {
     if (!is_quiet_ || transaction_ || client_->is_doubted() || value_of(config_.consumer_options, "max.poll.interval.ms")) return {};
-    const bool needs_commit = config_.group_id && partitions_.uncommitted();
+    const bool needs_commit = config_.group && partitions_.uncommitted();
     if (needs_commit || has_lost_offsets_ || has_reply_error_ || marks_.awaits_check()) return {};
     const broker::clock::time_point next_poll = broker::clock::now() + std::chrono::seconds(10);
     return selection_ ? std::min(next_poll, next_lookup_) : next_poll;
@@ -110,17 +110,17 @@ void consumer::follow_mirrored_topics() {
 // Without joining: asks for the offsets of the group, and fetches at the end of each topic.
 void consumer::try_permissions() {
     for (const std::string& topic : topics_to_read()) try_fetching(topic);
-    if (config_.group_id) require_group_permission(*client_, *config_.group_id, config_.connect_timeout_ms / 2);
+    if (config_.group) require_group_permission(*client_, *config_.group, config_.connect_timeout_ms / 2);
     while (client_->next_event()) {}
 }
 
 void consumer::try_fetching(const std::string& topic) {
     const partition_list first(rd_kafka_topic_partition_list_new(1));
     rd_kafka_topic_partition_list_add(first.get(), topic.c_str(), 0);
-    if (config_.group_id) {
+    if (config_.group) {
         const rd_kafka_resp_err_t error = rd_kafka_committed(client_->get(), first.get(), config_.connect_timeout_ms / 2);
         while (client_->next_event()) {}  // a coordinator that is not told is a timeout here, and its reason an event
-        if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) throw sdk::bad_config(group_denial(*config_.group_id));
+        if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED) throw sdk::bad_config(group_denial(*config_.group));
     }
     first->elems->offset = RD_KAFKA_OFFSET_END;
     partitions_.add(*client_, *first, records_.get());
@@ -143,8 +143,8 @@ void consumer::try_fetching(const std::string& topic) {
 void consumer::prepare(rd_kafka_topic_partition_list_t& assigned) {
     if (stamper_) stamper_->assign(*client_, assigned);
     if (replaced_) replaced_->assign(*client_, assigned);
-    if (assigned.cnt != 0 && (config_.group_id || config_.start)) position(assigned);
-    if (assigned.cnt != 0 && !config_.group_id) log_start(0, assigned.cnt);
+    if (assigned.cnt != 0) position(assigned);
+    if (assigned.cnt != 0 && !config_.group) log_start(0, assigned.cnt);
     rewinds_.apply(*client_, assigned, partitions_);
 }
 
@@ -187,7 +187,7 @@ void consumer::rebalance(event change) {
 void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
     partition_list committed;
     try {
-        if (config_.group_id) committed = committed_offsets(*client_, assigned, config_.connect_timeout_ms);
+        if (config_.group) committed = committed_offsets(*client_, assigned, config_.connect_timeout_ms);
     } catch (const sdk::failure&) {
         if (config_.start || mirror_ || marks_.is_loaded()) throw;
         return;  // librdkafka fetches them itself; only a gap would go unreported
@@ -233,11 +233,10 @@ void consumer::position(rd_kafka_topic_partition_list_t& assigned) {
 
 void consumer::log_start(int resumed, int assigned) {
     if (std::exchange(has_logged_start_, true)) return;
-    const std::string_view reset =
-        value_of(config_.consumer_options, "auto.offset.reset").value_or(config_.group_id ? "earliest" : "latest");
+    const std::string_view reset = value_of(config_.consumer_options, "auto.offset.reset").value_or("earliest");
     const std::string start = config_.start.value_or(std::string(reset));
-    if (!config_.group_id) return host().info("the input starts at ", start, " and saves no position, because it has no group");
-    const std::string group = sdk::join("the group \"", *config_.group_id, '"');
+    if (!config_.group) return host().info("the input starts at ", start, " and saves no position, because it has no group");
+    const std::string group = sdk::join("the group \"", *config_.group, '"');
     if (resumed == 0) return host().info(group, " has no saved position, so the input starts at ", start);
     const std::string others = resumed == assigned ? "" : sdk::join("; ", assigned - resumed, " partitions without one start at ", start);
     host().info(group, " resumes at its saved position", config_.start ? ", which overrides start" : "", others);
@@ -323,7 +322,7 @@ void consumer::end_revocation() {
 }
 
 void consumer::start_commit() {
-    if (!config_.group_id || rd_kafka_assignment_lost(client_->get())) return;
+    if (!config_.group || rd_kafka_assignment_lost(client_->get())) return;
     if (!next_commit_) next_commit_ = partitions_.uncommitted(), last_reply_of_commit_ = last_reply_, committing_count_ = settled_count_;
     if (!next_commit_) commit_window_.advance_to(settled_count_);
     // No question is committed before its reply has arrived, or has failed for good.
@@ -367,7 +366,7 @@ void consumer::finish_commit(rd_kafka_event_t* answer) {
     if (error == RD_KAFKA_RESP_ERR_OFFSET_METADATA_TOO_LARGE) return;
     if (error == RD_KAFKA_RESP_ERR_THROTTLING_QUOTA_EXCEEDED || error == RD_KAFKA_RESP_ERR_POLICY_VIOLATION) note_throttle();
     if (error == RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED)
-        return host().warning("an offset commit failed: ", group_denial(config_.group_id.value_or("")));
+        return host().warning("an offset commit failed: ", group_denial(config_.group.value_or("")));
     if (error)
         return host().log(error == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS ? MQB_LOG_DEBUG : MQB_LOG_WARNING,
                           "an offset commit failed: ", rd_kafka_err2str(error));
@@ -390,7 +389,7 @@ void consumer::commit_now() {
         start_commit();
         await_commits(parting_ms);
     }
-    if (config_.group_id && !has_lost_offsets_ && partitions_.uncommitted())
+    if (config_.group && !has_lost_offsets_ && partitions_.uncommitted())
         host().warning("the last offsets were not committed: records after the previous commit will be redelivered");
 }
 
@@ -414,7 +413,7 @@ bool consumer::await_replies(int timeout_ms) {
 // Commits first, so that a clean stop repeats nothing (C006).
 void consumer::leave() {
     revocation_ ? end_revocation() : commit_now();
-    if (!config_.group_id) return stop_fetching();
+    if (!config_.group) return stop_fetching();
     const auto serve_until = [this](rd_kafka_queue_t* events, const auto& holds) {
         for (broker::pace waited; !holds() && !waited.is_due(std::chrono::milliseconds(parting_ms));)
             if (const event one{rd_kafka_queue_poll(events, 5)}; rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE)

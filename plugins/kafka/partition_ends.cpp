@@ -129,7 +129,7 @@ void partition_ends::verify_contents(const record_map& overtaken, const config& 
     broker::pace elapsed;
     for (const auto& [partition, record] : overtaken) {
         if (elapsed.is_due(std::chrono::milliseconds(settings.connect_timeout_ms)))
-            throw sdk::retry_later("reading them takes longer than connect_timeout_ms");
+            throw sdk::retry_later("reading them takes longer than connect_timeout");
         const std::optional<std::string> digest = fetch_digest(reader, partition, record.offset, settings.connect_timeout_ms);
         if (digest && *digest != record.digest) report_loss(partition, std::nullopt);
     }

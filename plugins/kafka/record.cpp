@@ -68,12 +68,12 @@ std::string_view read_record(const rd_kafka_message_t& from, header_style style,
 
 // data null: no key.
 std::string_view record_writer::key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form) {
-    const std::optional<sdk::name_field>& selector = config_.partition_key;
+    const std::optional<sdk::name_field>& selector = config_.key_selector();
     const bool uses_id = config_.on_missing_key == missing_key_policy::message_id;
     lacks_selected_key_ = false;
     if (selector && selector->has_tokens()) {
         if (host_.render({selector->number}, message.raw(), key_)) return key_;
-        if (uses_id) throw sdk::rejected("partition_key: ", missing_key_reason(message));
+        if (uses_id) throw sdk::rejected(config_.key_option(), ": ", missing_key_reason(message));
         // A tombstone has no fields, and deletes nothing without the key that it came with.
         lacks_selected_key_ = !broker::is_tombstone(message) || !key || key->is_null();
     } else if (const auto named = selector ? message.metadata().get(*selector) : std::nullopt) {
@@ -84,15 +84,16 @@ std::string_view record_writer::key_of(sdk::message_view message, std::optional<
     }
     if (uses_id) return key ? bytes_of_key(*key, form) : sdk::view(message.id());
     const std::string_view bytes = key && !lacks_selected_key_ ? bytes_of_key(*key, form) : std::string_view();
-    if (!bytes.data() && config_.on_missing_key == missing_key_policy::fail) throw sdk::rejected("key: ", missing_key_reason(message));
+    if (!bytes.data() && config_.on_missing_key == missing_key_policy::fail)
+        throw sdk::rejected(config_.key_option(), ": ", missing_key_reason(message));
     return bytes;
 }
 
 std::string record_writer::missing_key_reason(sdk::message_view message) const {
-    const std::optional<sdk::name_field>& selector = config_.partition_key;
+    const std::optional<sdk::name_field>& selector = config_.key_selector();
     if (!selector || !selector->is_set()) return "the message has no key";
     if (!selector->has_tokens())
-        return sdk::join("the message has no metadata \"", *selector, "\" (for a field of the payload, write ${payload:", *selector, "})");
+        return sdk::join("the message has no metadata \"", *selector, "\" (for a field of the payload, write key: ", *selector, ")");
     const std::string why = host_.why_not_rendered({selector->number}, message.raw());
     return sdk::join("the message has no value for the template", why.empty() ? "" : ": ", why);
 }

@@ -35,7 +35,7 @@ std::uint64_t record_fingerprint(const rd_kafka_message_t& record, std::uint64_t
 void record_stamper::assign(const client& consumer, const rd_kafka_topic_partition_list_t& partitions) {
     for (const auto& entry : std::span(partitions.elems, static_cast<std::size_t>(partitions.cnt))) {
         const std::string source = partition_log{entry.topic, entry.partition}.name();
-        const std::string name = sdk::join(source, '/', config_.group_id.value_or(""));
+        const std::string name = sdk::join(source, '/', config_.group.value_or(""));
         log& assigned = logs_.try_emplace({entry.topic, entry.partition}, log{name, sdk::reader_flags(source)}).first->second;
         assigned.incarnation = incarnation_of(consumer, entry.topic);
     }

@@ -16,7 +16,7 @@ mqb_add_python_test(e2e.kafka_mirrormaker kafka_mirror_test.py -k Takeover PLUGI
 mqb_add_python_test(e2e.kafka_distance kafka_distance_test.py PLUGINS kafka COST 25)
 mqb_add_python_test(e2e.kafka_stamps kafka_stamps_test.py PLUGINS kafka split unique_id COST 70)
 mqb_add_python_test(e2e.kafka_library kafka_library_test.py PLUGINS kafka ENVIRONMENT "MQB_KAFKA_IS_UNPATCHED=${MQB_KAFKA_IS_UNPATCHED}")
-mqb_add_python_test(e2e.kafka_edition kafka_edition_test.py PLUGINS kafka SHARED kafka)
+mqb_add_python_test(e2e.kafka_options kafka_options_test.py PLUGINS kafka SHARED kafka)
 mqb_add_python_test(e2e.kafka_permissions kafka_permissions_test.py PLUGINS kafka COST 45)
 mqb_add_python_test(e2e.kafka_operation kafka_operation_test.py PLUGINS kafka COST 40)
 mqb_add_python_test(e2e.kafka_peek brokers/peek_test.py Kafka PLUGINS kafka SHARED kafka)

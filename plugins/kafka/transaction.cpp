@@ -79,7 +79,7 @@ void transaction::open(sdk::host_ref host, const config& input, const std::strin
     if (!std::exchange(has_reported_timeouts_, true)) {
         for (const std::string& name : shortened)
             host.warning("producer_options of ", owner, ": ", name,
-                         " is shortened to the transaction's timeout; to wait longer, raise transaction_timeout_ms on the input");
+                         " is shortened to the transaction's timeout; to wait longer, raise transaction_timeout on the input");
     }
     const properties ours{{"transactional.id", id},
                           {"transaction.timeout.ms", std::to_string(timeout)},

@@ -12,7 +12,7 @@ constexpr std::chrono::seconds abort_patience{2};
 constexpr const char* id_file = "transactional_id";
 
 std::string id_with(const config& settings, std::string_view own_part) {
-    return sdk::join("mqbridge-", settings.group_id.value_or(""), '-', own_part);
+    return sdk::join("mqbridge-", settings.group.value_or(""), '-', own_part);
 }
 
 using kafka_error = broker::owned<rd_kafka_error_t, rd_kafka_error_destroy>;
@@ -25,7 +25,7 @@ using kafka_error = broker::owned<rd_kafka_error_t, rd_kafka_error_destroy>;
                 "exactly_once: ", text, "; the user needs Write on the transactional id \"", id,
                 "\"; unless you have set transactional_id, grant the prefix mqbridge-GROUP-, because the rest can change");
         case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED: throw shared.topic_denied(text);
-        case RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT: throw sdk::bad_config("transaction_timeout_ms: ", text);
+        case RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT: throw sdk::bad_config("transaction_timeout: ", text);
         case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
         case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
         case RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE: throw sdk::bad_config("exactly_once: ", text);
@@ -60,7 +60,7 @@ void transaction_cycle::create_transactional_id() {
     std::error_code ignored;
     if (!directory_.empty()) std::filesystem::create_directories(directory_, ignored);
     if (directory_.empty() || !(std::ofstream(directory_ / id_file) << own << std::endl))
-        host_.info("the transactional id is not saved, so a restart after a crash waits for transaction_timeout_ms");
+        host_.info("the transactional id is not saved, so a restart after a crash waits for transaction_timeout");
     id_ = id_with(config_, own);
 }
 
@@ -117,7 +117,7 @@ bool transaction_cycle::start() {
     if (waited >= abort_patience) leave_unfinished_abort();
     if (waited < config_.transaction_timeout()) return false;
     throw sdk::disconnected(
-        "no transaction coordinator answered within transaction_timeout_ms; a cluster with fewer than three brokers "
+        "no transaction coordinator answered within transaction_timeout; a cluster with fewer than three brokers "
         "needs a lower transaction.state.log.replication.factor and transaction.state.log.min.isr");
 }
 
@@ -173,12 +173,11 @@ bool transaction_cycle::advance(assignment& partitions, bool is_due) {
     if (!began_) began_ = broker::clock::now();
     const auto age = broker::clock::now() - *began_;
     if (age > config_.transaction_timeout() && batches_ != 0 && transaction_->has_held_message())
-        throw sdk::disconnected("the transaction is aborted: a message could not be written within transaction_timeout_ms");
+        throw sdk::disconnected("the transaction is aborted: a message could not be written within transaction_timeout");
     if (age > config_.transaction_timeout())
         throw sdk::disconnected(
             "the transaction is aborted: ", batches_ != 0 ? "the route did not finish its messages" : "the brokers did not confirm it",
-            " within transaction_timeout_ms",
-            batches_ != 0 ? "; raise that if this continues. The next transaction takes fewer records" : "");
+            " within transaction_timeout", batches_ != 0 ? "; raise that if this continues. The next transaction takes fewer records" : "");
     if (stage_ == stage::collecting && (is_due || age >= config_.transaction_interval())) stage_ = stage::settling;
     if (stage_ == stage::settling && batches_ == 0) {
         transaction_->require_finished_trials();

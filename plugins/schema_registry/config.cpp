@@ -13,9 +13,8 @@ void check_connection(const config& with) {
     if (with.url.find('@') != std::string::npos) throw sdk::bad_config("url: must not contain credentials; set username and password");
     if (with.tls.is_on() && !is_secure) throw sdk::bad_config("tls: needs a url that begins with https://");
     if (with.username.has_value() != with.password.has_value()) throw sdk::bad_config("username and password must be set together");
-    if (with.username && with.bearer_token) throw sdk::bad_config("bearer_token: cannot be combined with username");
-    if (with.bearer_token && with.bearer_token->find_first_of("\r\n") != std::string::npos)
-        throw sdk::bad_config("bearer_token: must not contain a line break");
+    if (with.username && with.token) throw sdk::bad_config("token: cannot be combined with username");
+    if (with.token && with.token->find_first_of("\r\n") != std::string::npos) throw sdk::bad_config("token: must not contain a line break");
 }
 
 void check_subject(const config& with) {

@@ -1,4 +1,4 @@
-// The options of the schema_registry middleware.
+// The options of the step schema_registry.
 #pragma once
 
 #include "payload/part_consumer.hpp"
@@ -26,7 +26,7 @@ struct reference {
 
 struct config : protobuf_json::json_style {
     std::string url, schema_type, ambiguous_union;
-    std::optional<std::string> username, password, bearer_token, subject, record_name, schema_file;
+    std::optional<std::string> username, password, token, subject, record_name, schema_file;
     sdk::broker::tls_settings tls;
     sdk::name_field topic;
     strategy subject_strategy;
@@ -35,7 +35,8 @@ struct config : protobuf_json::json_style {
     record_parts parts;
     bool auto_register, connect_schema, sanitize_names, source_types;
     std::optional<bool> avro_bytes_length;
-    int request_timeout_ms, refresh_seconds;
+    int request_timeout_ms;
+    std::chrono::seconds refresh;
     std::uint32_t cache_size;
     payload::on_error policy;
     sdk::json_value secret_files = {};  // for reread_secrets
@@ -59,7 +60,7 @@ struct config : protobuf_json::json_style {
                 .consumer_only()
                 .doc("Gives each decoded message the types of its schema, in the metadata `mqb.types`."),
             option("avro_bytes_length", &config::avro_bytes_length)
-                .doc("Whether a record of the Avro schema `bytes` begins with its length. Set it to `false` for Confluent's serializers."),
+                .doc("Whether a record of the Avro schema `bytes` begins with its length. With Confluent's serializers, it does not."),
             option("topic", &config::topic)
                 .destination()
                 .publisher_only()
@@ -85,9 +86,9 @@ struct config : protobuf_json::json_style {
                 .at_least(1)
                 .publisher_only()
                 .doc("The version of the subject's schema with which messages are encoded. The default is the latest."),
-            option("refresh_seconds", &config::refresh_seconds)
-                .by_default(300)
-                .at_least(1)
+            option("refresh", &config::refresh)
+                .by_default(std::chrono::minutes(5))
+                .at_least(std::chrono::seconds(1))
                 .publisher_only()
                 .doc("How often the registry is asked for the latest version of the subject."),
             option("schema_file", &config::schema_file)
@@ -124,10 +125,11 @@ struct config : protobuf_json::json_style {
                      "rejects the message. `first` writes the first record that fits."),
             option("username", &config::username).doc("The user name or API key for basic authentication."),
             option("password", &config::password).secret().doc("The password or API secret for basic authentication."),
-            option("bearer_token", &config::bearer_token).not_empty().secret().doc("A token for bearer authentication."),
+            option("token", &config::token).not_empty().secret().doc("A token for bearer authentication."),
             option("tls", &config::tls)
                 .doc("TLS settings: `required`, `ca_file`, `cert_file`, `key_file`, `cert_password` and `accept_invalid_certs`."),
-            option("request_timeout_ms", &config::request_timeout_ms)
+            option("request_timeout", &config::request_timeout_ms)
+                .duration()
                 .by_default(4000)
                 .at_least(1)
                 .doc("The time limit for each request to the registry."),
@@ -138,7 +140,8 @@ struct config : protobuf_json::json_style {
                 .value("drop", payload::on_error::drop)
                 .doc("What happens to a message that cannot be converted. `fail` applies the route's error policy. `drop` discards and "
                      "counts it."));
-        return own_options + protobuf_json::style_options(json_style::complete, [](auto entry) { return entry.consumer_only(); });
+        constexpr json_style style{.default_values = true, .proto_names = true, .int64_numbers = true};
+        return own_options + protobuf_json::style_options(style, [](auto entry) { return entry.consumer_only(); });
     }
 
     [[nodiscard]] bool derives_from_types() const noexcept { return auto_register && !schema_file && !connect_schema; }

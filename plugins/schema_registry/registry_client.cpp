@@ -76,8 +76,8 @@ sdk::json_value registry_client::call(const std::string& path, const std::string
     } catch (const sdk::failure&) {
         // The secret that was read last may still be valid.
     }
-    if (config_.bearer_token && config_.bearer_token->find_first_of("\r\n") != std::string::npos)
-        throw sdk::retry_later("bearer_token: must not contain a line break");
+    if (config_.token && config_.token->find_first_of("\r\n") != std::string::npos)
+        throw sdk::retry_later("token: must not contain a line break");
     if (config_.tls.cert_password != old_key_password) http_.set_secrets(config_.tls.cert_password, {});
     http_client::request request;
     request.url = config_.url.substr(0, config_.url.find_last_not_of('/') + 1) + path;
@@ -88,9 +88,9 @@ sdk::json_value registry_client::call(const std::string& path, const std::string
         request.body = body;
         request.headers.text("content-type", "application/vnd.schemaregistry.v1+json");
     }
-    std::string authorization = config_.username ? "Basic " : "Bearer " + config_.bearer_token.value_or("");
+    std::string authorization = config_.username ? "Basic " : "Bearer " + config_.token.value_or("");
     if (config_.username) sdk::append_base64(authorization, *config_.username + ':' + config_.password.value_or(""));
-    if (config_.username || config_.bearer_token) request.headers.text("authorization", authorization);
+    if (config_.username || config_.token) request.headers.text("authorization", authorization);
 
     const http_client::response response = http_.perform(std::move(request));
     sdk::json_value answer = json_or_null(response.body);
@@ -103,7 +103,7 @@ sdk::json_value registry_client::call(const std::string& path, const std::string
         throw refused_schema(sdk::join("the registry refuses it: ", message,
                                        "; declare the registered types in a `types` step, or change the subject's compatibility"));
     if (response.status == 401 || response.status == 403)
-        throw sdk::retry_later("the registry answers with status ", response.status, "; check username, password or bearer_token");
+        throw sdk::retry_later("the registry answers with status ", response.status, "; check username, password or token");
     if (code < 0 ? response.status < 500 : response.status == 404)
         throw sdk::retry_later("the answer with status ", response.status, " is not from a schema registry; check url");
     throw sdk::retry_later("the registry answers with status ", response.status, message.empty() ? "" : ": ", message);

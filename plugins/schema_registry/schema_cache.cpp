@@ -26,8 +26,7 @@ registered_schema request_schema(registry_client& client, const schema_cache::ke
 
 schema_cache::schema_cache(sdk::host_ref host, const config& with)
     : host_(host), client_(with), capacity_(with.cache_size),
-      refresh_(with.schema_file || with.version || with.connect_schema ? std::nullopt
-                                                                       : std::optional(std::chrono::seconds(with.refresh_seconds))) {}
+      refresh_(with.schema_file || with.version || with.connect_schema ? std::nullopt : std::optional(with.refresh)) {}
 
 schema_cache::~schema_cache() {
     client_.stop();

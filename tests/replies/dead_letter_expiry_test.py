@@ -33,11 +33,11 @@ class Expiry(exchange.Case):
 
     def test_also_behind_a_file(self):
         letters = self.write("letters", "")
-        writer = {"input": file(letters, format="json"), "output": self.destination}
-        self.assertEqual(self.expiration_at(file(letters, format="json"), writer=writer), (None, "400000"))
+        writer = {"input": file(letters, format="envelope_json"), "output": self.destination}
+        self.assertEqual(self.expiration_at(file(letters, format="envelope_json"), writer=writer), (None, "400000"))
 
     def test_a_step_of_the_destination_can_set_a_new_expiration(self):
-        steps = {"middlewares": [{"metadata": {"set": {"amqp.expiration": "900000"}}}]}
+        steps = {"steps": [{"metadata": {"set": {"amqp.expiration": "900000"}}}]}
         self.assertEqual(self.expiration_at(self.destination | steps), ("900000", "400000"))
 
 

@@ -1,4 +1,4 @@
-"""The header matrix: what each protocol's usual client receives from each other's in edition 2."""
+"""The header matrix: what each protocol's usual client receives from each other's."""
 
 import contextlib
 import dataclasses
@@ -6,7 +6,7 @@ import itertools
 import re
 
 import bridge
-import edition_routes
+import option_routes
 import exchange
 import pika
 import proton
@@ -146,7 +146,7 @@ class Http:
             yield received(request.body, headers, id=request.headers["message-id"])
 
 
-class Matrix(edition_routes.Case):
+class Matrix(option_routes.Case):
     maxDiff = None
 
     def connect_all(self, *kinds, steps=()):

@@ -5,14 +5,13 @@ import json
 import bridge
 import exchange
 import manual
+import resolving
 
 
 class Ignoring(exchange.Case):
-    def routes(self, timeout_ms=3_600_000, **options):
-        all_routes = manual.request_reply(self.front, self.back, self.name, request_timeout_ms=timeout_ms, **options)
+    def routes(self, timeout="1h", **options):
+        all_routes = manual.request_reply(self.front, self.back, self.name, request_timeout=timeout, **options)
         del all_routes["requests"]["max_deliveries"]
-        if self.front.type == "ibmmq":
-            all_routes["requests"]["input"]["ibmmq"]["overlap_requests"] = True  # as in edition 2
         return all_routes
 
     def new_caller(self):
@@ -62,7 +61,7 @@ class OneAcknowledgement(OneBroker):
     def test_a_request_that_can_stall_the_input_is_reported(self):
         self.set_up_brokers(self.broker, self.broker)
         self.start_service()
-        self.start_bridge(self.routes(timeout_ms=100))
+        self.start_bridge(self.routes(timeout="100ms", on_no_response="retry"))
         self.new_caller().send()
         self.assertTrue(self.running.wait_for("cannot acknowledge past this request.*max_deliveries"), self.running.text)
 
@@ -92,7 +91,7 @@ class Attempts(Ignoring):
         self.start_service()
         for count, options in enumerate(({}, {"ordered": True}, {"steps": [{"retry": {"max_attempts": 100}}]}), 1):
             with self.subTest(options):
-                all_routes = self.routes(timeout_ms=3100)
+                all_routes = self.routes(timeout="3100ms", on_no_response="retry")
                 all_routes["requests"] |= options | {"dead_letters": {"stop_after": 1}}
                 self.start_bridge(all_routes)
                 requester = self.new_caller().client
@@ -103,35 +102,16 @@ class Attempts(Ignoring):
                 self.assertIn("the request has expired", self.dead_letters(self.running)[-1]["error"])
                 self.assertEqual([request.body for request in self.service.poll()], ["late"])
 
-    def test_check_warns_of_unlimited_attempts(self):
-        def warns(route):
-            result = self.bridge("check", self.write("check.json", json.dumps({"routes": {"r": route}})))
-            self.assertEqual(result.returncode, 0, result.stderr)
-            return "is repeated without limit" in result.stderr
 
-        unlimited = self.routes()["requests"]
-        self.assertTrue(warns(unlimited))
-        self.assertTrue(warns(unlimited | {"output": {"memory": {"topic": "t", "request_reply": True}}}))
-        self.assertFalse(warns(unlimited | {"max_deliveries": 3}))
-        self.assertFalse(warns(unlimited | {"input": {"static": "x"}}))
-        self.assertFalse(warns(unlimited | {"input": {"nats": {"url": "nats://127.0.0.1", "subject": "s", "no_jetstream": True}}}))
-        self.assertFalse(warns(self.routes(on_no_response="retry")["requests"]))
-
-
-class Editions(bridge.Case):
-    def overlaps(self):
-        resolved = json.loads(self.bridge("explain", "--resolved", "--json", "routes.json").stdout)
-        return resolved["routes"]["r"]["input"]["options"]["overlap_requests"]
-
-    def test_ibmmq_keeps_replies_in_the_unit_of_work_of_a_released_route(self):
+class Overlap(bridge.Case):
+    def test_ibmmq_overlaps_the_requests_of_an_unordered_route(self):
         manager = {"queue_manager": "Q", "bindings": True, "target": "mq"}
         relay = {"input": {"ibmmq": manager | {"queue": "A"}}, "output": {"ibmmq": manager | {"queue": "B", "request_reply": True}}}
-        for edition, limit, expected in ((1, 0, False), (1, 3, False), (2, 3, True)):
-            with self.subTest(edition=edition, limit=limit):
-                self.write("routes.json", json.dumps({"edition": edition, "routes": {"r": relay | {"max_deliveries": limit}}}))
-                self.assertEqual(self.overlaps(), expected)
-                self.assertEqual(self.bridge("upgrade", "--write", "routes.json").returncode, 0)
-                self.assertEqual(self.overlaps(), expected)
+        for settings, expected in (({}, True), ({"max_deliveries": 3}, True), ({"require": ["ordered"]}, False)):
+            with self.subTest(settings):
+                path = self.write("routes.json", json.dumps({"routes": {"r": relay | settings}}))
+                options = resolving.resolved(self, path)["routes"]["r"]["input"]["options"]
+                self.assertEqual(options["overlap_requests"], expected)
 
 
 if __name__ == "__main__":

@@ -28,11 +28,11 @@ def association(requesters, service, name, **options):
     return {
         "requests": {
             "input": requesters.input(request_input),
-            "output": service.output(request_output) | {"middlewares": [{"association": forwarding}]},
+            "output": service.output(request_output) | {"steps": [{"association": forwarding}]},
         },
         "replies": {
             "input": service.input(reply_input),
-            "output": requesters.output(reply_output) | {"middlewares": [{"association_reply": replying}]},
+            "output": requesters.output(reply_output) | {"steps": [{"association_reply": replying}]},
         },
     }
 

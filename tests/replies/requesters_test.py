@@ -85,7 +85,7 @@ class AbsentService(exchange.Case):
     def test_request_reply_gives_up_a_request_without_a_reply(self):
         self.set_up_brokers("mqtt", "nats")
         self.start_service()
-        self.start_bridge(manual.request_reply(self.front, self.back, self.name, request_timeout_ms=200))
+        self.start_bridge(manual.request_reply(self.front, self.back, self.name, request_timeout="200ms"))
         caller = self.add_caller(next(iter(self.front.clients.STYLES)))
         caller.send()
         self.hold_requests(1)

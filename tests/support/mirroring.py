@@ -106,6 +106,6 @@ class MirrorMaker(servers.Server):
 def route(source, target, topic, group, reading=None, **writing):
     return {
         "require": ["ordered"],
-        "input": {"kafka": {"url": source.url(), "topic": topic, "group_id": group, "mirror": reading or {}}},
+        "input": {"kafka": {"url": source.url(), "topic": topic, "group": group, "mirror": reading or {}}},
         "output": {"kafka": {"url": target.url(), "mirror": writing}},
     }

@@ -18,8 +18,8 @@ class Case(routes.Case):
         forward = {"association": {"store": STORE, "reply_queue": reply_queue, "return_to": requesters}}
         back = {"association_reply": {"store": STORE} | reply_options}
         return self.run_routes(
-            requests=route(requests, service | {"middlewares": [forward]}),
-            replies=route(replies, requesters | {"middlewares": [back]}),
+            requests=route(requests, service | {"steps": [forward]}),
+            replies=route(replies, requesters | {"steps": [back]}),
         )
 
     def assert_dead_letters(self, running, *reasons):

@@ -18,7 +18,7 @@ class Rabbit(broker_faults.Case):
         self.client = self.enterContext(pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", self.server.port, heartbeat=0)))
         self.channel = self.client.channel()
         self.channel.confirm_delivery()
-        self.stream = self.server.input(self.name, queue_type="stream", no_declare_queue=True, prefetch_count=5)
+        self.stream = self.server.input(self.name, queue_type="stream", max_in_flight=5)
 
     def publish(self, payloads):
         for payload in payloads:
@@ -114,7 +114,7 @@ class Rabbit(broker_faults.Case):
             self.assertRegex(running.text, "has another consumer.*pending_first: false")
 
     def test_a_queue_that_is_deleted_between_runs_is_one_gap(self):
-        source = self.server.input(self.name)
+        source = self.server.input(self.name, create=True)
         self.assertEqual(self.drain_again(source), ([], {}))
         self.publish(["lost"])
         self.channel.queue_delete(self.name)
@@ -127,7 +127,7 @@ class Rabbit(broker_faults.Case):
     def test_a_queue_that_another_client_recreates_at_once_is_one_gap(self):
         self.channel.queue_declare(self.name, durable=True)
         self.publish(["old"])
-        running = self.resume(self.server.input(self.name, no_declare_queue=True))
+        running = self.resume(self.server.input(self.name))
         self.until_delivered(running, "old")
         self.channel.queue_delete(self.name)
         self.channel.queue_declare(self.name, durable=True)
@@ -163,7 +163,7 @@ class Rabbit(broker_faults.Case):
         self.channel.queue_delete(self.name)
         self.append(["x"])
         self.until(lambda: self.status(writer)["delivered"] == 1)
-        reader = self.resume(self.server.input(self.name))
+        reader = self.resume(self.server.input(self.name, create=True))
         self.until_delivered(reader, "x")
         self.channel.queue_delete(self.name)
         self.assertTrue(reader.wait_for("is declared again"))

@@ -5,7 +5,7 @@ import shlex
 import time
 
 import bridge
-import edition_routes
+import option_routes
 import permissions
 import pika
 import proxy
@@ -16,7 +16,7 @@ READER, WRITER, BINDER = ([shlex.split(line)[1:] for line in block.splitlines()]
 PASSIVE_DECLARATION = re.compile(rb"(\x00\x32\x00\x0a\0\0.[a-z]+|\x00\x28\x00\x0a\0\0.[a-z]+\x06direct)\x01", re.S)
 
 
-class Permissions(edition_routes.Case):
+class Permissions(option_routes.Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Rabbit.shared())

@@ -57,6 +57,7 @@ class Rabbit(reply_routes.Case):
 
     def start_association(self, service, **to_requester):
         replies = self.name + "-replies"
+        self.channel.queue_declare(replies, durable=True)
         return self.associate(self.server.input(self.name), service, replies, self.server.input(replies), self.output(**to_requester))
 
     def start_service(self):

@@ -29,7 +29,7 @@ class Amqp(contract.Contract, routes.Case):
         cls.server = cls.enterClassContext(servers.Rabbit("max_message_size = 2000000"))
 
     def subscriber(self, number):
-        return self.server.input(self.name, subscribe_mode=True)
+        return self.server.input(self.name, resume=False)
 
     def asker(self, **more):
         return self.server.output(self.name, subscribe_mode=True, **more)
@@ -51,7 +51,7 @@ class Amqp(contract.Contract, routes.Case):
 
     def test_C027_tags_of_a_closed_connection_never_reach_the_next(self):
         self.send(numbers(30), self.server.output(self.name))
-        self.host(r=route(self.server.input(self.name, prefetch_count=10), self.scripted(*[{"delay_ms": 5000}] * 10), batch_size=1, send_window=10))
+        self.host(r=route(self.server.input(self.name, max_in_flight=10), self.scripted(*[{"delay_ms": 5000}] * 10), batch_size=1, send_window=10))
         self.until(self.sends)
         self.server.control("close_all_connections", "test")
         self.until(lambda: len({payload for _, payload in self.sends()}) == 30)
@@ -76,11 +76,11 @@ class Amqp(contract.Contract, routes.Case):
 
     def test_C028_a_queue_of_other_arguments_is_named_and_can_be_taken_as_it_is(self):
         self.channel().queue_declare(self.name, durable=True, arguments={"x-message-ttl": 600000})
-        running = self.host("--drain", r=route(self.server.input(self.name, queue_type="classic"), None),
-                            w=route(self.append(["x"]), self.server.output(self.name, no_declare_queue=True)))
+        running = self.host("--drain", r=route(self.server.input(self.name, queue_type="classic", create=True), None),
+                            w=route(self.append(["x"]), self.server.output(self.name, create=False)))
         self.assertEqual(running.end(), 1)
-        self.assertRegex(running.text, f"x-message-ttl' for queue '{self.name}'.*received none but current is.*600000.*no_declare_queue")
-        self.assertEqual(self.received(self.server.input(self.name, no_declare_queue=True)), ["x"])
+        self.assertRegex(running.text, f"x-message-ttl' for queue '{self.name}'.*received none but current is.*600000.*create: false")
+        self.assertEqual(self.received(self.server.input(self.name)), ["x"])
 
     def test_C030_heartbeats_go_on_while_the_output_takes_long(self):
         heartbeat, stall = (5, 50000) if LONG else (1, 5000)
@@ -104,7 +104,7 @@ class Amqp(contract.Contract, routes.Case):
             channel.basic_publish(self.name, "", b"straight", properties)
             channel.basic_publish("", self.name + "-first", b"dead once", properties)
         self.until(lambda: channel.queue_declare(self.name, passive=True).method.message_count == 2)
-        self.drain(self.server.input(self.name), {"fanout": [self.server.output(self.name + "-out"), file("out", format="text")]})
+        self.drain(self.server.input(self.name), {"fanout": [self.server.output(self.name + "-out"), file("out", format="envelope_text")]})
         with mock.patch("pika.data.decode_value", lambda data, at: (data[at:(end := decode(data, at)[1])], end)):
             for _ in range(2):
                 self.assertEqual(vars(channel.basic_get(self.name + "-out", True)[1]), vars(channel.basic_get(self.name + "-copy", True)[1]))
@@ -115,7 +115,7 @@ class Amqp(contract.Contract, routes.Case):
 
     def test_C033_a_message_that_always_fails_starves_nobody(self):
         self.send(["bad"] + numbers(5), self.server.output(self.name))
-        running = self.drain(self.server.input(self.name, prefetch_count=1), self.scripted(*[{"answer": "again"}] * 5), max_deliveries=5)
+        running = self.drain(self.server.input(self.name, max_in_flight=1), self.scripted(*[{"answer": "again"}] * 5), max_deliveries=5)
         self.assertEqual([payload for _, payload in self.sends()], ["bad"] * 5 + numbers(5))
         self.assertGreater(self.sends()[4][0] - self.sends()[0][0], 500)
         self.assertEqual(([letter["attempts"] for letter in self.dead_letters(running)], running.ledgers()["r"]["received"]), ([5], 6))
@@ -132,14 +132,14 @@ class Amqp(contract.Contract, routes.Case):
     def test_on_error_reject_uses_the_dead_letters_of_the_broker(self):
         dead, _ = self.prepare(self.name + "-dead")
         self.channel().queue_declare(self.name, arguments={"x-dead-letter-exchange": "", "x-dead-letter-routing-key": self.name + "-dead"})
-        self.send(numbers(3), self.server.output(self.name, no_declare_queue=True))
-        self.drain(self.server.input(self.name, no_declare_queue=True), self.scripted({}, {"answer": "refused"}), on_error="reject")
+        self.send(numbers(3), self.server.output(self.name, create=False))
+        self.drain(self.server.input(self.name), self.scripted({}, {"answer": "refused"}), on_error="reject")
         self.assertEqual(self.received(dead), ["1"])
 
     def test_what_is_too_large_fails_alone(self):
         rows = [("a", {"priority": "999", "amqp.expiration": "soon", "CC": "x"}), ("x" * 2000001, {}), ("h", {"h": "x" * 140000}), ("b", {})]
         self.append(json.dumps({"message_id": n + 1, "payload": payload, "metadata": metadata}) for n, (payload, metadata) in enumerate(rows))
-        running = self.drain(file("in", format="text"), self.server.output(self.name))
+        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name))
         self.assertRegex("|".join(sorted(letter["error"] for letter in self.dead_letters(running))), r"^2000001 bytes.*\(2000000\)\|its headers exceed[^|]*$")
         self.assert_all(self.received(self.server.input(self.name)), ["a", "b"], most_repeats=1)
 
@@ -162,7 +162,7 @@ class Amqp(contract.Contract, routes.Case):
         lines = [f"{n:0100000}" for n in range(200)]
         self.server.control("set_disk_free_limit", "1000000GB")
         try:
-            running = self.host(r=route(self.append(lines), self.server.output(self.name), shutdown_timeout_ms=5000))
+            running = self.host(r=route(self.append(lines), self.server.output(self.name), shutdown_timeout="5s"))
             self.until(lambda: "low on disk" in (self.status(running).get("cause") or ""))
             self.stop(running, code=1)
             self.assertEqual(running.ledgers()["r"]["state"], "stopped", running.text)
@@ -173,7 +173,7 @@ class Amqp(contract.Contract, routes.Case):
 
     def drain_in_one_state(self, source, **more):
         self.write("received", "")
-        config = self.write("kept.json", json.dumps({"r": route(source, file("received"), **more)}))
+        config = self.write("kept.json", json.dumps({"routes": {"r": route(source, file("received"), **more)}}))
         done = self.bridge("run", config, "--drain", "--state-dir", "kept")
         self.assertEqual(done.returncode, 0, done.stderr)
         return self.lines("received")
@@ -194,7 +194,7 @@ class Amqp(contract.Contract, routes.Case):
 
     def test_M04_F03_a_stream_is_read_from_its_beginning_and_resumed(self):
         self.channel().queue_declare(self.name, durable=True, arguments={"x-queue-type": "stream"})
-        source, target = self.server.input(self.name, no_declare_queue=True), self.server.output(self.name, no_declare_queue=True)
+        source, target = self.server.input(self.name), self.server.output(self.name, create=False)
         for first in (0, 250):
             self.send(numbers(250, first), target)
             self.assertEqual(self.drain_in_one_state(source, require=["at_least_once"]), numbers(250, first))
@@ -222,8 +222,8 @@ class Amqp(contract.Contract, routes.Case):
     @routes.only_current
     def test_M19_a_broker_without_transient_queues_gets_a_durable_one(self):
         server = self.enterContext(servers.Rabbit("deprecated_features.permit.transient_nonexcl_queues = false"))
-        self.send(["x"], server.output(self.name, no_persistence=True))
-        self.assertEqual(self.received(server.input(self.name, no_persistence=True)), ["x"])
+        self.send(["x"], server.output(self.name, persistent=False))
+        self.assertEqual(self.received(server.input(self.name, persistent=False)), ["x"])
 
     def test_F02_an_input_binds_its_queue(self):
         channel = self.channel()
@@ -241,7 +241,7 @@ class Amqp(contract.Contract, routes.Case):
     def test_F02_a_headers_exchange_and_a_temporary_queue_on_an_existing_exchange(self):
         source = self.server.input(self.name, exchange=self.name, exchange_type="headers", binding_arguments={"x-match": "all", "kind": "a"})
         self.assertEqual(self.received(source), [])
-        running = self.until_state(self.host(r=route(self.server.input(self.name, exchange="amq.topic", subscribe_mode=True, bindings=[self.name]), file("out"))))
+        running = self.until_state(self.host(r=route(self.server.input(self.name, exchange="amq.topic", resume=False, bindings=[self.name]), file("out"))))
         channel = self.channel()
         for kind in "ab":
             channel.basic_publish(self.name, "", kind.encode(), pika.BasicProperties(headers={"kind": kind}))
@@ -273,15 +273,15 @@ class Amqp(contract.Contract, routes.Case):
 
         front.rewrite = swallow_first_reply
         channel.basic_publish("", self.name, b'"request"', pika.BasicProperties(reply_to=self.name + "-replies"))
-        source = self.server.input(self.name, url=self.server.url(port=front.port), connect_timeout_ms=2000)
-        running = self.host(r=route(source, {"static": {"body": "the reply", "raw": True}}))
+        source = self.server.input(self.name, url=self.server.url(port=front.port), connect_timeout="2s")
+        running = self.host(r=route(source, {"static": {"body": "the reply"}}))
         self.until(lambda: running.wait_a_moment() and channel.queue_declare(self.name + "-replies", passive=True).method.message_count)
         self.assertEqual((len(swallowed), self.received(replies)), (1, ["the reply"]))
 
     def test_a_queue_that_is_not_durable_weakens_the_guarantee(self):
         self.channel().queue_declare(self.name)
-        self.assert_weakened(self.append(["x"]), self.server.output(self.name, no_declare_queue=True), "is not durable")
-        self.assert_weakened(self.server.input(self.name, no_declare_queue=True), None, "is not durable")
+        self.assert_weakened(self.append(["x"]), self.server.output(self.name, create=False), "is not durable")
+        self.assert_weakened(self.server.input(self.name), None, "is not durable")
 
     def test_sizes_around_the_limit(self):
         self.assert_sizes_around(2000000, *self.prepare(), overhead=0)

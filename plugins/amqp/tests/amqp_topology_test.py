@@ -4,13 +4,13 @@ import socket
 import threading
 
 import bridge
-import edition_routes
+import option_routes
 import pika
 import proxy
 import servers
 
 
-class Topology(edition_routes.Case):
+class Topology(option_routes.Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Rabbit.shared())

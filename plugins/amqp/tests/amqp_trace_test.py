@@ -34,7 +34,7 @@ class Rabbit(trace_test.Case):
             ],
             "output": {"amqp": {"url": server.url(), "queue": queue + "-${payload:region}"}},
         }
-        file = self.write("routes.json", json.dumps({"edition": 2, "journal": {}, "routes": {"orders": route}}))
+        file = self.write("routes.json", json.dumps({"journal": {}, "routes": {"orders": route}}))
         expected = [[("delivered", None)], [("filtered", "steps[1]")], [("dead_lettered", "steps[0]")], [("filtered", "steps[2]")]]
         for _ in range(2):
             running = self.start("run", file)

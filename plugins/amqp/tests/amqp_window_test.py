@@ -17,12 +17,12 @@ BASIC_QOS = re.compile(rb"\x01\x00\x01\x00\x00\x00\x0b\x00\x3c\x00\x0a\x00{4}(..
 BASIC_REJECT = b"\x01\x00\x01\x00\x00\x00\x0d\x00\x3c\x00\x5a"
 
 
-def joined(source, count, timeout_ms=1000):
-    return source | {"middlewares": [{"weak_join": {"group_by": "key", "expected_count": count, "timeout_ms": timeout_ms}}]}
+def joined(source, count, timeout="1s"):
+    return source | {"steps": [{"weak_join": {"group_by": "key", "expected_count": count, "timeout": timeout}}]}
 
 
 def slow_from(number, delay_ms):
-    slow = file("slow") | {"middlewares": [{"delay": {"delay_ms": delay_ms}}]}
+    slow = file("slow") | {"steps": [{"delay": {"delay": f"{delay_ms}ms"}}]}
     return {"switch": {"when": [{"if": f"n >= {number}", "to": slow}], "default": file("out")}}
 
 
@@ -50,11 +50,11 @@ class Window(broker_faults.Case):
     def fill(self, count, queue_type="classic", arguments=None, **properties):
         self.channel.queue_declare(self.name, durable=True, arguments={"x-queue-type": queue_type} | (arguments or {}), **properties)
         payloads = [json.dumps({"n": number}) for number in range(count)]
-        self.send(payloads, self.server.output(self.name, no_declare_queue=True))
+        self.send(payloads, self.server.output(self.name, create=False))
         return payloads
 
     def source(self, **options):
-        return self.server.input(self.name, url=self.server.url(port=self.link.port), **{"no_declare_queue": True} | options)
+        return self.server.input(self.name, url=self.server.url(port=self.link.port), **options)
 
     def queue(self):
         return self.channel.queue_declare(self.name, passive=True).method
@@ -65,7 +65,7 @@ class Window(broker_faults.Case):
 
     def test_it_grows_on_a_quorum_queue_without_a_redelivery(self):
         payloads = self.fill(6000, "quorum")
-        self.assert_drains(payloads, self.source(queue_type="quorum", no_declare_queue=False), max_deliveries=1)
+        self.assert_drains(payloads, self.source(queue_type="quorum", create=True), max_deliveries=1)
         self.assertGreater(max(self.prefetch_counts), 100)
         self.assertEqual(self.received(self.source()), [])
 
@@ -82,7 +82,7 @@ class Window(broker_faults.Case):
         self.assertEqual(max(self.prefetch_counts), 150)
 
     def test_a_configured_count_is_obeyed(self):
-        self.assert_drains(self.fill(1500), self.source(prefetch_count=100))
+        self.assert_drains(self.fill(1500), self.source(max_in_flight=100))
         self.assertEqual(self.prefetch_counts, [100])
 
     def test_an_ordered_route_keeps_one_consumer_on_a_quorum_queue(self):
@@ -125,9 +125,9 @@ class Window(broker_faults.Case):
 
         stub = web.Stub(respond)
         self.addCleanup(stub.close)
-        slow = {"http": {"url": stub.url, "batch_concurrency": 4}}
+        slow = {"http": {"url": stub.url, "concurrency": 4}}
         target = {"switch": {"when": [{"if": "n >= 1000", "to": slow}], "default": file("out")}}
-        running = self.resume(self.source(prefetch_count=500), target, batch_size=50, send_window=32, **settings)
+        running = self.resume(self.source(max_in_flight=500), target, batch_size=50, send_window=32, **settings)
         self.until(lambda: seen and self.status(running)["in_flight"] > 250)
         running.process.terminate()
         beyond_timeout = len(seen) + 220
@@ -183,7 +183,7 @@ class Window(broker_faults.Case):
             result = self.check(joined(source, 101), None)
             self.assertIn("hold more unsettled messages", result.stdout + result.stderr)
         self.fill(300)
-        groups = self.received(joined(self.source(prefetch_count=150), 150, timeout_ms=600_000))
+        groups = self.received(joined(self.source(max_in_flight=150), 150, timeout="10m"))
         self.assertEqual([len(json.loads(group)) for group in groups], [150, 150])
 
     def test_a_join_warns_if_open_groups_use_up_the_count(self):
@@ -205,7 +205,7 @@ class Window(broker_faults.Case):
 
     def test_large_messages_behind_small_ones_stay_at_the_broker(self):
         self.fill(3000, "quorum")
-        self.send([json.dumps({"n": 3000, "text": "x" * 200_000})] * 300, self.server.output(self.name, no_declare_queue=True))
+        self.send([json.dumps({"n": 3000, "text": "x" * 200_000})] * 300, self.server.output(self.name, create=False))
         running = self.resume(self.source(), slow_from(3000, 100), max_in_flight_bytes="2 MiB")
         self.until(lambda: self.status(running).get("delivered", 0) > 3050)
         self.assertLess(self.memory_of(running), 40 << 10)

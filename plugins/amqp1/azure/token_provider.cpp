@@ -29,15 +29,16 @@ std::string shared_access_signature(const connection_string& policy, const std::
 
 void token_provider::refresh() {
     broker::reread_secrets(config_);
+    login_ = config_.azure_login();
     const auto now = std::chrono::system_clock::now();
-    const std::chrono::milliseconds lifetime(config_.azure->token_lifetime_ms.value_or(3'600'000));
+    const std::chrono::milliseconds lifetime(login_.token_lifetime_ms.value_or(3'600'000));
     if (now + lifetime / 2 >= signature_expiry_) signature_expiry_ = std::chrono::ceil<std::chrono::seconds>(now + lifetime);
-    if (config_.azure->oauth2) fetched_token_ = fetch();
+    if (login_.oauth2) fetched_token_ = fetch();
 }
 
 std::string token_provider::token_for(const std::string& audience) const {
-    if (!config_.azure->connection_string) return config_.azure->token.value_or(fetched_token_);
-    const connection_string policy = connection_string::parse(*config_.azure->connection_string);
+    if (!login_.connection_string) return login_.token.value_or(fetched_token_);
+    const connection_string policy = connection_string::parse(*login_.connection_string);
     if (!policy.signature.empty()) return policy.signature;
     return shared_access_signature(policy, audience, signature_expiry_.time_since_epoch().count());
 }
@@ -46,7 +47,8 @@ std::string token_provider::fetch() {
     if (!oauth2_) {
         http_client::client_options options;
         options.connect_timeout = std::chrono::milliseconds(config_.connect_timeout_ms);
-        oauth2_.emplace(*config_.azure->oauth2, options, http_client::blocking_token_source::error_policy{.option = "azure.oauth2"});
+        oauth2_.emplace(*login_.oauth2, options,
+                        http_client::blocking_token_source::error_policy{.option = config_.oauth2 ? "oauth2" : "azure.oauth2"});
     }
     return oauth2_->token();
 }

@@ -21,6 +21,7 @@ private:
     std::string fetch();
 
     config& config_;
+    azure_settings login_;  // as of the last refresh()
     std::chrono::sys_seconds signature_expiry_;
     std::string fetched_token_;
     std::optional<http_client::blocking_token_source> oauth2_;

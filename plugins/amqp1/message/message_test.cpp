@@ -200,7 +200,7 @@ TEST_CASE_FIXTURE(codec_fixture, "the fields have canonical names and are writte
 
 TEST_CASE_FIXTURE(codec_fixture, "a message from another protocol is one durable data section") {
     CHECK(write({"x"}) == durable() + data_section("x"));
-    options.no_persistence = true;
+    options.persistent = false;
     CHECK(read(write({"x"}))["persistent"] == "false");
 }
 

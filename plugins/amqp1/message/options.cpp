@@ -5,6 +5,7 @@
 namespace mqb::amqp1 {
 
 void message_options::check_encoding() const {
+    if (key && group_id) throw sdk::bad_config("group_id: cannot be combined with key; remove one of them");
     for (const auto& [property, name] : property_types) {
         const auto kind = codec::type_named(name);
         if (kind && !codec::is_compound(*kind)) continue;

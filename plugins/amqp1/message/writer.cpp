@@ -60,6 +60,7 @@ public:
     delivery_encoder(sdk::host_ref host, const message_options& options, broker::id_policy id_policy, broker::omissions& omissions)
         : host_(host), options_(options), id_policy_(id_policy), outline_(omissions) {
         if (options.message_id) message_id_template_.emplace(host, "message_id", *options.message_id);
+        if (options.key) group_id_template_.emplace(host, "key", *options.key);
         if (options.group_id) group_id_template_.emplace(host, "group_id", *options.group_id);
         for (const auto& [property, name] : options.property_types) property_types_.emplace(property, type_named(name).value());
     }
@@ -182,7 +183,7 @@ private:
 
     void put_header() {
         section_builder header(out_, section::header, type::list);
-        put_boolean(header.next(), !options_.no_persistence && fields_.is_durable.value_or(true));
+        put_boolean(header.next(), options_.persistent && fields_.is_durable.value_or(true));
         header.number(type::uint8, fields_.priority);
         header.number(type::uint32, time_to_live());
         header.finish();

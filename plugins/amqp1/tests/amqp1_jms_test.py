@@ -46,7 +46,7 @@ def bodies_of(messages):
 
 
 def with_metadata(endpoint, values):
-    return endpoint | {"middlewares": [{"metadata": {"set": values}}]}
+    return endpoint | {"steps": [{"metadata": {"set": values}}]}
 
 
 class Messages:
@@ -87,7 +87,7 @@ class Messages:
 
     def test_every_body_and_field_survives_a_file(self):
         sent = self.send_every_body_and_field()
-        archive = {"file": {"path": "archive"}}
+        archive = {"file": {"path": "archive", "format": "envelope"}}
         self.drain(self.input, archive)
         self.drain(archive, self.output)
         self.assert_arrive_unchanged(sent)
@@ -104,7 +104,7 @@ class Messages:
         fields = {"type": "Order", "priority": 7, "correlation_id": "c", "reply_to": "answers"}
         properties = {"JMSXGroupID": "g", "amount": ("Integer", "150")}
         [sent] = self.client.send(self.source, [fields | {"body": "1", "ttl": 3_600_000, "properties": properties}])
-        metadata = self.received(self.input, "json")[0]["metadata"]
+        metadata = self.received(self.input, "envelope_json")[0]["metadata"]
         expected = fields | {
             "priority": "7",
             "persistent": "true",
@@ -152,7 +152,7 @@ class Messages:
         times = {"timestamp": "2001-09-09T01:46:40Z", "expiry": "2096-10-02T07:06:40Z"}
         metadata = fields | times | {"priority": "7", "amount": "150", "content_type": "application/json"}
         output = self.server.output(
-            self.second_name, message_id="ID:${payload:id}", group_id="${payload:id}", property_types={"amount": "short"}
+            self.second_name, message_id="ID:${payload:id}", key="id", property_types={"amount": "short"}
         )
         self.send(['{"id":"a"}'], with_metadata(output, metadata))
         expected = fields | {
@@ -171,12 +171,12 @@ class Messages:
     def test_a_transformed_map_keeps_the_types_of_its_remaining_fields(self):
         self.client.send(self.source, [{"kind": "map", "body": VALUES}])
         kept = ["small", "rate", "price", "blob"]
-        self.drain(self.input, self.output | {"middlewares": [{"transform": {"mapping": {name: name for name in kept}}}]})
+        self.drain(self.input, self.output | {"steps": [{"transform": {"mapping": {name: name for name in kept}}}]})
         self.assertEqual(bodies_of(self.client.receive(self.target, 1)), [("map", {name: VALUES[name] for name in kept})])
 
     def test_the_parts_of_a_split_have_their_own_ids(self):
         self.client.send(self.source, [{"body": "[1,2]"}])
-        self.drain(self.input | {"middlewares": [{"split": {}}]}, self.output)
+        self.drain(self.input | {"steps": [{"split": {}}]}, self.output)
         parts = self.client.receive(self.target, 2)
         self.assertEqual(bodies_of(parts), [("text", "1"), ("text", "2")])
         self.assertNotEqual(parts[0]["message_id"], parts[1]["message_id"])
@@ -184,7 +184,7 @@ class Messages:
     def test_a_reply_has_the_body_type_and_id_that_its_requester_expects(self):
         requests = [{"body": "x", "correlation_id": "ID:AMQP_ULONG:17"}, {"kind": "map", "body": {}}, {"kind": "bytes", "body": b"x"}]
         sent = self.client.send(self.source, [request | {"reply_to": self.target} for request in requests])
-        self.drain(self.input, {"static": {"body": '{"a":"b"}', "raw": True}})
+        self.drain(self.input, {"static": {"body": '{"a":"b"}'}})
         replies = self.client.receive(self.target, 3)
         self.assertEqual(bodies_of(replies), [("text", '{"a":"b"}'), ("map", {"a": "b"}), ("bytes", b'{"a":"b"}')])
         self.assertEqual([reply["correlation_id"] for reply in replies], ["ID:AMQP_ULONG:17", sent[1]["message_id"], sent[2]["message_id"]])

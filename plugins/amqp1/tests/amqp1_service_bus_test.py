@@ -18,7 +18,7 @@ from service_bus.namespace import SERVER_BUSY, Namespace
 
 
 def delayed(output, milliseconds=3_600_000):
-    return output | {"middlewares": [{"delay": {"delay_ms": milliseconds}}]}
+    return output | {"steps": [{"delay": {"delay": f"{milliseconds}ms"}}]}
 
 
 class Case(routes.Case):
@@ -40,7 +40,7 @@ class Case(routes.Case):
         return self.endpoint(azure, queue="orders")
 
     def launch(self, source, target, **options):
-        return self.host(r=route(source, target, reconnect_interval_ms=100, **options))
+        return self.host(r=route(source, target, reconnect_interval="100ms", **options))
 
     def wait(self, running, condition):
         try:
@@ -119,7 +119,7 @@ class DuplicateDetection(Case):
 
     def test_the_parts_of_a_split_do_not_share_the_id_of_their_message(self):
         self.bus.send("orders", ["[0,1,2]"])
-        running = self.launch(self.orders() | {"middlewares": [{"split": {}}]}, self.endpoint(queue="unique"))
+        running = self.launch(self.orders() | {"steps": [{"split": {}}]}, self.endpoint(queue="unique"))
         self.wait(running, lambda: not self.queue.messages)
         self.assertEqual(self.unique.bodies(), numbers(3))
 
@@ -151,7 +151,7 @@ class Tokens(Case):
         self.assertEqual(self.queue.bodies(), ["a", "b"])
 
     def test_idle_endpoints_renew_their_tokens_on_the_same_connections(self):
-        running = self.relay(token_lifetime_ms=1000)
+        running = self.relay(token_lifetime="1s")
         for entity in ("orders", "copies"):
             self.wait(running, lambda entity=entity: len({token for token in self.bus.accepted_tokens if entity in token}) >= 2)
         self.assertEqual((self.bus.connection_count, self.bus.errors), (2, []))
@@ -185,7 +185,9 @@ class Tokens(Case):
     def test_a_replaced_token_file_is_put_on_the_same_connection(self):
         self.bus.web_tokens = {"old.jwt", "new.jwt"}
         path = self.write("token", "old.jwt\n")
-        config = {"r": route(self.orders(token=f"${{file:{path}}}"), file("out"))}
+        source = self.orders(token=f"${{file:{path}}}")
+        source["amqp1"] |= source["amqp1"].pop("azure")  # the short form
+        config = {"routes": {"r": route(source, file("out"))}}
         running = self.start("run", self.write("routes.json", json.dumps(config)))
         self.wait(running, lambda: self.bus.accepted_tokens)
         self.write("replacement", "new.jwt\n").rename(path)
@@ -274,7 +276,7 @@ class Locks(Case):
         self.bus.follows_clock = True
         self.queue.lock_seconds = 8
         self.bus.send("orders", ["x"])
-        running = self.launch(self.orders(token_lifetime_ms=8000), delayed(file("out"), 22_000))
+        running = self.launch(self.orders(token_lifetime="8s"), delayed(file("out"), 22_000))
         self.wait(running, lambda: not self.queue.messages)
         self.stop(running)
         self.assertEqual((self.lines(), self.bus.errors), (["x"], []))

@@ -47,14 +47,14 @@ class AnyBroker:
         self.send(numbers(300), self.server.output(self.name))
         arrived = self.server.receive(self.name, 300)
         self.assertEqual([(message.body.decode(), message.durable) for message in arrived], [(number, True) for number in numbers(300)])
-        self.assert_weakened(self.append(["x"]), self.server.output(self.name, no_persistence=True), "no_persistence")
+        self.assert_weakened(self.append(["x"]), self.server.output(self.name, persistent=False), "persistent is false")
         self.assertFalse(self.server.receive(self.name, 1)[0].durable)
 
     def test_a_drain_reads_more_than_the_prefetch_and_acknowledges_all(self):
         self.send(numbers(3000), self.server.output(self.name))
         self.assert_connects(self.server.input(self.name))
         self.assertEqual(self.received(self.server.input(self.name)), numbers(3000))
-        self.assertEqual(self.received(self.server.input(self.name, prefetch_count=1)), [])
+        self.assertEqual(self.received(self.server.input(self.name, max_in_flight=1)), [])
 
     def test_large_messages_behind_small_ones_stay_at_the_broker(self):
         payloads = numbers(100) + [number.ljust(1 << 20, "x") for number in numbers(60)] + ["y" * (10 << 20)]
@@ -67,14 +67,14 @@ class AnyBroker:
 
     def test_a_subscription_keeps_messages_between_runs(self):
         self.send(["before"], self.topic())
-        for options in ({"subscription": self.name + "-own"}, {"subscription": self.name + "-shared", "shared": True}):
+        for options in ({"group": self.name + "-own"}, {"group": self.name + "-shared", "shared": True}):
             self.assert_connects(self.topic(**options))
             for payloads in (numbers(3), numbers(3, 3)):
                 self.send(payloads, self.topic())
                 self.assertEqual(self.drain_again(self.topic(**options)), (payloads, {}))
 
     def test_a_topic_without_a_subscription_delivers_while_connected(self):
-        running = self.until_state(self.resume(self.topic()))
+        running = self.until_state(self.resume(self.topic(resume=False)))
         self.send(numbers(3), self.topic())
         self.until_delivered(running, "2")
         self.assertEqual(self.lines(), numbers(3))
@@ -131,7 +131,7 @@ class AnyBroker:
         link = self.enterContext(proxy.Proxy())
         link.target = self.server.port
         self.server.send(self.name, messages(numbers(20)))
-        source = self.server.input(self.name, url=self.server.url(port=link.port), prefetch_count=5)
+        source = self.server.input(self.name, url=self.server.url(port=link.port), max_in_flight=5)
         crashed = self.stall(source, 1, require=["ordered"])
         link.silence()
         crashed.close()
@@ -145,17 +145,17 @@ class AnyBroker:
         link = self.enterContext(proxy.Proxy())
         link.target = self.server.port
         url = ",".join(self.server.url(port=port) for port in (servers.free_port(), link.port, self.server.port))
-        running = self.resume(self.append(["first"]), self.server.output(self.name, url=url, idle_timeout_ms=2000))
+        running = self.resume(self.append(["first"]), self.server.output(self.name, url=url, idle_timeout="2s"))
         self.until(lambda: self.status(running).get("delivered") == 1)
         link.target = servers.free_port()
         link.silence()
         self.append(["second"])
-        self.assertTrue(running.wait_for("no heartbeat within idle_timeout_ms"))
+        self.assertTrue(running.wait_for("no heartbeat within idle_timeout"))
         self.until(lambda: self.status(running).get("delivered") == 2)
         self.assertEqual(set(self.received(self.server.input(self.name))), {"first", "second"})
 
     def test_a_deleted_subscription_is_one_gap(self):
-        source = self.topic(subscription=self.name)
+        source = self.topic(group=self.name)
         self.assertEqual(self.drain_again(source), ([], {}))
         self.delete_subscription()
         self.assertEqual(self.drain_again(source), ([], {"source_gaps": 1}))
@@ -180,7 +180,7 @@ class Artemis(AnyBroker, Case):
         self.server.manage("broker", "destroyQueue", f"mqbridge.{self.name}", True, False)
 
     def archive_and_requeue(self):
-        archive = {"file": {"path": "archive"}}
+        archive = {"file": {"path": "archive", "format": "envelope"}}
         self.drain(self.server.input(self.name), archive)
         self.drain(archive, self.server.output(self.name))
 
@@ -192,7 +192,7 @@ class Artemis(AnyBroker, Case):
 
     def test_a_changed_subscription_is_refused_and_keeps_its_messages(self):
         for shared in (False, True):
-            options = {"subscription": self.name, "shared": shared, "selector": "amount IS NULL"}
+            options = {"group": self.name, "shared": shared, "selector": "amount IS NULL"}
             self.drain_again(self.topic(**options))
             self.send(["kept"], self.topic())
             for change in ({"selector": "amount > 1"}, {"topic": self.name + "-other"}):
@@ -205,7 +205,7 @@ class Artemis(AnyBroker, Case):
         for shared in (False, True):
             for option, value in (("topic", self.name + "-other"), ("selector", "amount > 1")):
                 with self.subTest(shared=shared, option=option):
-                    options = {"subscription": f"{self.name}-{option}", "shared": shared, "selector": "amount IS NULL"}
+                    options = {"group": f"{self.name}-{option}", "shared": shared, "selector": "amount IS NULL"}
                     self.assert_connects(self.topic(**options))
                     self.send(["kept"], self.topic())
                     result = self.check(self.topic(**options | {option: value}), None, "--connect")
@@ -246,7 +246,7 @@ class Artemis(AnyBroker, Case):
             for destination, code in ((name, 1), ("${payload:to}", 3)):
                 with self.subTest(name=name, destination=destination):
                     source = {"static": {"body": json.dumps({"to": name}), "raw": True, "count": 1}}
-                    routes_file = self.write("wrong.json", json.dumps({"r": {"input": source, "output": self.server.output(destination)}}))
+                    routes_file = self.write("wrong.json", json.dumps({"routes": {"r": route(source, self.server.output(destination))}}))
                     result = self.bridge("run", "--drain", "--strict", routes_file)
                     self.assertIn("write ADDRESS::QUEUE", result.stderr)
                     self.assertEqual(result.returncode, code)
@@ -263,7 +263,7 @@ class Artemis(AnyBroker, Case):
         self.assertEqual(self.server.receive(self.name + "-replies", 1)[0].body, "a")
 
     def test_an_unshared_subscription_that_is_in_use_is_awaited_and_left_intact(self):
-        source = self.topic(subscription=self.name, prefetch_count=2)
+        source = self.topic(group=self.name, max_in_flight=2)
         self.assert_connects(source)
         self.send(numbers(10), self.topic())
         first = self.stall(source, 2)
@@ -274,7 +274,7 @@ class Artemis(AnyBroker, Case):
         self.assertEqual(sorted(self.lines()), numbers(10))
 
     def test_replicas_divide_a_shared_subscription(self):
-        source = self.topic(subscription=self.name, shared=True, prefetch_count=2)
+        source = self.topic(group=self.name, shared=True, max_in_flight=2)
         self.assert_connects(source)
         self.send(numbers(10), self.topic())
         self.stall(source, 2)
@@ -289,15 +289,15 @@ class Artemis(AnyBroker, Case):
     def test_a_uri_names_the_servers_and_the_queue(self):
         self.server.send(self.name, messages(["a"]))
         uri = f"amqp1://guest:guest@127.0.0.1:{servers.free_port()},127.0.0.1:{self.server.port}?queue={self.name}"
-        result = self.bridge("copy", uri, "file:out?format=raw", "--drain")
+        result = self.bridge("transfer", uri, "file:out?format=lines", "--drain")
         self.assertEqual((result.returncode, self.lines()), (0, ["a"]), result.stderr)
 
     def test_contradictory_options_are_refused(self):
         self.assert_refused(
             [
                 ("input", {"topic": "t"}, "cannot be combined with queue"),
-                ("input", {"subscription": "s"}, "needs topic"),
-                ("input", {"shared": True}, "needs subscription"),
+                ("input", {"group": "s"}, "needs topic"),
+                ("input", {"shared": True}, "needs group"),
                 ("input", {"sasl_mechanism": "anonymous"}, "takes no user name"),
                 ("input", {"url": "amqp://127.0.0.1/vhost"}, "takes no path"),
                 ("input", {"username": ""}, "username: is empty"),
@@ -356,7 +356,7 @@ class DistantArtemis(AnyDistantBroker, Case):
         link = self.enterContext(proxy.Proxy())
         link.target, link.round_trip = self.server.port, 0.2
         self.send([json.dumps({"n": number}) for number in range(count + 6000)], self.server.output(self.name))
-        blocked = file("blocked") | {"middlewares": [{"delay": {"delay_ms": 600_000}}]}
+        blocked = file("blocked") | {"steps": [{"delay": {"delay": "10m"}}]}
         target = {"switch": {"when": [{"if": f"n >= {count}", "to": blocked}], "default": file("out")}}
         self.resume(self.server.input(self.name, url=self.server.url(port=link.port), **options), target, send_window=128)
         self.until(lambda: len(self.lines()) == count)
@@ -376,14 +376,14 @@ class DistantArtemis(AnyDistantBroker, Case):
         self.assertLessEqual(self.outstanding(), 5000)
 
     def test_a_join_is_refused_if_a_group_exceeds_the_window(self):
-        for options, window in (({}, 1000), ({"prefetch_count": 2000}, 2000), ({"azure": {"token": "t"}}, 100)):
+        for options, window in (({}, 1000), ({"max_in_flight": 2000}, 2000), ({"azure": {"token": "t"}}, 100)):
             for count in (window, window + 1):
-                join = {"weak_join": {"group_by": "key", "expected_count": count, "timeout_ms": 1000}}
-                result = self.check({"amqp1": {"url": self.server.url(), "queue": self.name} | options, "middlewares": [join]}, None)
+                join = {"weak_join": {"group_by": "key", "expected_count": count, "timeout": "1s"}}
+                result = self.check({"amqp1": {"url": self.server.url(), "queue": self.name} | options, "steps": [join]}, None)
                 self.assertEqual("hold more unsettled messages" in result.stdout + result.stderr, count > window, result)
 
     def test_a_configured_window_is_obeyed(self):
-        self.stall_after(2000, prefetch_count=500)
+        self.stall_after(2000, max_in_flight=500)
         self.assertLessEqual(self.outstanding(), 500)
 
     def test_a_stalled_route_leaves_the_backlog_to_others(self):
@@ -430,7 +430,7 @@ class SecureArtemis(Case):
 
     def test_a_mechanism_that_is_not_offered_is_not_replaced(self):
         self.assert_cannot_connect(self.secure(username="ada", password=servers.PASSWORD), "does not offer a login by SASL PLAIN")
-        self.assert_cannot_connect({"amqp1": {"url": self.server.url(port=self.server.port)}}, "Unable to validate user")
+        self.assert_cannot_connect({"amqp1": {"url": self.server.url(port=self.server.port), "queue": self.name}}, "Unable to validate user")
 
     def test_a_paused_input_keeps_its_connection(self):
         running = self.until_state(self.resume(self.secure()))
@@ -487,7 +487,7 @@ class Rabbit(AnyBroker, Case):
 
     def test_the_binding_of_an_earlier_topic_is_reported(self):
         for topic, is_changed in (("first", False), ("first", False), ("second", True)):
-            running = self.resume(self.topic(subscription=self.name, topic=f"{self.name}-{topic}"), None, "--drain")
+            running = self.resume(self.topic(group=self.name, topic=f"{self.name}-{topic}"), None, "--drain")
             self.assertEqual((running.end(), "was read with another topic" in running.text), (0, is_changed), running.text)
 
     def test_a_selector_that_the_server_ignores_is_refused(self):

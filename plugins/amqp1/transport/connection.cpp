@@ -162,7 +162,7 @@ bool connection::wait_for(std::chrono::milliseconds limit, const std::function<b
 void connection::await(std::string_view action, const std::function<bool()>& condition) {
     if (wait_for(std::chrono::milliseconds(config_.connect_timeout_ms), condition)) return;
     is_open_ = false;
-    throw sdk::disconnected(address_, " did not ", action, " within connect_timeout_ms");
+    throw sdk::disconnected(address_, " did not ", action, " within connect_timeout");
 }
 
 void connection::dispatch_events() {
@@ -197,7 +197,7 @@ sdk::failure connection::close_failure() const {
 
 sdk::failure connection::transport_failure() const {
     const error_condition error = error_condition::of(pn_transport_condition(driver_.transport));
-    if (error.is_overload()) return sdk::disconnected(address_, " sent no heartbeat within idle_timeout_ms");
+    if (error.is_overload()) return sdk::disconnected(address_, " sent no heartbeat within idle_timeout");
     if (is_open_) return sdk::disconnected(address_, ": ", error.text());
     if (!error.is_forbidden())
         return sdk::disconnected(address_, ": ", error.text(), "; check that the port serves AMQP 1.0, and whether it needs TLS");

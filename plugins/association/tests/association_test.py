@@ -13,11 +13,11 @@ from routes import file, route
 
 STORE = "sqlite://index.db?table=t"
 TO = "${metadata:mqb.src.association_to}"
-TO_FILE = file(f"to-{TO}", format="text")
+TO_FILE = file(f"to-{TO}", format="envelope_text")
 
 
-def through(endpoint, middleware, **options):
-    return endpoint | {"middlewares": [{middleware: {"store": STORE} | options}]}
+def through(endpoint, step, **options):
+    return endpoint | {"steps": [{step: {"store": STORE} | options}]}
 
 
 def request(number, requester="a", **more):
@@ -33,7 +33,7 @@ class Case(routes.Case):
         self.write(
             name, "".join(json.dumps({"message_id": 1, "payload": payload, "metadata": metadata}) + "\n" for payload, metadata in rows)
         )
-        return file(name, format="text")
+        return file(name, format="envelope_text")
 
     def take(self, name):
         rows = [json.loads(line) for line in self.lines(name)]
@@ -49,7 +49,7 @@ class Case(routes.Case):
     def forward(self, rows, service=None, **options):
         """Each call is a new process."""
         self.last = self.drain(
-            self.envelopes(rows), through(service or file("service", format="text"), "association", **{"reply_queue": "replies"} | options)
+            self.envelopes(rows), through(service or file("service", format="envelope_text"), "association", **{"reply_queue": "replies"} | options)
         )
         return self.take("service")
 
@@ -131,11 +131,11 @@ class Exchanges(Case):
         self.assert_errors("set the same store and `table` in both routes")
 
     def test_a_purged_request_frees_its_slot_and_its_reply_is_late(self):
-        [old] = self.forward([request(1)], max_pending=1, purge_interval_ms=100)
+        [old] = self.forward([request(1)], max_pending=1, purge_interval="100ms")
         self.until(lambda: "pending requests: 0" in self.control("dump"))
         [new] = self.forward([request(2, "b")], max_pending=1)
         self.answer([reply(old), reply(new)])
-        self.assert_errors("late reply .*purge_interval_ms")
+        self.assert_errors("late reply .*purge_interval")
         self.assertEqual((self.payloads("to-a"), self.payloads("to-b")), ([], ["r"]))
 
     def test_cancellation_frees_the_slot_and_sends_nothing(self):
@@ -186,7 +186,7 @@ class Limits(Case):
         running = self.host(
             r=route(
                 self.envelopes(map(request, range(3)), "requests"),
-                through(file("service", format="text"), "association", reply_queue="r", max_pending=2, when_full="wait"),
+                through(file("service", format="envelope_text"), "association", reply_queue="r", max_pending=2, when_full="wait"),
             )
         )
         self.assertTrue(running.wait_for("index is full"))
@@ -201,7 +201,7 @@ class Limits(Case):
                 r=route(
                     self.envelopes((request(n, name) for n in range(4000)), name),
                     through(
-                        file(f"service-{name}", format="text"),
+                        file(f"service-{name}", format="envelope_text"),
                         "association",
                         reply_queue="r",
                         max_pending=9000,
@@ -220,14 +220,14 @@ class Limits(Case):
             self.assertEqual(self.payloads("to-" + name), [name + row["payload"] for row in rows])
 
     def test_a_send_that_hangs_is_retried_before_its_slot_expires(self):
-        self.forward([request(1)], self.scripted({"answer": "never"}), purge_interval_ms=2000)
+        self.forward([request(1)], self.scripted({"answer": "never"}), purge_interval="2s")
         self.assertEqual((len(self.sends()), self.errors()), (2, []))
 
     def test_a_cancelled_send_frees_the_slots_of_unsent_requests(self):
         group = self.enterContext(pams.Group())
         full = through(group.output("Q"), "association", reply_queue="r", max_pending=2)
         group.sql("UPDATE queues SET max_depth = 1")
-        full["middlewares"].append({"timeout": {"timeout_ms": 500}})
+        full["steps"].insert(0, {"timeout": {"timeout": "500ms"}})
         self.last = self.drain(self.envelopes(map(request, range(2))), full, max_deliveries=3)
         self.assertNotIn("index is full", str(self.errors()))
         self.assertIn(f"pending requests: {group.depth('Q')}", self.control("dump"))
@@ -292,7 +292,7 @@ class NatsAndIbmMq(Case):
         self.program = self.enterContext(contextlib.closing(mqi.Program()))
 
     def subject(self, subject, **more):
-        return {"nats": {"url": self.nats.url(), "no_jetstream": True, "subject": subject} | more}
+        return {"nats": {"url": self.nats.url(), "jetstream": False, "subject": subject} | more}
 
     def run_routes(self, **all_routes):
         running = self.host(**all_routes)
@@ -307,7 +307,7 @@ class NatsAndIbmMq(Case):
             | {"queue": TO, "target_queue_manager": "${metadata:mqb.src.association_queue_manager}"}
         }
         self.run_routes(
-            service=route(self.subject("prices", stream="group"), {"static": {"body": "price", "raw": True}}),
+            service=route(self.subject("prices", stream="group"), {"static": {"body": "price"}}),
             requests=route(self.manager.input("PRICES"), through(self.subject("prices"), "association", reply_queue="replies.{index}")),
             replies=route(
                 self.subject("replies.*", stream="group", source_metadata=True),

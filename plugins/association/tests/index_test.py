@@ -64,7 +64,7 @@ class ReleasedIndex(association_test.Case):
         self.assertEqual(self.lines("x"), ["q6", "q7"])
         self.answer([reply(partly_answered, "part", "partial_reply"), *map(reply, (pending, partly_answered, completed, cancelled))])
         self.assert_errors("repeated reply .*partial", "repeated reply .*last reply", "late reply .*cancelled")
-        self.answer([reply(from_ibm_mq)], file("${metadata:mqb.src.association_queue_manager}-" + TO, format="text"))
+        self.answer([reply(from_ibm_mq)], file("${metadata:mqb.src.association_queue_manager}-" + TO, format="envelope_text"))
         for name, correlation_id in (("to-a", "c1"), ("to-b", "c2"), ("QM2-b", "ID:05")):
             self.assertEqual([row["metadata"]["correlation_id"] for row in self.take(name)], [correlation_id])
         self.assertIn("pending requests: 2", self.control("dump"))

@@ -1,14 +1,12 @@
 """The MessageQ bridge, from imported configuration files, between the two stand-in libraries."""
 
 import contextlib
-import hashlib
 import os
 import pathlib
 import re
 import subprocess
 
 import bridge
-import editions
 import ibm_oracle
 import mqi
 import pams
@@ -387,21 +385,11 @@ class Import(bridge.Case):
             done = self.bridge("check", "routes.yaml")
             self.assertEqual((done.returncode, [line for line in done.stderr.splitlines() if "library" not in line]), (0, []))
 
-    def test_edition_1_is_the_former_output(self):
-        output = b"".join(imported(EVERY_KIND, "--edition", "1", *options).stdout for options in VARIANTS)
-        self.assertEqual(hashlib.sha256(output).hexdigest(), "bbbda71863e2d141f37e084c5b7908de60c0a117fb16ff7fe55c86c2e1aca6d9")
-
-    def test_the_editions_differ_only_as_intended(self):
-        intended = {
-            ("ibmmq", "plain_headers", True),
-            # These two state what edition 1 does, and only remove a warning.
-            ("ibmmq", "target", "mq"),
-            ("ibmmq", "reply_format", "none"),
-        }
+    def test_every_kind_of_association_passes_check_without_warnings_in_each_variant(self):
         for options in VARIANTS:
-            first = self.write("first.yaml", imported(EVERY_KIND, "--edition", "1", *options).stdout.decode())
-            second = self.write("second.yaml", imported(EVERY_KIND, *options).stdout.decode())
-            self.assertEqual(editions.differences(editions.resolved(self, first), editions.resolved(self, second)), intended)
+            self.write("routes.yaml", imported(EVERY_KIND, "--header", HEADER, *options).stdout.decode())
+            done = self.bridge("check", "routes.yaml")
+            self.assertEqual((done.returncode, [line for line in done.stderr.splitlines() if "library" not in line]), (0, []))
 
     def test_49_queues_share_their_settings_and_placeholders_are_reported(self):
         text = imported("".join(f"LSQ{n} M RSQ{n} S\n" for n in range(49))).stdout.decode()
@@ -444,7 +432,6 @@ class Import(bridge.Case):
         for data, options, text in (
             (HEADING, [], "has no association"),
             (LISTING_2_3, ["--ccsid", "x"], "must be a number"),
-            (LISTING_2_3, ["--edition", "3"], "from 1 to 2"),
             (LISTING_2_3, ["--other"], "not an option"),
             (LISTING_2_3, ["second"], "one configuration file"),
         ):

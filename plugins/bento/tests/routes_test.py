@@ -53,7 +53,7 @@ class Routes(bridge.Case):
 
     def test_an_unescaped_interpolation_is_told_its_escape(self):
         routes = {"r": promise.unlimited_route("output", {"bento": {"sftp": SFTP}})}
-        self.assertIn('write "$${!"', self.bridge("check", self.write("routes.json", json.dumps(routes))).stderr)
+        self.assertIn('write "$${!"', self.bridge("check", self.write("routes.json", json.dumps({"routes": routes}))).stderr)
 
     def test_the_routes_of_the_readme_pass_check(self):
         for block in re.findall(r"(?s)```yaml\n(.*?)```", (pathlib.Path(__file__).parents[1] / "README.md").read_text()):
@@ -63,7 +63,7 @@ class Routes(bridge.Case):
     def test_a_failed_mapping_is_a_dead_letter(self):
         steps = [{"bento": {"mapping": 'root = if this.n == 2 { throw("two") } else { this.n }'}}]
         _, report = self.attempt(
-            {"input": {"bento": GENERATE}, "steps": steps, "output": {"file": {"path": "out", "format": "raw"}}}, "run", "--drain"
+            {"input": {"bento": GENERATE}, "steps": steps, "output": {"file": {"path": "out", "format": "lines"}}}, "run", "--drain"
         )
         self.assertEqual((self.folder / "out").read_text(), "1\n3\n", report)
         self.assertEqual(len(json.loads(self.bridge("dlq", "list", "--json").stdout)), 1)

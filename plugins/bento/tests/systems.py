@@ -48,9 +48,7 @@ class Pulsar(Endpoint):
         self.producer = client.create_producer(self.name, send_timeout_millis=0)
 
     def input(self):
-        return {
-            "bento": {"pulsar": {"url": self.server.url(), "topics": [self.name], "subscription_name": "bridge"}, "drain_idle_ms": 1000}
-        }
+        return {"bento": {"pulsar": {"url": self.server.url(), "topics": [self.name], "subscription_name": "bridge"}, "drain_idle": "1s"}}
 
     def output(self):
         return {"bento": {"pulsar": {"url": self.server.url(), "topic": self.name}}}
@@ -92,7 +90,7 @@ class Sftp(Endpoint):
 
     def input(self):
         watcher = {"enabled": True, "minimum_age": "0s", "poll_interval": "100ms"}
-        return {"bento": self.once(watcher=watcher) | {"drain_idle_ms": 1000}}
+        return {"bento": self.once(watcher=watcher) | {"drain_idle": "1s"}}
 
     def output(self, **options):
         return {"bento": {"sftp": self.login() | {"path": str(self.path) + '/${! json("n") }'} | options}}

@@ -48,7 +48,7 @@ event group_admin::await(const queue& responses) {
         while (client_.next_event()) {}
         if (event response{rd_kafka_queue_poll(responses.get(), std::min(100, timeout_ms()))}) return response;
     }
-    throw sdk::retry_later(config_.url, " did not respond within connect_timeout_ms");
+    throw sdk::retry_later(config_.url, " did not respond within connect_timeout");
 }
 
 void group_admin::check(rd_kafka_resp_err_t error) const {

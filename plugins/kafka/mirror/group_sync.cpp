@@ -117,12 +117,12 @@ void group_sync::take_reports() {
 }
 
 bool group_sync::selects(const std::string& group) const {
-    if (group == source_config_.group_id || group.ends_with(map_group_suffix)) return false;
+    if (group == source_config_.group || group.ends_with(map_group_suffix)) return false;
     return included_.contains(group) && !excluded_.contains(group);
 }
 
 void group_sync::pass() {
-    const std::string& own_group = *source_config_.group_id;
+    const std::string& own_group = *source_config_.group;
     if (!source_) source_.emplace(host_, source_config_, own_group, deadline_);
     const std::vector<std::string> groups = source_->list_groups();
     if (extended_deadline_) deadline_ = *extended_deadline_;

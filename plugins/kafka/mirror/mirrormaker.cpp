@@ -27,7 +27,7 @@ std::map<std::string, std::string> read_last_values(const client& reader, const 
     std::map<std::string, std::string> values;
     for (broker::pace silence; !unread.empty();) {
         if (silence.is_due(std::chrono::milliseconds(timeout_ms)))
-            throw sdk::disconnected("cannot read \"", topic, "\" within connect_timeout_ms");
+            throw sdk::disconnected("cannot read \"", topic, "\" within connect_timeout");
         const event next(rd_kafka_queue_poll(reader.events(), 100));
         if (!next) continue;
         const auto error = rd_kafka_event_error(next.get());

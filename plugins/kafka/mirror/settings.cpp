@@ -25,8 +25,8 @@ void check_input(const config& input) {
     refuse_if(!options.origin_header, "mirror.origin_header", misplaced);
     refuse_if(!options.groups.empty(), "mirror.groups", misplaced);
     refuse_if(!options.exclude_groups.empty(), "mirror.exclude_groups", misplaced);
-    refuse_if(options.group_interval_ms.has_value(), "mirror.group_interval_ms", misplaced);
-    refuse_if(!input.group_id, "mirror", "needs group_id, which stores the mirror's position");
+    refuse_if(options.group_interval_ms.has_value(), "mirror.group_interval", misplaced);
+    refuse_if(!input.group, "mirror", "needs a group, which stores the mirror's position");
     refuse_if(input.topic.names().empty(), "mirror", "needs topic; \"^.*\" selects all topics");
     refuse_if(options.mirrormaker_topic && !options.mirrormaker_alias, "mirror.mirrormaker_topic", "needs mirrormaker_alias");
     for (const auto& option : input.consumer_options) {
@@ -52,7 +52,7 @@ void check_groups(const config& output) {
     const settings& options = *output.mirror;
     if (options.groups.empty()) {
         refuse_if(!options.exclude_groups.empty(), "mirror.exclude_groups", "needs groups; \"^.*\" selects all groups");
-        refuse_if(options.group_interval_ms.has_value(), "mirror.group_interval_ms", "needs groups");
+        refuse_if(options.group_interval_ms.has_value(), "mirror.group_interval", "needs groups");
         return;
     }
     const std::string obstacle = order_obstacle(output);
@@ -71,7 +71,7 @@ void check_output(const config& output) {
               "cannot be used with mirror; set mirror.prefix or mirror.rename");
     constexpr std::string_view conflict = "cannot be used with mirror, which copies records unchanged";
     refuse_if(output.partition.is_set(), "partition", conflict);
-    refuse_if(output.partition_key.has_value(), "partition_key", conflict);
+    refuse_if(output.key_selector().has_value(), output.key_option(), conflict);
     refuse_if(output.on_missing_key == missing_key_policy::fail, "on_missing_key", conflict);
     refuse_if(output.request_reply, "request_reply", conflict);
     check_target_names(options);

@@ -47,10 +47,12 @@ struct settings {
             option("groups", &settings::groups)
                 .doc("Output: the consumer groups whose offsets are translated and committed on the target, as names or `^regex`."),
             option("exclude_groups", &settings::exclude_groups).doc("Output: the groups that are not translated, as names or `^regex`."),
-            option("group_interval_ms", &settings::group_interval_ms)
+            option("group_interval", &settings::group_interval_ms)
+                .duration()
                 .at_least(100)
-                .doc("Output: how often the offsets of groups are translated. The default is 5000."),
-            option("refresh_interval_ms", &settings::refresh_interval_ms)
+                .doc("Output: how often the offsets of groups are translated. The default is 5 seconds."),
+            option("refresh_interval", &settings::refresh_interval_ms)
+                .duration()
                 .by_default(5000)
                 .at_least(100)
                 .doc("How often the endpoint looks for new topics and partitions."));

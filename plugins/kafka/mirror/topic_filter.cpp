@@ -37,7 +37,7 @@ bool name_patterns::matches(const std::string& name) const {
 }
 
 topic_filter::topic_filter(const config& input)
-    : listed_(input.topics({})), included_("topic", patterns_among(listed_)), excluded_("mirror.exclude", input.mirror->exclude) {}
+    : listed_(input.topics()), included_("topic", patterns_among(listed_)), excluded_("mirror.exclude", input.mirror->exclude) {}
 
 bool topic_filter::selects(const std::string& topic) const {
     if (excluded_.matches(topic)) return false;

@@ -31,7 +31,7 @@ bool may_be_own_copy(const std::string& topic, const std::string& prefix) {
 }  // namespace
 
 topic_sync::topic_sync(sdk::host_ref host, const config& source, const config& target, bool drains)
-    : host_(host), options_(*target.mirror), changes_topics_(target.create_topic), filter_(source),
+    : host_(host), options_(*target.mirror), changes_topics_(target.create), filter_(source),
       excluded_settings_("mirror.exclude_settings", options_.exclude_settings), source_(host, source), target_(host, target) {
     if (source_.cluster_id() == target_.cluster_id()) {
         is_one_cluster_ = source_.list().brokers == target_.list().brokers;
@@ -117,7 +117,7 @@ std::string topic_sync::checked_target(const std::string& topic) const {
 void topic_sync::copy_partitions(const std::string& topic, int wanted, int present) {
     const std::string target = checked_target(topic);
     if (!changes_topics_)
-        throw sdk::retry_later("the topic \"", target, "\" must exist with ", wanted, " partitions, because create_topic is false");
+        throw sdk::retry_later("the topic \"", target, "\" must exist with ", wanted, " partitions, because create is false");
     if (present != 0) {
         if (target_.extend(target, wanted)) host_.info("extended the topic \"", target, "\" to ", wanted, " partitions");
         return;

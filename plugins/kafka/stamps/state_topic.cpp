@@ -32,8 +32,8 @@ std::string state_topic_name(std::string_view scope, std::string_view topic) {
 }
 
 bool require_state_topic(const client& connection, const std::string& name, const config& settings) {
-    if (!settings.create_topic && count_partitions(connection, name, settings.connect_timeout_ms) == 0)
-        throw sdk::retry_later("exactly_once: create_topic is false, so create the topic \"", name,
+    if (!settings.create && count_partitions(connection, name, settings.connect_timeout_ms) == 0)
+        throw sdk::retry_later("exactly_once: create is false, so create the topic \"", name,
                                "\" with one partition and cleanup.policy=compact");
     // The active segment is not compacted, and a host reads all of it when it starts.
     const std::map<std::string, std::string> topic_settings{{"cleanup.policy", "compact"},

@@ -78,7 +78,7 @@ class Distance(routes.Case):
     def test_a_jump_in_compression_keeps_memory_bounded_and_skips_nothing(self):
         self.produce(records(3000, 1000))
         self.produce(records(20000, 10000), "zstd")
-        source = self.source() | {"middlewares": [{"limiter": {"messages_per_second": 10000}}]}
+        source = self.source() | {"steps": [{"limiter": {"messages_per_second": 10000}}]}
         running = self.host(r=route(source, None))
         self.until(lambda: self.status(running).get("delivered", 0) >= 23000)
         status = pathlib.Path(f"/proc/{running.process.pid}/status").read_text()
@@ -121,10 +121,10 @@ class Distance(routes.Case):
         running.close()
         self.assertLessEqual(uncommitted(), 200 + in_flight)
 
-    def test_explain_prints_the_ceilings_of_edition_2(self):
+    def test_explain_prints_the_ceilings(self):
         def crash(**options):
             ends = {"input": {"kafka": {"url": "k", "topic": "a"} | options}, "output": {"kafka": {"url": "k", "topic": "b"}}}
-            path = self.write("r.json", json.dumps({"edition": 2, "routes": {"r": ends}}))
+            path = self.write("r.json", json.dumps({"routes": {"r": ends}}))
             return " ".join(json.loads(self.bridge("explain", path, "--json").stdout)["routes"]["r"]["crash"])
 
         self.assertRegex(crash(), "from 32 to at most 128 batches.*at most 40000")

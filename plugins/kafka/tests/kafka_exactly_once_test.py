@@ -106,7 +106,7 @@ class Case(routes.Case):
 class Transactions(Case):
     def held_open(self, out, **options):
         """A host that has written to its transaction and whose remaining batches keep it open for a few seconds."""
-        slow = {"middlewares": [{"limiter": {"messages_per_second": 15}}]}
+        slow = {"steps": [{"limiter": {"messages_per_second": 15}}]}
         running = self.host(r=route(self.source(**options), self.target(out) | slow, batch_size=10, **ONCE))
         self.until(lambda: running.wait_a_moment() and self.written(out) > 0)
         return running
@@ -125,13 +125,13 @@ class Transactions(Case):
     def test_a_batch_that_is_filtered_completely_commits_its_offsets(self):
         self.topic()
         self.produce(['{"a": 1}'] * 10)
-        self.drain(self.source() | {"middlewares": [{"filter": "a > 1"}]}, self.target(self.topic(".out")), **ONCE)
+        self.drain(self.source() | {"steps": [{"filter": "a > 1"}]}, self.target(self.topic(".out")), **ONCE)
         self.until(lambda: self.committed() == 10)
 
     def test_an_idle_route_commits_without_waiting_for_the_interval(self):
         self.topic()
         out = self.topic(".out")
-        source = self.source(transaction_interval_ms=400000, transaction_timeout_ms=800000)
+        source = self.source(transaction_interval="400s", transaction_timeout="800s")
         running = self.host(r=route(source, self.target(out), **ONCE))
         self.produce(["1"])
         self.until(lambda: self.values(out) == ["1"])
@@ -141,8 +141,8 @@ class Transactions(Case):
         self.topic()
         out = self.topic(".out")
         self.produce(numbers(3000))
-        source = self.source(transaction_interval_ms=400000, transaction_timeout_ms=800000)
-        slow = {"middlewares": [{"delay": {"delay_ms": 100}}]}
+        source = self.source(transaction_interval="400s", transaction_timeout="800s")
+        slow = {"steps": [{"delay": {"delay": "100ms"}}]}
         running = self.host(r=route(source, self.target(out) | slow, batch_size=5, **ONCE))
         self.until(lambda: self.written(out) > 0)
         self.stop(running)
@@ -195,8 +195,8 @@ class Transactions(Case):
         self.topic()
         out = self.topic(".out")
         self.produce(numbers(60))
-        running = self.held_open(out, transaction_timeout_ms=1000)
-        self.assertTrue(running.wait_for("did not finish its messages within transaction_timeout_ms; raise that"))
+        running = self.held_open(out, transaction_timeout="1s")
+        self.assertTrue(running.wait_for("did not finish its messages within transaction_timeout; raise that"))
         running.close()
         self.drain(self.source(), self.target(out), **ONCE)
         self.assert_committed(60, {out: numbers(60)})
@@ -217,8 +217,8 @@ class Transactions(Case):
         self.topic()
         out = self.topic(".out")
         self.produce([json.dumps([n, -n - 1]) for n in range(50)])
-        fault = {"middlewares": [{"random_panic": {"mode": "timeout", "trigger_on_message": 3}}]}
-        source = self.source() | {"middlewares": [{"split": {}}]}
+        fault = {"steps": [{"random_panic": {"mode": "timeout", "trigger_on_message": 3}}]}
+        source = self.source() | {"steps": [{"split": {}}]}
         running = self.drain(source, self.target(out) | fault, batch_size=7, allow_fault_injection=True, **ONCE)
         self.assertIn("the transaction is aborted", running.text)
         self.assert_committed(50, {out: [str(part) for n in range(50) for part in (n, -n - 1)]})
@@ -227,7 +227,7 @@ class Transactions(Case):
         self.topic()
         out = self.topic(".out")
         self.produce(["old"])
-        fault = {"middlewares": [{"random_panic": {"mode": "timeout", "trigger_on_message": 1}}]}
+        fault = {"steps": [{"random_panic": {"mode": "timeout", "trigger_on_message": 1}}]}
         # Without a fetch that finds nothing, the end of the partition is not committed before the first record arrives.
         source = self.server.input(self.name, start="latest", consumer_options=[["fetch.wait.max.ms", "10000"]])
         running = self.host(r=route(source, self.target(out) | fault, allow_fault_injection=True, **ONCE))
@@ -246,12 +246,12 @@ class Transactions(Case):
         self.assertEqual(got, sent[-len(got) :])
 
     def check_connections(self, target, **options):
-        self.write("check.json", json.dumps({"r": route(self.source(), target, **ONCE, **options)}))
+        self.write("check.json", json.dumps({"routes": {"r": route(self.source(), target, **ONCE, **options)}}))
         return self.bridge("check", "check.json", "--connect")
 
     def test_check_needs_no_state_topic_within_one_cluster(self):
         self.topic()
-        target = self.server.output(self.topic("-out"), create_topic=False)
+        target = self.server.output(self.topic("-out"), create=False)
         checked = self.check_connections(target, dead_letters={"endpoint": target})
         self.assertEqual(checked.returncode, 0, checked.stdout + checked.stderr)
 
@@ -272,23 +272,23 @@ class Transactions(Case):
         both = {"fanout": [target, self.target("u")]}
         for wrong, reason in (
             (route(file("in", delete=True), target), "input.file gives messages no lasting position"),
-            (route(self.target("t"), target), "group_id"),
+            (route(self.target("t", resume=False), target), "a group"),
             (route(uncommitted, target), "input.kafka gives messages no lasting position"),
             (route(source, file("out")), "output.file cannot write .* in one transaction"),
             (route(source, self.target("t", producer_options=[["acks", "1"]])), "output.kafka cannot write .* with these options"),
             (route(source, both), "output.fanout cannot write"),
             (route(source, target, dead_letters={"endpoint": both}), "dead_letters.endpoint.fanout cannot write"),
-            (route(source, target | {"middlewares": [{"retry": {}}]}), r"output.middlewares\[0\].retry may keep state"),
-            (route(source, target | {"middlewares": [{"pack": {}}]}), "pack may keep state"),
-            (route(source | {"middlewares": [{"deduplication": {"ttl_seconds": 1, "sled_path": "d"}}]}, target), "deduplication may keep"),
+            (route(source, target | {"steps": [{"retry": {}}]}), r"output.steps\[0\].retry may keep state"),
+            (route(source, target | {"steps": [{"pack": {}}]}), "pack may keep state"),
+            (route(source | {"steps": [{"deduplication": {"ttl": "1s", "sled_path": "d"}}]}, target), "deduplication may keep"),
             (route(source, target, max_deliveries=3), "max_deliveries has no effect"),
         ):
             with self.subTest(reason):
-                done = self.bridge("check", self.write("wrong.json", json.dumps({"r": wrong | ONCE})))
+                done = self.bridge("check", self.write("wrong.json", json.dumps({"routes": {"r": wrong | ONCE}})))
                 self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
                 self.assertRegex(done.stderr, "requires exactly_once, but .*" + reason)
-        fine = route(source | {"middlewares": [{"unpack": {}}, {"compression": {}}]}, target, dead_letters={"endpoint": file("dead")})
-        done = self.bridge("check", self.write("fine.json", json.dumps({"r": fine | ONCE})))
+        fine = route(source | {"steps": [{"compression": {}}, {"unpack": {}}]}, target, dead_letters={"endpoint": file("dead")})
+        done = self.bridge("check", self.write("fine.json", json.dumps({"routes": {"r": fine | ONCE}})))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("exactly once", done.stdout)
 
@@ -298,9 +298,9 @@ class Transactions(Case):
         chance = random.Random(seed)
         self.topic(partitions=4)
         out, dead = self.topic(".out", 4), self.topic(".dead")
-        source = self.source() | {"middlewares": [{"filter": "keep"}, {"split": {"path": "items"}}]}
+        source = self.source() | {"steps": [{"split": {"path": "items"}}, {"filter": "keep"}]}
         definition = route(source, self.target(out), dead_letters={"endpoint": self.target(dead)}, **ONCE)
-        self.write("routes.json", json.dumps({"r": definition}))
+        self.write("routes.json", json.dumps({"routes": {"r": definition}}))
         hosts = [self.start("run", "routes.json", "--state-dir", f"host{n}") for n in range(2)]
 
         def until(holds):

@@ -66,10 +66,10 @@ class Faults(exactly_once.Case):
 
     def keyed(self, lines):
         self.append(json.dumps({"message_id": n + 1, "payload": line, "metadata": {"key": line[-1]}}) for n, line in enumerate(lines))
-        return file("in", format="text")
+        return file("in", format="envelope_text")
 
     def test_order_is_kept_with_many_records_in_flight(self):
-        running = self.send(numbers(2000), self.target(self.topic()), **ORDERED)
+        running = self.send(numbers(2000), self.target(self.topic(), partition=0), **ORDERED)
         self.assertNotIn("CONFWARN", running.text)
         self.assertEqual(self.values(self.name), numbers(2000))
         self.assertLess(self.batches_in(self.name), 1000)
@@ -77,7 +77,7 @@ class Faults(exactly_once.Case):
     def test_order_without_idempotence_sends_records_singly(self):
         for n, option in enumerate((["enable.idempotence", "false"], ["max.in.flight", "6"], ["message.timeout.ms", "200000"])):
             topic = self.topic(f".{n}")
-            running = self.drain(self.append(numbers(20), topic), self.target(topic, producer_options=[option]), **ORDERED)
+            running = self.drain(self.append(numbers(20), topic), self.target(topic, partition=0, producer_options=[option]), **ORDERED)
             self.assertEqual((self.values(topic), self.batches_in(topic)), (numbers(20), 20))
             self.assertIn(f"with {'='.join(option)} in producer_options", running.text)
 
@@ -94,7 +94,7 @@ class Faults(exactly_once.Case):
 
         self.rewrite(fail_once, delay=0.01)
         options = self.proxied(["batch.num.messages", "1"], ["compression.type", "none"], ["retry.backoff.ms", "10"])
-        self.drain(self.keyed(lines), self.target(self.name, **options), **ORDERED)
+        self.drain(self.keyed(lines), self.target(self.name, key_metadata="key", **options), **ORDERED)
         self.assertEqual(failing, set())
         self.assert_in_order(self.name, lines)
 
@@ -110,7 +110,7 @@ class Faults(exactly_once.Case):
             return data
 
         self.rewrite(disturb)
-        target = self.target(self.topic(partitions=3), **self.proxied(*SMALL_BATCHES, ["socket.timeout.ms", "2000"]))
+        target = self.target(self.topic(partitions=3), key_metadata="key", **self.proxied(*SMALL_BATCHES, ["socket.timeout.ms", "2000"]))
         running = self.host("--drain", r=route(self.keyed(lines), target, **ORDERED))
         self.until(lambda: running.wait_a_moment() and restart.is_set())
         with self.server.down("kill") if LONG else contextlib.nullcontext():
@@ -235,11 +235,11 @@ class Faults(exactly_once.Case):
         self.assertEqual(len(self.dead_letters(running)), 2)
 
     def test_a_slow_route_commits(self):
-        count, options = (5000, {}) if LONG else (250, {"transaction_timeout_ms": 2000})
+        count, options = (5000, {}) if LONG else (250, {"transaction_timeout": "2s"})
         self.topic()
         out = self.topic(".out")
         self.produce(numbers(count))
-        slow = self.target(out) | {"middlewares": [{"limiter": {"messages_per_second": 100}}]}
+        slow = self.target(out) | {"steps": [{"limiter": {"messages_per_second": 100}}]}
         running = self.host(r=route(self.source(**options), slow, **ONCE, **({} if LONG else {"batch_size": 10})))
         for offset in range(0, count, 1000):
             self.until(lambda offset=offset: running.wait_a_moment() and self.committed() > offset)
@@ -250,7 +250,7 @@ class Faults(exactly_once.Case):
         self.assertEqual([f"the topic '{self.name}'" in output for output in outputs], [True, False], outputs)
 
     def start_with_secrets(self, **routes):
-        return self.start("run", self.write("routes.json", json.dumps(routes)), "--state-dir", "state")
+        return self.start("run", self.write("routes.json", json.dumps({"routes": routes})), "--state-dir", "state")
 
     def test_transactions_and_replies_use_a_replaced_password(self):
         self.topic()
@@ -258,7 +258,7 @@ class Faults(exactly_once.Case):
         login = self.proxied(password=f"${{file:{self.write('password', 'sesame-1')}}}")
         running = self.start_with_secrets(
             r=route(self.source(), self.target(out, **login), **ONCE),
-            responder=route(self.source(group_id=replies, **login), {"response": {}}),
+            responder=route(self.source(group=replies, **login), {"response": {}}),
         )
         self.assertTrue(running.wait_for("responder.*partitions assigned"))
         self.until(lambda: running.wait_a_moment() and running.text.count("partitions assigned") >= 2)
@@ -335,7 +335,7 @@ class Faults(exactly_once.Case):
         self.server.stop()  # a restart raises the epoch
         self.server.start()
         self.produce(numbers(10))
-        without_group = {"kafka": {"url": self.server.url(), "topic": self.name, "start": "earliest"}}
+        without_group = {"kafka": {"url": self.server.url(), "topic": self.name, "resume": False}}
         running = self.host(r=route(self.server.input(self.name), file("out")), other=route(without_group, file("other")))
         self.until(lambda: self.committed() == 10 and len(self.lines("other")) == 10)
         with self.frozen(running):
@@ -370,7 +370,7 @@ class Faults(exactly_once.Case):
         self.stop(self.reading(1))
         self.produce(numbers(10, 10))
         self.server.delete_records(self.name, 15)
-        target = self.target(self.topic(".out")) | {"middlewares": [{"random_panic": {"mode": "timeout", "trigger_on_message": 1}}]}
+        target = self.target(self.topic(".out")) | {"steps": [{"random_panic": {"mode": "timeout", "trigger_on_message": 1}}]}
         counts = self.counts(self.drain(self.source(), target, allow_fault_injection=True, **ONCE))
         self.assertEqual((counts["source_gaps"], counts["messages_missed"], counts["transactions_aborted"] > 0), (1, 5, True))
 

@@ -67,7 +67,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.enterContext(mock.patch.dict(os.environ, environment, clear=True))
 
     def login(self, listener="JWT", **fields):
-        return {"url": f"localhost:{self.ports[listener]}", "tls": {"ca_file": self.ca_file}, "connect_timeout_ms": 30000} | fields
+        return {"url": f"localhost:{self.ports[listener]}", "tls": {"ca_file": self.ca_file}, "connect_timeout": "30s"} | fields
 
     def oauth2(self, **fields):
         defaults = {"token_url": self.token_url, "client_id": "bridge", "client_secret": "sesame", "ca_file": self.ca_file}
@@ -107,7 +107,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
     def test_the_oidc_properties_of_librdkafka(self):
         self.assert_round_trip(self.oidc())
         self.assert_fails(self.oidc("hush"), "invalid_client")
-        unreachable = self.oidc(url=f"https://localhost:{servers.free_port()}/token") | {"connect_timeout_ms": 500}
+        unreachable = self.oidc(url=f"https://localhost:{servers.free_port()}/token") | {"connect_timeout": "500ms"}
         running = self.host(r=route(self.append([]), self.server.output(self.name, **unreachable)))
         self.assertTrue(running.wait_for("cannot connect to .*Failed to acquire"), running.text)
 
@@ -116,7 +116,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         self.assert_round_trip(login)
         self.assertEqual(self.authority.requests[0], {"grant_type": "client_credentials", "scope": "read write"})
         copy = self.name + "-copy"
-        self.drain(self.server.input(self.name, group_id=copy, **login), self.server.output(copy, **login), require=["exactly_once"])
+        self.drain(self.server.input(self.name, group=copy, **login), self.server.output(copy, **login), require=["exactly_once"])
         self.assert_all(self.stored(copy), numbers(5))
         self.assert_fails(self.oauth2(client_secret="hush"), "oauth2: .*status 401: invalid_client")
         self.assert_fails(self.oauth2(ca_file=f"{self.server.folder}/stranger.pem"), "certificate.*check oauth2.ca_file")
@@ -128,7 +128,7 @@ listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
         output = self.server.output(self.name, **self.oauth2(client_secret=f"${{file:{secret}}}"))
         source = self.server.input(self.name, **self.login(token_file=str(token)))
         document = {"writer": route(self.append([]), output), "reader": route(source, file("out"))}
-        running = self.start("run", self.write("routes.json", json.dumps(document)), "--state-dir", "state")
+        running = self.start("run", self.write("routes.json", json.dumps({"routes": document})), "--state-dir", "state")
         self.assertTrue(running.wait_for("status 503") and running.wait_for("cannot read .*token"), running.text)
         self.authority.is_down = False
         token.write_text(self.authority.jwt())

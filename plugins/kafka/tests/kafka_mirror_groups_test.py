@@ -99,13 +99,13 @@ class Case(routes.Case):
 
     def mirror(self, back=False, **options):
         source, target = (self.target, self.source) if back else (self.source, self.target)
-        options = {"prefix": "a.", "groups": [f"^{self.name}.*"], "group_interval_ms": 100} | options
+        options = {"prefix": "a.", "groups": [f"^{self.name}.*"], "group_interval": "100ms"} | options
         output = {"kafka": {"url": target.url(), "mirror": {name: value for name, value in options.items() if value}}}
         return route(source.input(self.name, mirror={}, consumer_options=SHORT_SESSION), output, require=["ordered"])
 
     def catch_up(self, **options):
         """Only the pass at the end of the route can translate what it has copied."""
-        running = self.host("--drain", r=self.mirror(group_interval_ms=600000, **options))
+        running = self.host("--drain", r=self.mirror(group_interval="10m", **options))
         self.assertEqual(running.end(), 0, running.text)
         self.assertNotIn("not translated", running.text)
         return running
@@ -258,7 +258,7 @@ class Faults(Case):
         for group, offset in groups.items():
             self.commit(offset, group)
         slow = self.mirror() | {"batch_size": 50}
-        slow["output"]["middlewares"] = [{"limiter": {"messages_per_second": 2000}}]
+        slow["output"]["steps"] = [{"limiter": {"messages_per_second": 2000}}]
         observer = self.enterContext(consumer(self.target, "observer"))
 
         def written():

@@ -9,7 +9,7 @@ import threading
 import bridge
 import mirroring
 
-QUICK = {"refresh_interval_ms": 100}
+QUICK = {"refresh_interval": "100ms"}
 
 
 class Clusters(bridge.Case):
@@ -23,7 +23,7 @@ class Clusters(bridge.Case):
 
     def route_from(self, start, topic, **options):
         route = self.route(topic, QUICK)
-        route["input"]["kafka"] |= {"start": start, "group_id": topic} | options
+        route["input"]["kafka"] |= {"start": start, "group": topic} | options
         return route
 
     def fill(self, topic, *values):
@@ -31,7 +31,7 @@ class Clusters(bridge.Case):
         self.a.produce(topic, *({"value": value} for value in values))
 
     def run_routes(self, *options, **routes):
-        return self.start("run", self.write("r.json", json.dumps(routes)), *options)
+        return self.start("run", self.write("r.json", json.dumps({"routes": routes})), *options)
 
     def drain(self, route):
         running = self.run_routes("--drain", r=route)
@@ -72,7 +72,7 @@ class Mirror(Clusters):
     def test_a_template_that_keeps_the_partition_gets_a_warning(self):
         route = {"input": self.a.input("t", source_metadata=True)}
         route["output"] = {"kafka": {"url": self.b.url(), "topic": "t", "partition": "${metadata:mqb.src.kafka_partition}"}}
-        result = self.bridge("check", self.write("r.json", json.dumps({"r": route})))
+        result = self.bridge("check", self.write("r.json", json.dumps({"routes": {"r": route}})))
         self.assertEqual(result.returncode, 0)
         self.assertIn("the option mirror copies", result.stdout + result.stderr)
 
@@ -90,7 +90,7 @@ class Mirror(Clusters):
     def test_a_record_does_not_wait_for_the_refresh_of_the_target(self):
         self.a.create("grow")
         self.a.produce("grow", {"value": b"1"})
-        running = self.run_routes(r=self.route("^grow", QUICK, refresh_interval_ms=3_600_000))
+        running = self.run_routes(r=self.route("^grow", QUICK, refresh_interval="1h"))
         self.until(lambda: self.b.values("grow") == [b"1"])
         self.a.extend("grow", 4)
         self.a.produce("grow", {"value": b"2", "partition": 2})
@@ -142,8 +142,8 @@ class Mirror(Clusters):
 
     def test_start_of_a_plain_input_reports_what_it_skips_in_a_new_partition(self):
         self.fill("plain", b"old")
-        source = {"url": self.a.url(), "topic": "plain", "group_id": "plain", "start": "latest"}
-        route = {"input": {"kafka": source}, "output": {"file": {"path": "out"}}}
+        source = {"url": self.a.url(), "topic": "plain", "group": "plain", "start": "latest"}
+        route = {"input": {"kafka": source}, "output": {"file": {"path": "out.log"}}}
         self.assertNotIn("is new to the group", self.drain(route).text)
         self.a.extend("plain", 2)
         self.a.produce("plain", {"value": b"1", "partition": 1})
@@ -160,7 +160,7 @@ class Mirror(Clusters):
     def test_any_output_reports_the_timestamp_0(self):
         rows = [{"message_id": 1, "payload": "x", "metadata": metadata} for metadata in ({"timestamp": "1970-01-01T00:00:00Z"}, {})]
         self.write("in", "".join(json.dumps(row) + "\n" for row in rows))
-        running = self.drain({"input": {"file": {"path": "in", "format": "text"}}, "output": self.b.output("epoch")})
+        running = self.drain({"input": {"file": {"path": "in", "format": "envelope_text"}}, "output": self.b.output("epoch")})
         self.assertEqual(running.ledgers()["r"].get("counts"), {"timestamps_replaced": 1})
 
     def test_both_directions_do_not_loop(self):
@@ -213,19 +213,19 @@ class Mirror(Clusters):
 
     def test_a_connection_check_creates_nothing(self):
         self.a.create("checked")
-        result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"r": self.route("checked")})))
+        result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"routes": {"r": self.route("checked")}})))
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         self.assertNotIn("checked", self.b.topics())
 
     def test_a_connection_check_does_not_depend_on_which_end_finishes_first(self):
         """The pause lets the input finish; the test passes however long that takes."""
         self.a.create("paired")
-        route = self.route("paired") | {"startup_timeout_ms": 60_000}
-        route["output"]["kafka"]["connect_timeout_ms"] = 60_000
+        route = self.route("paired") | {"startup_timeout": "1m"}
+        route["output"]["kafka"]["connect_timeout"] = "1m"
         broker = int((self.b.folder / "pid").read_text())
         os.kill(broker, signal.SIGSTOP)
         threading.Timer(2, os.kill, (broker, signal.SIGCONT)).start()
-        result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"r": route})))
+        result = self.bridge("check", "--connect", self.write("r.json", json.dumps({"routes": {"r": route}})))
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
 
     def test_a_target_that_loses_records_is_reported(self):
@@ -265,7 +265,7 @@ class Mirror(Clusters):
         self.a.delete_records("cut", 1)
         routes = {topic: self.route_from("earliest", topic) for topic in ("cut", "live", "expired")}
         for route in routes.values():
-            route["output"]["kafka"]["connect_timeout_ms"] = 30_000
+            route["output"]["kafka"]["connect_timeout"] = "30s"
 
         def drain(topic, code=0):
             drained = self.run_routes("--drain", **{topic: routes[topic]})
@@ -274,7 +274,7 @@ class Mirror(Clusters):
 
         drain("cut")
         drain("expired")
-        running = self.start("run", self.write("live.json", json.dumps({"live": routes["live"]})), "--state-dir", "live")
+        running = self.start("run", self.write("live.json", json.dumps({"routes": {"live": routes["live"]}})), "--state-dir", "live")
         self.until(lambda: any('"end":"3"' in path.read_text() for path in (self.folder / "live").rglob("marks.jsonl")))
         (cut,) = self.b.folder.glob("*/cut-0/*.log")
         (live,) = self.b.folder.glob("*/live-0/*.log")

@@ -1,4 +1,4 @@
-"""The rate of commits, topics that are created or missing, inputs without a group, and connection errors, in edition 2."""
+"""The rate of commits, topics that are created or missing, inputs without a group, and connection errors."""
 
 import contextlib
 import socket
@@ -8,7 +8,7 @@ import time
 from typing import Any
 
 import bridge
-import edition_routes
+import option_routes
 import servers
 from confluent_kafka import Producer, admin
 
@@ -20,7 +20,7 @@ def string(text: str) -> bytes:
     return struct.pack(">h", len(text)) + text.encode()
 
 
-class Operation(edition_routes.Case):
+class Operation(option_routes.Case):
     server: servers.Kafka
     client: admin.AdminClient
     producer: Producer
@@ -145,7 +145,7 @@ class Operation(edition_routes.Case):
 
     def test_replication_factor_applies_to_the_reply_topic_and_the_state_topic(self) -> None:
         self.create(self.name)
-        source = {"file": {"path": str(self.write("in", "a\n")), "format": "raw"}}
+        source = {"file": {"path": str(self.write("in", "a\n")), "format": "lines"}}
         for topic, options, guarantee in ((".replies", {"request_reply": True}, "at_least_once"), ("mqbridge-state-", {}, "exactly_once")):
             running = self.run_file(self.write_route(source, self.endpoint(replication_factor=2, **options), require=[guarantee]))
             self.assertTrue(running.wait_for(f"{topic}.*[Rr]eplication factor"), running.text)

@@ -1,4 +1,4 @@
-"""Default routes of edition 2, run by users who have exactly the ACLs of the plugin's page, on topics that an administrator made."""
+"""Default routes, run by users who have exactly the ACLs of the plugin's page, on topics that an administrator made."""
 
 import base64
 import json
@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import bridge
-import edition_routes
+import option_routes
 import servers
 from confluent_kafka import Producer, admin
 from permissions import permission_blocks
@@ -68,7 +68,7 @@ def acl_commands() -> Iterator[str]:
     yield from (f"--allow-principal {words}" for words in FURTHER)
 
 
-class Permissions(edition_routes.Case):
+class Permissions(option_routes.Case):
     server: servers.Kafka
     login_port: int
     client: Options
@@ -134,7 +134,7 @@ super.users=User:ANONYMOUS
     def stamping(self, user: str, topic: str = "invoices", *lines: str) -> pathlib.Path:
         source = self.write("in", "".join(f"{line}\n" for line in lines or [self.name]))
         target = self.endpoint(user, topic, exactly_once_scope=self.name + user)
-        return self.write_route({"file": {"path": str(source), "format": "raw"}}, target, require=["exactly_once"])
+        return self.write_route({"file": {"path": str(source), "format": "lines"}}, target, require=["exactly_once"])
 
     def assert_check(self, path: pathlib.Path, error: str = "") -> None:
         done = self.bridge("check", "--connect", "--state-dir", "state", path)
@@ -197,7 +197,7 @@ super.users=User:ANONYMOUS
 
     def test_requests_need_no_group(self) -> None:
         source = self.endpoint("responder", "requests", group="billing")
-        responder = json.dumps({"edition": 2, "routes": {"r": {"input": source, "output": {"response": {}}}}})
+        responder = json.dumps({"routes": {"r": {"input": source, "output": {"response": {}}}}})
         self.start("run", self.write("responder.json", responder), "--state-dir", "responder")
         question = base64.b64encode(os.urandom(1_125_000)).decode()
         path = self.write_route(self.source_of(question), self.endpoint("requester", "requests", request_reply=True))

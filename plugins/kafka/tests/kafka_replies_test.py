@@ -60,7 +60,7 @@ class Kafka(reply_routes.Case):
         return self.associate(source, self.server.output(self.service, **style), self.replies, replies, self.server.output(TO))
 
     def start_request_reply(self):
-        service = self.server.output(self.service, request_reply=True, reply_topic=self.replies, request_timeout_ms=600_000, **SPRING)
+        service = self.server.output(self.service, request_reply=True, reply_topic=self.replies, request_timeout="10m", **SPRING)
         return self.run_routes(r=route(self.server.input(self.name, **SPRING), service))
 
     def exchange_spring_headers(self):

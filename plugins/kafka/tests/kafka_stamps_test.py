@@ -28,7 +28,7 @@ class Stamps(kafka_exactly_once_test.Case):
 
     def with_ids(self, lines, retention="1h", name="in"):
         self.append(lines, name)
-        return file(name) | {"middlewares": [{"unique_id": {"id": "${payload:id}", "retention": retention}}]}
+        return file(name, resume=False) | {"steps": [{"unique_id": {"id": "${payload:id}", "retention": retention}}]}
 
     def assert_values(self, topic, wanted):
         self.assertEqual(self.stable_values(topic, len(wanted)), wanted)
@@ -51,7 +51,7 @@ class Stamps(kafka_exactly_once_test.Case):
     def live_host(self, out, retention="1h"):
         """Has written the first payment, and waits for more from the test's topic."""
         self.topic()
-        source = self.source() | {"middlewares": [{"unique_id": {"id": "${payload:id}", "retention": retention}}]}
+        source = self.source() | {"steps": [{"unique_id": {"id": "${payload:id}", "retention": retention}}]}
         target = self.target(out, producer_options=[["transaction.timeout.ms", "5000"]])
         running = self.host(r=route(source, target, **ONCE))
         self.produce([payment(0)])
@@ -122,7 +122,7 @@ class Stamps(kafka_exactly_once_test.Case):
         self.assert_committed(4, {out: [payment(0), payment(1), payment(0)]})
 
     def test_a_state_topic_that_is_deleted_between_runs_is_reported(self):
-        for kind, source in (("ids", self.with_ids([payment(1)])), ("positions", file("in"))):
+        for kind, source in (("ids", self.with_ids([payment(1)])), ("positions", file("in", resume=False))):
             with self.subTest(kind):
                 out = self.topic("." + kind)
                 first = self.drain(source, self.target(out), **ONCE)
@@ -152,7 +152,7 @@ class Stamps(kafka_exactly_once_test.Case):
         out = self.topic(".out")
         first, second = json.dumps({"a": 0, "b": 9}), json.dumps({"a": 9, "b": 0})
         self.produce([f"[{first},{second}]"])
-        source = self.source() | {"middlewares": [{"split": {}}]}
+        source = self.source() | {"steps": [{"split": {}}]}
         for field, reason in (("a", "has only 1 partitions"), ("b", "refused at an earlier delivery")):
             self.reader.commit(offsets=[TopicPartition(self.name, 0, 0)], asynchronous=False)
             running = self.drain(source, self.target(out, exactly_once_scope="s", partition=f"${{payload:{field}}}"), **ONCE)
@@ -163,7 +163,7 @@ class Stamps(kafka_exactly_once_test.Case):
     def test_a_replay_beside_the_running_route_writes_a_refused_message(self):
         self.topic()
         out = self.name + ".1"
-        target = self.target(self.name + ".${payload:id}", exactly_once_scope="s", create_topic=False)
+        target = self.target(self.name + ".${payload:id}", exactly_once_scope="s", create=False)
         running = self.host(r=route(self.source(), target, **ONCE))
         self.assertTrue(running.wait_for("create the topic .* with one partition"))
         client = admin.AdminClient(self.client)
@@ -181,7 +181,7 @@ class Stamps(kafka_exactly_once_test.Case):
     def test_replicas_with_the_same_messages_take_turns(self):
         out = self.topic()
         sent = [payment(number) for number in range(600)]
-        slow = self.target(out) | {"middlewares": [{"limiter": {"messages_per_second": 200}}]}
+        slow = self.target(out) | {"steps": [{"limiter": {"messages_per_second": 200}}]}
         sources = [self.with_ids(sent[first:] + sent[:first], name=f"in{first}") for first in (0, 200, 400)]
         hosts = [self.host("--drain", r=route(source, slow, batch_size=10, **ONCE)) for source in sources]
         for running in hosts:
@@ -195,7 +195,7 @@ class Stamps(kafka_exactly_once_test.Case):
         for kind in "abab":
             self.produce([json.dumps([1, 2])] * 10, headers={"kind": kind})
         cases = {kind: self.target(topic, exactly_once_scope="s") for kind, topic in topics.items()}
-        source = self.source() | {"middlewares": [{"split": {}}]}
+        source = self.source() | {"steps": [{"split": {}}]}
         running = self.drain(source, {"switch": {"metadata_key": "kind", "cases": cases}}, **ONCE)
         self.assertNotIn("fenced", running.text)
         self.assert_committed(40, {topic: ["1", "2"] * 20 for topic in topics.values()})
@@ -221,18 +221,18 @@ class Stamps(kafka_exactly_once_test.Case):
         self.produce(numbers(5))
         self.drain(self.source(), self.target(out, exactly_once_scope="s"), **ONCE)
         self.produce(numbers(5, 5))
-        renamed = self.source(group_id=self.name + "/2")
-        stopped = self.drain(renamed, self.target(out, exactly_once_scope="s"), code=1, **ONCE)
+        renamed = self.source(group=self.name + "/2")
+        stopped = self.drain(renamed, self.target(out, exactly_once_scope="s", on_new_reader="stop"), code=1, **ONCE)
         self.assertRegex(stopped.text, "on_new_reader: skip.* new exactly_once_scope")
         for source in (renamed, self.source()):
-            self.drain(source, self.target(out, exactly_once_scope="s", on_new_reader="skip"), **ONCE)
+            self.drain(source, self.target(out, exactly_once_scope="s"), **ONCE)
         self.produce(["10"])
-        self.drain(self.source(group_id=self.name + "/3", start="10"), self.target(out, exactly_once_scope="s"), **ONCE)
+        self.drain(self.source(group=self.name + "/3", start="10"), self.target(out, exactly_once_scope="s"), **ONCE)
         self.assert_values(out, numbers(11))
 
     def test_a_cluster_that_is_restored_under_an_idle_route_gets_the_lost_records(self):
         out = self.topic()
-        source = file("in", mode="group_subscribe", group_id="g")
+        source = file("in")
         self.append(numbers(5))
         self.drain(source, self.target(out), **ONCE)
         self.assert_values(out, numbers(5))
@@ -255,7 +255,7 @@ class Stamps(kafka_exactly_once_test.Case):
     def test_a_partition_that_loses_its_tail_is_reported(self):
         out = self.topic()
         self.append(numbers(20))
-        running = self.host(r=route(file("in", mode="group_subscribe", group_id="g"), self.target(out), **ONCE))
+        running = self.host(r=route(file("in"), self.target(out), **ONCE))
         self.assert_values(out, numbers(20))
         self.await_mark(50)
         self.server.stop("kill")
@@ -292,7 +292,8 @@ class Stamps(kafka_exactly_once_test.Case):
         failed = self.drain(self.source(), file("refused", max_message_bytes=1))
         keeps_time = {self.topic("week"): True, self.topic("hour", retention_ms="3600000"): False}
         corrected = route(self.source(), {"fanout": [self.target(topic) for topic in keeps_time]})
-        replay = self.bridge("dlq", "replay", self.write("corrected.json", json.dumps({"r": corrected})), "--state-dir", failed.state)
+        path = self.write("corrected.json", json.dumps({"routes": {"r": corrected}}))
+        replay = self.bridge("dlq", "replay", path, "--state-dir", failed.state)
         self.assertEqual(replay.returncode, 0, replay.stderr)
         for topic, is_kept in keeps_time.items():
             self.reader.assign(self.partitions[topic])
@@ -310,7 +311,7 @@ class Stamps(kafka_exactly_once_test.Case):
     def test_a_broker_restart_repeats_nothing(self):
         out = self.topic()
         sent = [payment(number) for number in range(400)]
-        slow = self.target(out) | {"middlewares": [{"limiter": {"messages_per_second": 100}}]}
+        slow = self.target(out) | {"steps": [{"limiter": {"messages_per_second": 100}}]}
         running = self.host("--drain", r=route(self.with_ids(sent), slow, batch_size=10, **ONCE))
         self.until(lambda: self.written(out) > 20)
         self.server.stop("kill")

@@ -28,7 +28,7 @@ class Kafka(contract.Contract, routes.Case):
         cls.client = {"bootstrap.servers": cls.server.url(), "log_level": 0}
 
     def subscriber(self, number):
-        return self.server.input(self.name, group_id=f"{self.name}-{number}")
+        return self.server.input(self.name, group=f"{self.name}-{number}")
 
     def until_subscribed(self, responders, names):
         for name in names:
@@ -72,7 +72,7 @@ class Kafka(contract.Contract, routes.Case):
         self.assertEqual((code, ledger["state"]), (int(ledger["returned"] > 0), "stopped"), running.text)
 
     def test_C001_a_rebalance_loses_nothing_of_a_batch_that_is_being_collected(self):
-        window, sent = {"middlewares": [{"buffer": {"max_messages": 10000, "max_delay_ms": 5000 if LONG else 1000}}]}, []
+        window, sent = {"steps": [{"buffer": {"max_messages": 10000, "every": "5s" if LONG else "1s"}}]}, []
 
         def grows(name):
             size = len(self.lines(name))
@@ -120,11 +120,11 @@ class Kafka(contract.Contract, routes.Case):
         headers = [("h", b"1"), ("h", b"2"), ("bin", b"\xff\xfe\0A"), ("empty", b""), ("nul", None), ("key", b"no key"), ("mqb.error", b"none")]
         self.produce([{"key": k, "value": v} for k, v in [("a", None), ("b", b""), ("c", "null"), (None, "x"), (b"", "y")]]
                      + [{"key": b"\0\0\0\0\7\xff", "value": b"\0\1\2", "headers": headers}])
-        self.drain(source, {"fanout": [self.server.output(self.topic("-out")), file("envelopes", format="normal")]})
+        self.drain(source, {"fanout": [self.server.output(self.topic("-out")), file("envelopes", format="envelope")]})
         wanted = self.records(self.name)
         self.assertEqual((len(wanted), wanted[5][3]), (6, headers))
         self.assertEqual(self.records(self.name + "-out"), wanted)
-        self.drain(file("envelopes", format="normal"), self.server.output(self.topic("-back")))
+        self.drain(file("envelopes", format="envelope"), self.server.output(self.topic("-back")))
         self.assertEqual([one[:3] for one in self.records(self.name + "-back")], [one[:3] for one in wanted])
 
     def test_a_record_with_more_headers_than_a_message_takes_is_a_dead_letter(self):
@@ -157,7 +157,7 @@ class Kafka(contract.Contract, routes.Case):
     def test_C012_a_topic_that_is_deleted_is_named_and_used_again(self):
         options = [] if LONG else [["topic.metadata.refresh.interval.ms", "500"], ["topic.metadata.propagation.max.ms", "500"]]
         running = self.host(r=route(self.server.input(self.topic(), consumer_options=options), file("out")),
-                            w=route(self.append(numbers(5)), self.server.output(self.name, create_topic=False, producer_options=options)))
+                            w=route(self.append(numbers(5)), self.server.output(self.name, create=False, producer_options=options)))
         self.until(lambda: self.committed() == 5)
         self.administer("delete_topics", self.name)
         self.until(lambda: self.name in (self.status(running)["cause"] or ""))
@@ -210,14 +210,14 @@ class Kafka(contract.Contract, routes.Case):
         first, second, out = self.topic(), self.topic("-2"), self.topic("-out")
         self.produce(["a"])
         self.send(["b"], self.server.output(second))
-        self.drain(self.server.input(self.name, topic=[first, second], source_metadata=True), self.server.output(out, partition_key="mqb.src.kafka_topic"))
+        self.drain(self.server.input(self.name, topic=[first, second], source_metadata=True), self.server.output(out, key_metadata="mqb.src.kafka_topic"))
         self.assertEqual(sorted((one[1], one[0].decode(), "mq_bridge.message_id" in dict(one[3] or [])) for one in self.records(out)),
                          [(b"a", first, False), (b"b", second, True)])
 
     def test_without_a_group_a_pattern_gets_what_comes_from_now_on(self):
         self.topic()
         self.produce(["old"])
-        running = self.host(r=route(self.server.input(f"^{self.name[:-1]}.$", group_id=None), file("out")))
+        running = self.host(r=route(self.server.input(f"^{self.name[:-1]}.$", group=None, resume=False, start="latest"), file("out")))
         self.until(lambda: self.produce(["new"]) or self.lines())
         self.stop(running)
         self.assertEqual(set(self.lines()), {"new"})
@@ -234,7 +234,7 @@ class Kafka(contract.Contract, routes.Case):
         return sorted(found, key=lambda record: record[0])
 
     def test_M05_a_recreated_topic_has_new_ids(self):
-        source = self.server.input(self.topic()) | {"middlewares": [{"deduplication": {"store": "keys", "ttl_seconds": 3600}}]}
+        source = self.server.input(self.topic()) | {"steps": [{"deduplication": {"store": "keys", "ttl": "1h"}}]}
         self.produce(numbers(3))
         self.assertEqual(self.received(source), numbers(3))
         self.assertEqual(self.received(source | self.subscriber(1)), [])
@@ -245,12 +245,12 @@ class Kafka(contract.Contract, routes.Case):
         self.assertEqual(self.received(source), numbers(4, 10))
 
     def test_M05_keys_that_the_first_release_stored_still_match(self):
-        once = {"middlewares": [{"deduplication": {"store": "keys", "ttl_seconds": 3600}}]}
+        once = {"steps": [{"deduplication": {"store": "keys", "ttl": "1h"}}]}
         self.topic()
         self.produce(numbers(3))
-        ids = [row["message_id"].replace("-", "") for row in self.received(self.subscriber(1), "text")]
+        ids = [row["message_id"].replace("-", "") for row in self.received(self.subscriber(1), "envelope_text")]
         self.append(json.dumps({"message_id": one[:16] + "000000" + one[22:], "payload": "x"}) for one in ids[:2])
-        self.assertEqual(len(self.received(file("in", format="text") | once)), 2)
+        self.assertEqual(len(self.received(file("in", format="envelope_text") | once)), 2)
         self.assertEqual(self.received(self.subscriber(2) | once), ["2"])
 
     def test_M21_options_of_the_route_displace_conflicting_defaults(self):
@@ -283,28 +283,26 @@ class Kafka(contract.Contract, routes.Case):
         chosen = self.server.output(self.name, url=url, producer_options=[["compression.type", "lz4"]])
         self.assertIn("try another compression.type", self.send([payload], chosen, code=1).text)
 
-    def test_M22_with_murmur2_a_key_keeps_the_partition_that_java_gives_it(self):
+    def test_M22_a_key_keeps_the_partition_that_java_gives_it(self):
         self.topic(partitions=6)
         self.produce([{"key": key, "value": key} for key in numbers(100)], partitioner="murmur2_random")
-        self.drain(self.server.input(self.name), self.server.output(self.topic("-out", 6), partitioner="murmur2"))
+        self.drain(self.server.input(self.name), self.server.output(self.topic("-out", 6)))
         self.assertEqual(self.placed(self.name + "-out"), self.placed(self.name))
-        self.assertEqual(self.bridge("new", "route", "made", "--to", "kafka", "--edition", "1").returncode, 0)
-        self.assertRegex((self.folder / "made.yaml").read_text(), r'\n +partitioner: "murmur2"')
 
-    def test_Q04_a_copy_in_edition_2_prints_lines_and_moves_no_position(self):
+    def test_Q04_a_transfer_prints_lines_and_moves_no_position(self):
         self.topic(partitions=1)
         self.produce(["a", "b"])
         source = f"kafka://{self.server.input(self.name)['kafka']['url']}/{self.name}"
         for _ in range(2):
-            done = self.bridge("copy", "--edition", "2", source, "-", "--drain")
+            done = self.bridge("transfer", source, "-", "--drain")
             self.assertEqual((done.returncode, done.stdout), (0, "a\nb\n"), done.stderr)
 
     def test_F01_topics_are_created_up_to_a_limit_and_the_key_is_a_template(self):
         lines = bridging.orders("a", "b", "c", "a")
-        (letter,) = self.dead_letters(self.send(lines, self.templated_output(max_destinations=2, partition_key="${payload:app}")))
+        (letter,) = self.dead_letters(self.send(lines, self.templated_output(max_destinations=2, key="app")))
         self.assertIn("raise max_destinations", letter["error"])
         self.assertEqual([one[1:] for one in self.placed(self.name + "_a")], [(b"a", lines[0].encode()), (b"a", lines[3].encode())])
-        running = self.send(bridging.orders(*"uvwxyz", "b"), self.templated_output(max_destinations=2, create_topic=False))
+        running = self.send(bridging.orders(*"uvwxyz", "b"), self.templated_output(max_destinations=2, create=False))
         self.assertEqual((len(self.dead_letters(running)), len(self.placed(self.name + "_b"))), (6, 2))
 
     def test_F05_a_mirror_keeps_partitions(self):
@@ -313,7 +311,7 @@ class Kafka(contract.Contract, routes.Case):
         keep = {"partition": "${metadata:mqb.src.kafka_partition}"}
         self.drain(self.server.input(self.name, source_metadata=True), self.server.output(self.topic("-out", 3), **keep))
         self.assertEqual(self.placed(self.name + "-out"), self.placed(self.name))
-        running = self.drain(self.server.input(self.name, group_id="other", source_metadata=True), self.server.output(self.topic("-few", 2), **keep))
+        running = self.drain(self.server.input(self.name, group="other", source_metadata=True), self.server.output(self.topic("-few", 2), **keep))
         self.assertIn("has only 2 partitions", self.dead_letters(running)[0]["error"])
         self.assertEqual((running.ledgers()["r"]["delivered"], running.ledgers()["r"]["dead_lettered"]), (200, 100))
 
@@ -322,13 +320,13 @@ class Kafka(contract.Contract, routes.Case):
         now = int(datetime.datetime.now().timestamp())
         self.produce([{"value": str(n), "timestamp": (now - 100 + 10 * n) * 1000} for n in range(5)])
         third = datetime.datetime.fromtimestamp(now - 85, datetime.timezone(datetime.timedelta(hours=2))).isoformat()
-        sources = [(self.server.input(self.name, group_id=f"{self.name}-{first}", start=start), first)
+        sources = [(self.server.input(self.name, group=f"{self.name}-{first}", start=start), first)
                    for start, first in (("earliest", 0), (third, 2), (3, 3), ("latest", 5))]
         for source, first in sources:
             self.assertEqual(self.received(source), numbers(5 - first, first))
         self.produce(["new"])
         self.assertEqual([self.received(source) for source, _ in sources], [["new"]] * 4)
-        self.assertEqual(self.received(self.server.input(self.name, group_id=None, start=4)), ["4", "new"])
+        self.assertEqual(self.received(self.server.input(self.name, group=None, resume=False, start=4)), ["4", "new"])
 
     def test_E06_records_that_retention_deleted_are_counted(self):
         source = self.server.input(self.topic())
@@ -343,7 +341,7 @@ class Kafka(contract.Contract, routes.Case):
     def test_E09_delivery_pauses_while_commits_do_not_reach_the_broker(self):
         self.topic()
         self.produce(numbers(15000))
-        source = self.server.input(self.name, max_uncommitted=500) | {"middlewares": [{"limiter": {"messages_per_second": 2000}}]}
+        source = self.server.input(self.name, max_uncommitted=500) | {"steps": [{"limiter": {"messages_per_second": 2000}}]}
         running = self.host(r=route(source, file("out"), batch_size=10))
         self.until(self.lines)
         with self.server.frozen():

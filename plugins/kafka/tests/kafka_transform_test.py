@@ -32,8 +32,8 @@ class Kafka(bridge.Case):
         for value in values:
             producer.produce(source, value, KEY)
         self.assertEqual(producer.flush(bridge.PATIENCE), 0)
-        route = {"input": self.server.input(source) | {"middlewares": [step]}, "output": self.server.output(target, **options)}
-        self.write("r.json", json.dumps({"r": route}))
+        route = {"input": self.server.input(source) | {"steps": [step]}, "output": self.server.output(target, **options)}
+        self.write("r.json", json.dumps({"routes": {"r": route}}))
         running = self.start("run", "r.json", "--drain")
         self.assertEqual(running.end(), 0, running.text)
         self.ledger = running.ledgers()["r"]
@@ -58,7 +58,7 @@ class Kafka(bridge.Case):
         self.assertEqual(self.transfer([b"1234"], {"metadata": {"set": {"key": "${message:payload}"}}}), [(b"1234", b"1234")])
 
     def test_a_failed_key_expression_is_named(self):
-        got = self.transfer([b'{"a":"X"}', b"{}"], {"filter": "true"}, partition_key="${expr:lower(a)}")
+        got = self.transfer([b'{"a":"X"}', b"{}"], {"filter": "true"}, key="${expr:lower(a)}", on_missing_key="fail")
         self.assertEqual(got, [(b"x", b'{"a":"X"}')])
         self.assertIn("${expr:lower(a)} cannot be evaluated", self.bridge("dlq", "list", "--json").stdout)
 

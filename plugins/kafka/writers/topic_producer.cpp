@@ -18,7 +18,7 @@ bool waits_for_all(const config& settings) { return acks_of(settings) == "all" |
 
 topic_producer::topic_producer(const sdk::context& made, config& settings, open_sends& sends)
     : host_(made.host()), config_(settings), sends_(sends),
-      fixed_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics(made.route())[0]), distance_(made) {
+      fixed_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics()[0]), distance_(made) {
     if (config_.mirror) mirror_.emplace(made, config_);
 }
 
@@ -155,13 +155,12 @@ topic_producer::topic* topic_producer::templated_topic(sdk::message_view message
 topic_producer::topic topic_producer::open_topic(const std::string& name, sdk::message_view message) try {
     ++lookups_;
     const bool is_reply = broker::association::is_for_requester(message);
-    const bool creates = config_.create_topic && !is_reply;
+    const bool creates = config_.create && !is_reply;
     const int count = creates ? ensure_topic(name, layout_) : count_partitions(*client_, name, config_.connect_timeout_ms);
     if (count == 0 && is_reply) topic_names_.reject("does not exist, and a reply creates no topic");
     if (count == 0 && broker::association::is_request(message))
-        throw sdk::rejected(broker::association::no_target, "the topic ", broker::quoted(name),
-                            " does not exist, and create_topic is false");
-    if (count == 0) topic_names_.reject("does not exist, and create_topic is false");
+        throw sdk::rejected(broker::association::no_target, "the topic ", broker::quoted(name), " does not exist, and create is false");
+    if (count == 0) topic_names_.reject("does not exist, and create is false");
     return {topic_handle(rd_kafka_topic_new(client_->get(), name.c_str(), nullptr)), count};
 } catch (const invalid_layout&) {
     throw;  // no message is at fault

@@ -1,4 +1,4 @@
-"""The schema_registry middleware with Confluent's serializers and Kafka client at the other end."""
+"""The step schema_registry with Confluent's serializers and Kafka client at the other end."""
 
 # ruff: noqa: E402
 import base64
@@ -87,9 +87,11 @@ class Serializers(ConfluentCase):
         theirs = [self.serialize("bytes", value) for value in values]
         lines = self.decode(theirs)
         self.assertEqual([base64.b64decode(json.loads(line)) for line in lines], values)
-        self.assertEqual(self.decode(theirs[1:], avro_bytes_length=False), lines[1:])
-        self.assertEqual(self.encode(lines, topic=self.name, avro_bytes_length=False), theirs)
-        self.assertEqual(self.decode(self.encode(lines, topic=self.name)), lines)
+        self.assertEqual(self.decode(theirs[1:]), lines[1:])
+        self.assertEqual(self.encode(lines, topic=self.name), theirs)
+        unset = {"avro_bytes_length": None}
+        self.assertEqual(self.decode(theirs, **unset), lines)
+        self.assertEqual(self.decode(self.encode(lines, topic=self.name, **unset), **unset), lines)
         self.assertIn("set avro_bytes_length", self.last.text)
 
     def test_keys_are_converted_also_of_tombstones(self):
@@ -102,8 +104,8 @@ class Serializers(ConfluentCase):
             producer.produce(self.name, self.serialize(SIMPLE, content), self.serialize(record("Key", id="long"), key, "key"), partition=0)
         producer.produce(self.name, None, b"plain", partition=0)
         self.assertEqual(producer.flush(120), 0)
-        self.drain(self.kafka.input(self.name, group_id=self.name + "-raw"), file("raw", format="normal"))
-        self.last = self.drain(file("raw", format="normal") | self.middleware(parts="key"), file("out", format="normal"))
+        self.drain(self.kafka.input(self.name, group=self.name + "-raw"), file("raw", format="envelope"))
+        self.last = self.drain(file("raw", format="envelope") | self.middleware(parts="key"), file("out", format="envelope"))
         self.assertEqual([json.loads(line)["metadata"]["key"] for line in self.lines()], ['{"id":1000}', '{"id":1}', "", '{"id":1000}'])
         self.assert_errors("key: the record does not begin with a zero byte")
         target = self.kafka.output(self.name + "-copy", partitions=1) | self.middleware(parts="both", topic=self.name)
@@ -125,7 +127,7 @@ class Serializers(ConfluentCase):
 
     def test_without_auto_register_a_derived_schema_is_awaited(self):
         source = self.append(['{"n":1}', '{"payload": "x", "schema": {"type":"string"}}'])
-        running = self.host(r=route(source, file("encoded", format="normal") | self.middleware(topic=self.name, connect_schema=True)))
+        running = self.host(r=route(source, file("encoded", format="envelope") | self.middleware(topic=self.name, connect_schema=True)))
         self.assertTrue(running.wait_for("does not have this schema"))
         self.server.register(self.name + "-value", '"string"')
         self.until(self.encoded)
@@ -139,7 +141,7 @@ class Capture(ConfluentCase):
     def test_a_captured_table_is_read_by_confluent_and_applied_to_a_copy(self):
         database = self.enterContext(databases.Postgres())
         database.sql("create table t (id int primary key, price numeric(10,2), day date)", "insert into t values (1, -12.34, '2024-01-02')")
-        options = {"url": database.url(), "consume": "capture_all", "format": "debezium", "topic_prefix": "shop", "connect_schema": True}
+        options = {"url": database.url(), "format": "debezium", "topic_prefix": "shop", "connect_schema": True}
         source = {"postgres_cdc": options | {"slot_name": "s", "publication": "p", "create_publication": True}}
         topic = "${metadata:cdc.topic}"
         target = self.kafka.output(topic, partitions=1) | self.middleware(topic=topic, parts="both", **DERIVED)

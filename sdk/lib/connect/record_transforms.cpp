@@ -40,7 +40,7 @@ step insert_header(settings& properties, record_part) {
     const std::string name = properties.required("header");
     const std::string literal = properties.required("value.literal");
     if (!is_written_unchanged(literal))
-        throw setting_error("value.literal", "is a value that Connect may reformat; set the header with the metadata middleware");
+        throw setting_error("value.literal", "is a value that Connect may reformat; set the header with the step metadata");
     return {[name, literal](record& item) {
         item.headers.push_back({name, literal});
         return true;

@@ -57,7 +57,7 @@ step make_transform(settings& properties) {
         result.uses |= suffix == "$Key" ? access::key : access::value;
         return result;
     }
-    throw setting_error("type", sdk::join("names ", type, ", which is not supported; rewrite it with the transform or filter middleware"));
+    throw setting_error("type", sdk::join("names ", type, ", which is not supported; rewrite it with the step transform or filter"));
 }
 
 step make_predicate(settings& properties) {

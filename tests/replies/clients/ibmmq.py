@@ -18,7 +18,7 @@ start_server = servers.QueueManager
 
 
 def connection(server):
-    return {"url": server.url(), "queue_manager": "QM1", "channel": "APP.SVRCONN", "wait_timeout_ms": 100}
+    return {"url": server.url(), "queue_manager": "QM1", "channel": "APP.SVRCONN", "wait_timeout": "100ms"}
 
 
 def declare(server, name):

@@ -26,7 +26,6 @@ Prints the routes for a QMB configuration file: its associations, and the replie
   --ccsid NUMBER            the code page of the MessageQ programs; the default is 1208, UTF-8
   --binary                  treat messages as bytes, such as FML buffers, instead of text
   --control-queue NAME      accept control messages on this MessageQ queue; a dynamic association implies QMB_CONTROL
-  --edition 1|2             the edition of the route file; the default is 2
 )";
 
 constexpr int exit_failure = 1, exit_bad_input = 2;
@@ -63,7 +62,6 @@ std::optional<import_settings> parse_options(int count, char** arguments) {
                                 {"control-queue", required_argument, nullptr, 'q'},
                                 {"header", required_argument, nullptr, 'H'},
                                 {"require-rsq", no_argument, nullptr, 'R'},
-                                {"edition", required_argument, nullptr, 'e'},
                                 {"help", no_argument, nullptr, 'h'},
                                 {}};
     import_settings out;
@@ -79,7 +77,6 @@ std::optional<import_settings> parse_options(int count, char** arguments) {
             case 'q': out.control_queue = optarg; break;
             case 'H': out.numbers = numbers_in(c_header(optarg, read_file(optarg))); break;
             case 'R': out.requires_remote_queues = true; break;
-            case 'e': out.edition = number_of("--edition", optarg, 2); break;
             case 'h': return {};
             default: throw sdk::bad_config(sdk::broker::quoted(arguments[optind - 1]), " is not an option, or lacks its value; see --help");
         }

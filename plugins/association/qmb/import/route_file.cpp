@@ -37,7 +37,6 @@ public:
         line(0, "# The anchors in the first route hold the connection to IBM MQ and the MessageQ options of all routes.");
         if (with.numbers.front().is_placeholder)
             line(0, "# The values under `numbers` are placeholders. Before the first run, import again with --header qmbuser.h.");
-        if (with.edition == 2) line(0, "edition: 2");
         line(0, "routes:");
     }
 
@@ -50,10 +49,10 @@ public:
         entries own;
         if (one.is_dynamic) own.push_back("dynamic_name: " + literal(one.local));
         if (one.is_dynamic && !one.remote.empty()) own.push_back("initial_target: " + literal(one.remote));
-        begin_steps();
+        line(6, "steps:");
         if (!begin_shared(8, "- association", join("from_", system_name(from_messageq)), own)) return;
         add_mapping(14, from_messageq);
-        if (!from_messageq) add_purge_interval(14);
+        if (!from_messageq) line(14, "purge_interval: ", with_.purge_interval_s, 's');
         line(14, "return_to:");
         add_requester_output(16, from_messageq);
         if (!from_messageq) add_target(18, false);
@@ -65,7 +64,7 @@ public:
         line(4, "output:");
         add_requester_output(6, to_messageq);
         if (!to_messageq) add_put_options(8);
-        begin_steps();
+        line(6, "steps:");
         line(8, "- association_reply:");
         add_mapping(12, to_messageq);
     }
@@ -95,16 +94,6 @@ private:
         std::string unique = name;
         for (int number = 2; !route_names_.insert(unique).second; ++number) unique = join(name, '_', number);
         line(2, unique, ':');
-    }
-
-    // Each list has one step, so its order does not matter.
-    void begin_steps() { line(6, with_.edition == 1 ? "middlewares:" : "steps:"); }
-
-    void add_purge_interval(std::size_t indent) {
-        if (with_.edition == 1)
-            line(indent, "purge_interval_ms: ", std::uint64_t{with_.purge_interval_s} * 1000);
-        else
-            line(indent, "purge_interval: ", with_.purge_interval_s, 's');
     }
 
     // Writes a map with its own entries and those of the anchor. True: the anchor is new, and the caller writes its entries next.
@@ -173,7 +162,6 @@ private:
 
     // With `target` alone, a reply without a format would become text if its request was.
     void add_target(std::size_t indent, bool has_format) {
-        if (with_.edition == 1) return;
         line(indent, "target: mq");
         if (!has_format) line(indent, "reply_format: none");
     }

@@ -13,7 +13,6 @@ struct import_settings {
     std::string reply_name = "REPLYQ", store = "sqlite://qmb-index.db?table=qmb&durable=true", priorities = "0-99";
     std::optional<std::string> control_queue;
     std::uint32_t purge_interval_s = 600, ccsid = 1208;
-    std::uint32_t edition = 2;
     bool is_binary = false;
     bool requires_remote_queues = false;
     std::vector<number_setting> numbers = placeholder_numbers();

@@ -1,32 +1,30 @@
-"""The common names of amqp, and its defaults in edition 2."""
+"""The options of amqp and their defaults."""
 
 import bridge
-import edition_routes
+import option_routes
 import pika
 import servers
 
 SERVER = {"url": "amqp://localhost"}
 
 
-class Surface(edition_routes.Case):
+class Surface(option_routes.Case):
     def test_names_and_defaults(self):
         cases = [
-            ("input", {"queue": "q"}, {"no_declare_queue": True, "plain_headers": True}),
-            ("input", {"queue": "q", "create": True, "max_in_flight": 5}, {"no_declare_queue": False, "prefetch_count": 5}),
-            ("input", {"queue": "q", "exchange": "e", "bindings": ["#"]}, {"no_declare_queue": False}),
-            ("input", {"exchange": "e", "resume": False}, {"subscribe_mode": True}),
+            ("input", {"queue": "q"}, {"create": False, "plain_headers": True}),
+            ("input", {"queue": "q", "create": True, "max_in_flight": 5}, {"create": True, "max_in_flight": 5}),
+            ("input", {"queue": "q", "exchange": "e", "bindings": ["#"]}, {"create": True}),
+            ("input", {"exchange": "e", "resume": False}, {"resume": False, "create": True}),
+            ("input", {"exchange": "e", "resume": False, "subscribe_mode": True}, "remove one of them"),
             ("input", {}, "name the queue"),
-            ("output", {"queue": "q", "persistent": False}, {"no_declare_queue": False, "no_persistence": True}),
+            ("output", {"queue": "q", "persistent": False}, {"create": True, "persistent": False}),
             ("output", {"exchange": "e", "routing_key": "k"}, {"queue": None}),
             ("output", {"queue": "q", "url": "amqp://localhost?auth_mechanism=plain", "sasl_mechanism": "external"}, "remove one of them"),
         ]
         self.assert_cases("amqp", SERVER, cases)
 
-    def test_an_upgrade_keeps_the_options(self):
-        self.assert_upgrades("amqp", SERVER, [("input", {}), ("input", {"subscribe_mode": True}), ("output", {"no_declare_queue": True})])
 
-
-class Queues(edition_routes.Case):
+class Queues(option_routes.Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Rabbit.shared())
@@ -46,8 +44,13 @@ class Queues(edition_routes.Case):
     def test_a_missing_queue_is_reported(self):
         self.assertTrue(self.run_file(self.write_route(self.endpoint())).wait_for("no queue.*set create: true"))
 
-    def test_a_stream_resumes_after_an_upgrade_and_logs_where_it_starts(self):
-        first, last = self.assert_resumes_after_upgrade(self.endpoint(queue_type="stream", start="earliest"), self.publish)
+    def test_a_stream_resumes_and_logs_where_it_starts(self):
+        path = self.write_route(self.endpoint(queue_type="stream", start="earliest", create=True))
+        first = self.drain_file(path).text
+        for body in ("before", "after"):
+            self.publish(body)
+            last = self.drain_file(path).text
+        self.assertEqual(self.lines(), ["before", "after"])
         self.assertIn("has no saved position, so the input starts at earliest", first)
         self.assertIn("resumes at its saved position, offset 1, which overrides start", last)
 

@@ -1,11 +1,11 @@
-"""The common names of kafka, its defaults in edition 2, and its record keys."""
+"""The options of kafka, their defaults, and its record keys."""
 
 import contextlib
 
 import bridge
 import confluent_kafka
-import edition_routes
-import editions
+import option_routes
+import resolving
 import servers
 from confluent_kafka import admin
 
@@ -14,20 +14,23 @@ TOPIC = SERVER | {"topic": "t"}
 LOGIN = {"username": "ada", "password": "sesame"}
 
 
-class Surface(edition_routes.Case):
+class Surface(option_routes.Case):
     def test_names_and_defaults(self):
         cases = [
-            ("input", {}, {"group_id": self.name, "plain_headers": True}),
-            ("input", {"url": ["localhost:1", "localhost:2"], "group": "g"}, {"url": "localhost:1,localhost:2", "group_id": "g"}),
-            ("input", {"resume": False}, {"group_id": None, "start": "earliest"}),
+            ("input", {}, {"group": self.name, "plain_headers": True}),
+            ("input", {"url": ["localhost:1", "localhost:2"], "group": "g"}, {"url": "localhost:1,localhost:2", "group": "g"}),
+            ("input", {"group_id": "g"}, {"group": "g"}),
+            ("input", {"resume": True, "group": None}, "needs a group"),
+            ("input", {"resume": False}, {"group": None}),
             ("input", {"resume": False, "group": "g"}, "remove one of them"),
-            ("input", LOGIN | {"sasl_mechanism": "SCRAM-SHA-512"}, {"sasl_mechanism": "scram-sha-512"}),
+            ("input", LOGIN | {"sasl_mechanism": "SCRAM-SHA-512"}, {"sasl_mechanism": "SCRAM-SHA-512"}),
+            ("input", LOGIN | {"sasl_mechanism": "scram"}, "must be plain, scram-sha-256 or scram-sha-512"),
             ("input", {"sasl_mechanism": "plain"}, "needs username and password"),
             ("output", {}, {"partitioner": "murmur2", "on_missing_key": "no_key", "plain_headers": True}),
-            ("output", {"partition": 0}, {"partitioner": "crc32"}),
-            ("output", {"key": "user.id"}, {"partition_key": "${payload:user.id}"}),
-            ("output", {"key": "u-${metadata:user}"}, {"partition_key": "u-${metadata:user}"}),
+            ("output", {"key": "user.id"}, {"key": "${payload:user.id}"}),
+            ("output", {"key": "u-${metadata:user}"}, {"key": "u-${metadata:user}"}),
             ("output", {"partition_key": "id"}, "key_metadata"),
+            ("output", {"key": "id", "key_metadata": "id"}, "remove one of them"),
             ("output", {"key": "{{ id }}"}, "another tool"),
             ("output", {"compression": "zstd", "producer_options": {"compression.type": "lz4"}}, "remove one of them"),
         ]
@@ -37,14 +40,10 @@ class Surface(edition_routes.Case):
 
     def test_a_dead_letter_keeps_all_metadata_and_needs_no_key(self):
         path = self.write_route(self.source_of(), require=["ordered"], dead_letters={"endpoint": {"kafka": TOPIC}})
-        self.assertIn("'plain_headers': False", str(editions.resolved(self, path)))
-
-    def test_an_upgrade_keeps_the_options(self):
-        keys = [("output", {"partition_key": key}) for key in ("id", "${payload:id}", "{{ id }}")]
-        self.assert_upgrades("kafka", SERVER, [("input", {}), ("input", {"topic": ["a", "b"], "group_id": "g"}), *keys])
+        self.assertIn("'plain_headers': False", str(resolving.resolved(self, path)))
 
 
-class Records(edition_routes.Case):
+class Records(option_routes.Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.Kafka.shared())
@@ -68,15 +67,16 @@ class Records(edition_routes.Case):
             consumer.assign([confluent_kafka.TopicPartition(self.name, 0, 0)])
             return consumer.consume(count, bridge.PATIENCE)
 
-    def test_a_missing_topic_is_reported_with_the_names_of_edition_2(self):
+    def test_a_missing_topic_is_reported(self):
         target = self.endpoint(topic="${payload:topic}", create=False)
         running = self.run_file(self.write_route(self.source_of('{"topic":"create_topic"}'), target))
         self.assertTrue(running.wait_for('"create_topic" does not exist, and create is false'), running.text)
 
     def test_a_key_that_names_no_metadata_is_reported_and_counted(self):
         source = self.source_of('{"id":1}', '{"id":1}')
-        running = self.drain_file(self.write_route(source, self.endpoint(partition_key="id"), edition=1, require=["ordered"]))
-        self.assertEqual(running.text.count("write ${payload:id}"), 1, running.text)
+        target = self.endpoint(key_metadata="id", on_missing_key="message_id")
+        running = self.drain_file(self.write_route(source, target, require=["ordered"]))
+        self.assertEqual(running.text.count("write key: id"), 1, running.text)
         self.assertEqual(running.ledgers()[self.name]["counts"]["keys_missing"], 2)
         self.assertEqual([len(record.key()) for record in self.records(2)], [16, 16])
 
@@ -92,8 +92,13 @@ class Records(edition_routes.Case):
         self.assertEqual(len(self.dead_letters(running)), 1)
         self.assertEqual(self.records(1)[0].key(), b"1")
 
-    def test_a_group_resumes_after_an_upgrade_and_logs_where_it_starts(self):
-        first, last = self.assert_resumes_after_upgrade(self.endpoint(group_id=f"{self.name}-g", start="earliest"), self.produce)
+    def test_a_group_resumes_and_logs_where_it_starts(self):
+        path = self.write_route(self.endpoint(start="earliest"))
+        first = self.drain_file(path).text
+        for value in ("before", "after"):
+            self.produce(value)
+            last = self.drain_file(path).text
+        self.assertEqual(self.lines(), ["before", "after"])
         self.assertIn("has no saved position, so the input starts at earliest", first)
         self.assertIn("resumes at its saved position, which overrides start", last)
 
