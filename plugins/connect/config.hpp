@@ -1,4 +1,4 @@
-// The options of the connect middleware.
+// The options of the step connect.
 #pragma once
 
 #include "chain.hpp"

@@ -4,7 +4,7 @@ add_library(connect_import_base STATIC connector.cpp node.cpp properties.cpp pro
     reading/definition.cpp reading/document.cpp reading/java_properties.cpp reading/json.cpp reading/mirror_flows.cpp reading/yaml.cpp)
 target_link_libraries(connect_import_base PUBLIC mqb::sdk Boost::json PRIVATE mqb::yaml)
 
-add_library(connect_import STATIC edition.cpp import.cpp translators.cpp classes/defined.cpp
+add_library(connect_import STATIC import.cpp translators.cpp classes/defined.cpp
     connectors/elasticsearch.cpp connectors/mongodb.cpp connectors/s3.cpp
     connectors/debezium.cpp connectors/jdbc_sink.cpp connectors/jdbc_source.cpp connectors/sql_url.cpp
     connectors/file.cpp connectors/ibm_mq.cpp connectors/mirror_maker.cpp

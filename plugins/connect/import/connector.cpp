@@ -30,6 +30,20 @@ std::string variable_name(std::string_view text) {
     return name;
 }
 
+void override_default(node& endpoint, std::string_view option, node value, const std::string& effect) {
+    if (endpoint.find(option) != nullptr) return;
+    endpoint[option] = std::move(value);
+    endpoint[option].comment("Without this, " + effect + ".");
+}
+
+// A variable can hold any extension.
+void keep_uncompressed(node& endpoint, const std::string& name) {
+    const std::string dotted = "." + name;
+    for (const std::string_view part : {".gz", ".zst", ".lz4", "${"})
+        if (dotted.find(part) != std::string::npos)
+            override_default(endpoint, "compression", "none", "the extension selects a compression");
+}
+
 route& connector::add_route(std::string_view suffix) {
     route& added = routes.emplace_back();
     added.name = suffix.empty() ? name : name + "-" + std::string(suffix);

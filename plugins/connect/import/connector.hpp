@@ -29,7 +29,7 @@ enum class record_form {
 
 struct route {
     std::string name;
-    /// The endpoint under its type, and `middlewares`.
+    /// The endpoint under its type, and `steps`.
     node input;
     node output;
     /// The route's other keys.
@@ -50,8 +50,6 @@ struct connector {
     /// As written, with or without its package.
     std::string class_name;
     bool is_sink = false;
-    /// Of the route file.
-    int edition = 2;
     /// Whether the import has a mirror whose source is this mirror's target.
     bool has_onward_mirror = false;
     bool has_translated_records = false;
@@ -73,6 +71,11 @@ struct connector {
     /// Replaces the password and the secret parameters in a URL, which came from this property, with variables.
     std::string url_without_secrets(std::string_view key, std::string_view url);
 };
+
+/// Sets an option whose default would make the route differ from its connector. `effect` completes the comment "Without this, …".
+void override_default(node& endpoint, std::string_view option, node value, const std::string& effect);
+/// Turns compression off, unless it is set, if the file name or extension would select one.
+void keep_uncompressed(node& endpoint, const std::string& name);
 
 /// The text in capitals, with `_` for everything but letters and digits.
 std::string variable_name(std::string_view text);

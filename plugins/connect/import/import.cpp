@@ -5,7 +5,6 @@
 #include <set>
 
 #include "classes/defined.hpp"
-#include "edition.hpp"
 #include "kafka/endpoints.hpp"
 #include "providers.hpp"
 #include "translators.hpp"
@@ -154,7 +153,7 @@ node route_node(const route& source, bool is_paused) {
 
 class importer {
 public:
-    importer(std::optional<definition> worker, int edition) : worker_(std::move(worker)), edition_(edition) {
+    explicit importer(std::optional<definition> worker) : worker_(std::move(worker)) {
         if (worker_) report("worker", worker_->notes, ignored_worker_keys(*worker_));
     }
 
@@ -163,7 +162,6 @@ public:
         if (!input.is_dedicated) inherit_worker(worker_ ? &*worker_ : nullptr, fallback, input);
         for (auto& [key, entry] : input.entries) entry.value = providers_.replace(entry.value);
         connector subject;
-        subject.edition = edition_;
         subject.has_onward_mirror = is_target_mirrored(input, mirror_sources);
         subject.config = properties(input.file, std::move(input.entries));
         subject.notes = input.notes;
@@ -179,8 +177,7 @@ public:
     }
 
     import_result finish() {
-        const std::string edition_line = edition_ == 2 ? "edition: 2\n" : "";
-        const auto body = edition_line + node::map({{"routes", routes_}}).yaml();
+        const auto body = node::map({{"routes", routes_}}).yaml();
         variables_.insert(providers_.variables().begin(), providers_.variables().end());
         std::string list;
         for (const auto& [name, meaning] : variables_)
@@ -196,7 +193,6 @@ private:
             if (routes_.find(source.name) != nullptr) is_unique = false;
             node& target = routes_[source.name];
             target = route_node(source, is_paused);
-            if (edition_ == 2) rewrite_in_edition_2(target);
             if (&source != &subject.routes.front()) continue;
             for (const auto& sentence : subject.notes) add_wrapped_comment(target, sentence);
         }
@@ -222,7 +218,6 @@ private:
     }
 
     std::optional<definition> worker_;
-    int edition_;
     provider_variables providers_;
     std::map<std::string, std::string> variables_;
     std::set<std::string> variable_prefixes_;
@@ -232,8 +227,8 @@ private:
 
 }  // namespace
 
-import_result import_connectors(definitions inputs, int edition) {
-    importer session(extract_worker(inputs), edition);
+import_result import_connectors(definitions inputs) {
+    importer session(extract_worker(inputs));
     fold_mirror_connectors(inputs);
     const auto mirror_sources = mirrored_clusters(inputs);
     for (auto& input : inputs) session.add(std::move(input), mirror_sources);

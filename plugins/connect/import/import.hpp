@@ -14,6 +14,6 @@ struct import_result {
 };
 
 /// Throws `bad_file` unless there is at least one connector and at most one worker.
-import_result import_connectors(definitions inputs, int edition);
+import_result import_connectors(definitions inputs);
 
 }  // namespace mqb::connect_import

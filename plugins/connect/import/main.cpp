@@ -10,13 +10,12 @@
 namespace mqb::connect_import {
 namespace {
 
-constexpr const char* usage = R"(usage: mqbridge-connect-import FILE... [--worker FILE] [--edition 1|2] [--partial] > routes.yaml
+constexpr const char* usage = R"(usage: mqbridge-connect-import FILE... [--worker FILE] [--partial] > routes.yaml
 
 Prints the routes that replace Kafka Connect connectors or MirrorMaker 2. It connects to nothing.
 
   FILE           connector JSON, a properties file, or Strimzi resources; - is standard input
   --worker FILE  the worker's properties or KafkaConnect resource, for its converters, servers and login
-  --edition 1|2  the edition of the route file; the default is 2
   --partial      print the routes despite errors; they fail `mqbridge check` until you complete them
 
 Assumptions and ignored properties are listed on standard error. If a property that changes the data
@@ -42,14 +41,8 @@ definitions read_worker(const std::string& path) {
     return workers;
 }
 
-int edition_of(std::string_view text) {
-    if (text != "1" && text != "2") throw std::runtime_error("--edition must be 1 or 2");
-    return text == "1" ? 1 : 2;
-}
-
 struct import_request {
     definitions inputs;
-    int edition = 2;
     bool is_partial = false;
 };
 
@@ -64,11 +57,6 @@ import_request read_arguments(const std::vector<std::string>& arguments) {
             found = read_worker(argument->substr(argument->find('=') + 1));
         } else if (*argument == "--partial") {
             request.is_partial = true;
-        } else if (*argument == "--edition") {
-            if (++argument == arguments.end()) throw std::runtime_error("--edition must be 1 or 2");
-            request.edition = edition_of(*argument);
-        } else if (argument->starts_with("--edition=")) {
-            request.edition = edition_of(argument->substr(argument->find('=') + 1));
         } else if (argument->starts_with('-') && *argument != "-") {
             throw std::runtime_error("unknown option " + *argument + "; see --help");
         } else {
@@ -92,7 +80,7 @@ int run(const std::vector<std::string>& arguments) {
         return 0;
     }
     auto request = read_arguments(arguments);
-    const auto result = import_connectors(std::move(request.inputs), request.edition);
+    const auto result = import_connectors(std::move(request.inputs));
     for (const auto& notice : result.notices) print_diagnostic("note", notice);
     for (const auto& refusal : result.refusals) print_diagnostic("error", refusal);
     const bool is_complete = result.refusals.empty();

@@ -82,8 +82,6 @@ void node::erase(std::string_view key) {
     children_.remove_if([&](const node& child) { return child.key_ == key; });
 }
 
-void node::rename(std::string_view key, std::string_view new_key) { (*this)[key].key_ = new_key; }
-
 node& node::append(const node& item) {
     kind_ = kind::list;
     return children_.emplace_back(item);

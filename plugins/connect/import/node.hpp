@@ -29,15 +29,14 @@ public:
 
     static node map(std::initializer_list<std::pair<std::string, node>> entries);
     static node list();
-    /// A scalar such as `1.5` or `null`.
+    static node null() { return unquoted("null"); }
+    /// A scalar such as `1.5` or `5s`.
     static node unquoted(std::string text);
 
     /// The entry of a map, which is added if it is missing.
     node& operator[](std::string_view key);
     [[nodiscard]] const node* find(std::string_view key) const;
     void erase(std::string_view key);
-    /// The entry keeps its position and its comments.
-    void rename(std::string_view key, std::string_view new_key);
     /// Both turn an empty map into a list, and return the new item.
     node& append(const node& item);
     node& prepend(const node& item);

@@ -63,9 +63,9 @@ class Routes(Broker):
             self.replace({"connector.class": "FileStreamSource", "file": "in", "topic": f"{self.name}.a"})
         self.assertEqual([value for _, value, _ in self.records("a")], ["", "", "", "a", "", "b"])
 
-    def test_empty_lines_are_kept_only_as_raw_without_delete(self):
-        for options, text in (("format=csv", "needs `format: raw`"), ("format=raw&delete=true", "cannot be combined with `delete`")):
-            done = self.bridge("copy", f"file://{self.write('in', '')}?keep_empty_lines=true&{options}", "null:", "--drain")
+    def test_empty_lines_are_kept_only_as_lines_without_delete(self):
+        for options, text in (("format=csv", "needs `format: lines`"), ("format=lines&delete=true", "cannot be combined with `delete`")):
+            done = self.bridge("transfer", f"file://{self.write('in', '')}?keep_empty_lines=true&{options}", "null:", "--drain")
             self.assertEqual(done.returncode, 2)
             self.assertIn(text, done.stderr)
 
@@ -119,7 +119,7 @@ class Routes(Broker):
         self.assertLessEqual(position.offset, len(written))
         self.assertRegex(running.text, "offset 4321: .*`on_error: dead_letter`; moving the offset can skip")
         routes[self.name]["on_error"] = "dead_letter"
-        self.write("routes.yaml", json.dumps({"edition": 2, "routes": routes}))
+        self.write("routes.yaml", json.dumps({"routes": routes}))
         self.drain_routes()
         self.assertEqual(output.read_text().split(), written + numbers[max(position.offset, 0) :])
 

@@ -76,15 +76,9 @@ class Files(Case):
             with self.subTest(message):
                 (error,) = self.refused(text, name=name).splitlines()
                 self.assertIn(message, error)
-        for arguments in ([], ["missing"], ["."], ["--worker"], ["--other"], ["--edition"], ["--edition", "1"]):
+        for arguments in ([], ["missing"], ["."], ["--worker"], ["--other"]):
             self.assertEqual(self.run_import(*arguments).returncode, 2)
 
-    def test_an_unknown_edition_is_refused(self):
-        done = self.run_import("-", "--edition=3", stdin=json.dumps(SINK))
-        self.assertEqual((done.returncode, done.stdout, done.stderr), (2, "", "error: --edition must be 1 or 2\n"))
-
-
-class Refusals(Case):
     def test_all_are_named_and_no_route_is_printed(self):
         errors = self.refused(
             [SOURCE, SINK | {"consumer.override.odd": "sesame", "errors.tolerance": "some"}, {"name": "x", "connector.class": "a.B"}]

@@ -78,8 +78,8 @@ class Case(web.Case):
             messages.append({"message_id": n + 1, "payload": list((record["value"] or "").encode()), "metadata": metadata})
         self.write("in", "".join(json.dumps(message) + "\n" for message in messages))
         self.write("out", "")
-        route = {"input": file("in", format="normal"), "steps": [*steps, {"metadata": {"set": {"topic": topic}}}]}
-        route["output"] = file("out", format="normal")
+        route = {"input": file("in", format="envelope"), "steps": [*steps, {"metadata": {"set": {"topic": topic}}}]}
+        route["output"] = file("out", format="envelope")
         running = self.host("--drain", r=json.loads(json.dumps(route).replace("$$", "$")))
         running.end()
         self.log = running.text
@@ -161,7 +161,7 @@ class Recorded(Case):
         for form, payload, wanted in (("connect_json", typed, {"mqb.types": '{"n":"string"}'}), ("json", {"n": 1}, {})):
             self.write("in", json.dumps({"message_id": 1, "payload": payload, "metadata": metadata}) + "\n")
             steps = [{"connect": {"value": form, "value_to": "json", "transforms": [step("Cast$Value", spec="n:string")]}}]
-            [message] = self.received(file("in", format="json") | {"steps": steps}, "json")
+            [message] = self.received(file("in", format="envelope_json") | {"steps": steps}, "envelope_json")
             self.assertEqual({name: text for name, text in message["metadata"].items() if name in metadata}, wanted)
 
     def test_a_failure_names_its_transform_and_a_narrow_cast_warns(self):

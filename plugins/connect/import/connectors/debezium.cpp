@@ -78,6 +78,13 @@ bool takes_snapshot(properties& config) {
     return is_any(mode, {"initial", "when_needed", "exported"});
 }
 
+// Debezium does not read a table again after ALTER TABLE.
+void add_start(node& endpoint, bool has_snapshot) {
+    if (!has_snapshot) return override_default(endpoint, "start", "latest", "a new capture reads the existing rows");
+    endpoint["start"] = "earliest";
+    override_default(endpoint, "on_schema_change", "warn", "a table is sent again when ALTER TABLE rewrites its rows");
+}
+
 std::string take_topic_prefix(connector& source) {
     if (source.config.has("topic.prefix") || !source.config.has("database.server.name")) {
         source.config.ignore({"database.server.name"});
@@ -143,8 +150,9 @@ bool take_slot(connector& source, node& endpoint) {
     endpoint["slot_name"] = literal(is_pgoutput ? slot : slot + "_pgoutput");
     endpoint["publication"] = literal(publication);
     if (repeats_snapshot) endpoint["snapshot_at_start"] = true;
+    add_start(endpoint, is_pgoutput && has_snapshot);
     if (is_pgoutput) {
-        if (has_snapshot) endpoint["consume"] = "capture_all";
+        if (has_snapshot) override_default(endpoint, "initial_snapshot", "before_changes", "changes are sent during the snapshot");
         source.note("The route continues in the slot " + slot + " once the connector stops. Let the connector finish its snapshot first.");
         return true;
     }
@@ -164,8 +172,8 @@ void take_postgres_tables(properties& config, route& capture, node& endpoint, bo
     const bool lists_tables = may_create && !listed.empty() && join(listed, "").find('-') == std::string::npos;
     if (lists_tables || (may_create && mode == "all_tables")) endpoint["create_publication"] = true;
     if (lists_tables) {
-        endpoint["publication_tables"] = listed;
-        endpoint["publication_tables"].comment("A new publication needs each table to exist, with this spelling.");
+        endpoint["tables"] = listed;
+        endpoint["tables"].comment("A new publication needs each table to exist, with this spelling.");
         tables.included.clear();
     } else if (mode == "filtered") {
         endpoint["publication"].comment("Unlike publication.autocreate.mode=filtered, the route does not create or extend it.");
@@ -298,7 +306,7 @@ void translate_debezium_mysql(connector& source) {
     endpoint["url"] = "mysql://" + take_database_address(config, "3306") + "/information_schema" + query;
     take_sql_login(source, endpoint, "database.user", "database.password");
     take_mysql_tables(config, capture, endpoint);
-    if (takes_snapshot(config)) endpoint["consume"] = "capture_all";
+    add_start(endpoint, takes_snapshot(config));
     endpoint["start_gtids"] =
         source.variable("gtids", "`gtids` in GET /connectors/" + source.name + "/offsets, after the connector has stopped");
     source.note("The server needs GTIDs and binlog_row_metadata = FULL before the connector stops. For a new capture, remove start_gtids.");

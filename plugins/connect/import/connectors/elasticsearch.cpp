@@ -61,13 +61,14 @@ void add_document_identity(properties& config, node& output, const std::string& 
     if (generates_ids) {
         output["generate_ids"] = true;
     } else if (ignores_key) {
-        output["id_field"] = topic + "+${metadata:mqb.src.kafka_partition}+${metadata:mqb.src.kafka_offset}";
+        output["key"] = topic + "+${metadata:mqb.src.kafka_partition}+${metadata:mqb.src.kafka_offset}";
     } else {
-        output["id_field"] = "${metadata:key}";
+        output["key"] = "${metadata:key}";
         if (!merges) output["version_field"] = "${metadata:" + (version_header.empty() ? "mqb.src.kafka_offset" : version_header) + "}";
     }
     const auto nulls = config.take_choice("behavior.on.null.values", "fail", {"fail", "ignore", "delete"});
     if (nulls != "fail") output["on_delete"] = ignores_key || generates_ids ? "ignore" : nulls;
+    if (!generates_ids) override_default(output, "on_delete", node::null(), "a tombstone deletes");
 }
 
 void take_search_options(properties& config) {

@@ -109,7 +109,7 @@ void translate_mq_sink(connector& sink) {
     target.value = is_binary ? record_form::bytes : record_form::string;
     if (takes_json_builder(config, "mq.message.builder", "MessageBuilder")) target.value = record_form::json;
     const bool is_jms = config.take_bool("mq.message.body.jms", false);
-    if (is_jms) endpoint["target"] = "jms";
+    endpoint["target"] = is_jms ? "jms" : "mq";
     if (target.value != record_form::bytes) endpoint["format"] = "MQSTR";
     if (!config.take_bool("mq.persistent", true)) endpoint["persistent"] = false;
     if (!config.take("mq.reply.queue", "").empty()) endpoint["reply_queue"] = take_queue(config, "mq.reply.queue");

@@ -95,12 +95,21 @@ void take_table_name(properties& config, const jdbc_sink_rules& rules, const std
 void add_table_changes(connector& sink, const jdbc_sink_rules& rules, node& endpoint) {
     if (!rules.adds_columns) endpoint["on_unknown_field"] = "reject";
     if (!rules.creates_tables && !rules.adds_columns) return;
-    endpoint["auto_create_table"] = true;
+    endpoint["create"] = true;
     if (rules.creates_tables) endpoint["table_changes"].append("create");
     if (rules.adds_columns) endpoint["table_changes"].append("add_columns");
     if (!rules.quotes_names && endpoint["url"].text().starts_with("postgres")) endpoint["lowercase_columns"] = true;
     endpoint["on_rounding"] = "warn";
     sink.note("Columns that the route creates can have other types than the connector would choose.");
+}
+
+// The connector leaves these decisions to the database.
+void add_value_policies(node& endpoint) {
+    override_default(endpoint, "on_unknown_field", "warn", "a field that gets no column is an error");
+    override_default(endpoint, "on_rounding", node::null(), "a value that its column would round is an error");
+    override_default(endpoint, "date_order", node::null(), "a date that is not ISO 8601 is an error");
+    if (endpoint["table"].text().find("${") != std::string::npos)
+        override_default(endpoint, "schemas", node::null(), "a topic cannot choose the schema");
 }
 
 node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
@@ -122,6 +131,8 @@ node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
     translate_records(sink);
     if (!converter_has_schema(sink, "value")) config.refuse("value.converter", "a JDBC sink needs Avro, or JSON with schemas.enable=true");
     take_table_name(config, rules, writer.topic, endpoint);
+    add_value_policies(endpoint);
+    if (endpoint.find("key") != nullptr) override_default(endpoint, "on_delete", node::null(), "a tombstone deletes");
     config.ignore({"batch.size", "max.retries", "retry.backoff.ms"});
     return endpoint;
 }

@@ -7,6 +7,8 @@
 namespace mqb::connect_import {
 namespace {
 
+node milliseconds_node(std::int64_t count) { return node::unquoted(std::to_string(count) + "ms"); }
+
 std::vector<std::string> take_polled_tables(properties& config) {
     const bool has_query = !config.peek("query").empty();
     for (const std::string_view key : {"query", "query.suffix"})
@@ -37,11 +39,11 @@ void take_cursor(connector& source, node& polling, bool has_timestamp) {
     polling["cursor_column"] = literal(column);
     polling["checkpoint_store"] = "cursors.json";
     if (const auto delay = config.take_int("timestamp.delay.interval.ms", 0); delay > 0 && has_timestamp)
-        polling["cursor_delay_ms"] = delay;
+        polling["cursor_delay"] = milliseconds_node(delay);
     const auto url = config.peek("connection.url");
     if (url.starts_with("jdbc:mysql:") || url.starts_with("jdbc:mariadb:")) {
         source.note("The route reads new rows with brief shared locks, so that it does not skip those of an open transaction.");
-        if (has_timestamp && polling.find("cursor_delay_ms") == nullptr)
+        if (has_timestamp && polling.find("cursor_delay") == nullptr)
             config.refuse("timestamp.delay.interval.ms",
                           "MySQL stamps a row when its statement starts, so a slow statement's rows would be skipped; set it above the "
                           "duration of the longest write, such as 60000");
@@ -57,8 +59,8 @@ node take_polling(connector& source) {
     const auto mode = config.take_choice("mode", "", {"bulk", "incrementing", "timestamp", "timestamp+incrementing"});
     const auto interval = config.take_int("poll.interval.ms", 5000);
     if (interval < 1 || interval > INT32_MAX) config.refuse("poll.interval.ms", "must be from 1 to 2147483647");
-    if (mode == "bulk") return node::map({{"read_once", true}, {"reread_interval_ms", interval}});
-    node polling = node::map({{"polling_interval_ms", interval}});
+    if (mode == "bulk") return node::map({{"read_once", true}, {"reread_interval", milliseconds_node(interval)}});
+    node polling = node::map({{"poll_interval", milliseconds_node(interval)}});
     if (!mode.empty()) take_cursor(source, polling, mode != "incrementing");
     return polling;
 }
@@ -84,9 +86,10 @@ void translate_jdbc_source(connector& source) {
         if (table.find('.') == std::string::npos && !endpoint["url"].text().starts_with("sqlite"))
             endpoint["table"].comment("Write SCHEMA.NAME if it is outside the connection's default schema.");
         for (const node& option : polling.children()) endpoint[option.key()] = option;
-        if (polling.find("cursor_column") != nullptr) endpoint["cursor_id"] = literal(reader.name);
+        if (polling.find("cursor_column") != nullptr) endpoint["group"] = literal(reader.name);
         endpoint["connect_record"] = has_schema ? "with_schema" : "without_schema";
         if (mapping != "none") endpoint["numeric_mapping"] = mapping;
+        reader.output["kafka"]["on_missing_key"] = "no_key";  // as with the connector, the records spread over the partitions
     }
     if (tables.empty()) source.add_route().value = record_form::json_with_schema;  // so that the remaining properties are checked
     take_utc_zone(config, "db.timezone");

@@ -164,7 +164,7 @@ void translate_mirror_source(connector& flow) {
     if (input["url"].empty()) config.refuse("source.cluster.bootstrap.servers", "is required");
     if (output["url"].empty()) output["url"] = flow.variable("target_url", "the worker's bootstrap.servers");
     check_target_servers(flow, input["url"].text(), output["url"].text());
-    input["group_id"] = literal("mirror-" + flow.name);
+    input["group"] = literal("mirror-" + flow.name);
     if (!config.take_bool("enabled", true)) target.options["enabled"] = false;
 
     add_topic_names(flow, input, output);

@@ -43,7 +43,7 @@ std::optional<std::string> match_condition(std::string pipeline) {
 void add_event_selection(properties& config, node& input) {
     const bool copies_by_default = config.take_bool("copy.existing", false);
     const auto mode = config.take_choice("startup.mode", copies_by_default ? "copy_existing" : "latest", {"latest", "copy_existing"});
-    if (mode == "latest") input["consume"] = "capture_new";
+    if (mode == "latest") input["start"] = "latest";
     const auto condition = match_condition(config.take("pipeline", ""));
     if (!condition) config.refuse("pipeline", "only $match stages are supported, as JSON with quoted names");
     if (condition.value_or("").empty()) return;
@@ -132,7 +132,15 @@ void add_time_series(properties& config, node& output, bool has_events) {
         take_time_format(config);
     }
     config.accept({"timeseries.timefield.auto.convert.*"});  // only the conversion reads them, and ISO 8601 has no locale
-    if (const auto seconds = config.take_int("timeseries.expire.after.seconds", 0); seconds > 0) output["ttl_seconds"] = seconds;
+    if (const auto seconds = config.take_int("timeseries.expire.after.seconds", 0); seconds > 0)
+        output["ttl"] = node::unquoted(std::to_string(seconds) + "s");
+}
+
+// Kafka's retention counts from a record's timestamp, which the connectors leave to the producer.
+void drop_change_time(route& capture) {
+    node& step = capture.input["steps"].append(node());
+    step["metadata"]["remove"].append("timestamp");
+    step.comment("Without this, a record's timestamp is the time of its change.");
 }
 
 // The options that the routes of all collections share.
@@ -143,8 +151,8 @@ node debezium_mongo_input(connector& source) {
     if (const auto user = config.take("mongodb.user", ""); !user.empty()) input["username"] = literal(user);
     if (const auto password = source.secret("mongodb.password"); !password.empty()) input["password"] = password;
     if (config.take_bool("mongodb.ssl.enabled", false)) input["tls"]["required"] = true;
-    if (config.take_choice("snapshot.mode", "initial", {"initial", "no_data", "never"}) != "initial") input["consume"] = "capture_new";
-    input["cursor_id"] = source.name;
+    if (config.take_choice("snapshot.mode", "initial", {"initial", "no_data", "never"}) != "initial") input["start"] = "latest";
+    input["group"] = source.name;
     input["format"] = "debezium";
     input["topic_prefix"] = config.require("topic.prefix");
     if (source_needs_schemas(source)) input["connect_schema"] = true;
@@ -165,9 +173,10 @@ void translate_mongodb_source(connector& source) {
     if (config.peek("collection").empty()) config.refuse("collection", "a route captures one collection; import one connector for each");
     add_mongo_connection(source, input);
     input["collection"] = literal(config.take("collection", ""));
-    input["cursor_id"] = source.name;
+    input["group"] = source.name;
     add_event_selection(config, input);
     add_event_format(config, input);
+    drop_change_time(added);
     added.topic = event_topic(config);
     added.key = record_form::string;
     added.value = record_form::string;
@@ -209,6 +218,7 @@ void translate_debezium_mongodb(connector& source) {
         input["database"] = name.substr(0, dot);
         input["collection"] = name.substr(dot + 1);
         source.config.take_only("database.include.list", name.substr(0, dot), "list only the collections, in collection.include.list");
+        drop_change_time(added);
         added.topic = "${metadata:cdc.topic}";
         added.key = source_needs_schemas(source) ? record_form::json_with_schema : record_form::json;
         added.value = added.key;

@@ -136,6 +136,7 @@ void add_avro_format(connector& sink, node& output) {
     output["format"] = "avro";
     const auto codec = config.take_choice("avro.codec", "null", {"null", "deflate", "snappy"});
     if (codec != "null") output["compression"] = codec == "deflate" ? "gzip" : "snappy";
+    keep_uncompressed(output, output["url"].text());
     output["escape_partitions"] = false;
     config.take_only("connect.meta.data", "true");
     if (!config.has("enhanced.avro.schema.support"))
@@ -147,7 +148,7 @@ void add_avro_format(connector& sink, node& output) {
 }
 
 void add_line_format(properties& config, node& output, bool is_json) {
-    output["format"] = is_json ? "jsonl" : "raw";
+    output["format"] = is_json ? "jsonl" : "lines";
     auto extension = is_json ? ".json" : config.take("format.bytearray.extension", ".bin");
     if (extension.starts_with('.')) extension.erase(0, 1);
     if (config.take_choice("s3.compression.type", "none", {"none", "gzip"}) == "gzip") {
@@ -155,6 +156,7 @@ void add_line_format(properties& config, node& output, bool is_json) {
         extension += ".gz";
     }
     output["extension"] = literal(extension);
+    keep_uncompressed(output, output["extension"].text());
 }
 
 void add_bucket_access(connector& sink, node& output) {
@@ -212,6 +214,8 @@ void translate_s3_sink(connector& sink) {
         add_avro_format(sink, output);
     else
         add_line_format(config, output, added.value == record_form::json);
+    if (output["key_prefix"].text().find('=') != std::string::npos)
+        override_default(output, "escape_partitions", false, "the values in directory names are percent-encoded");
     output["rolling"]["every"] = rolling_period(config);
     add_bucket_access(sink, output);
     add_bucket_encryption(config, output);

@@ -39,7 +39,7 @@ node sink_input(connector& sink, const route& target) {
     node endpoint;
     endpoint["url"] = task_servers(sink, client);
     endpoint["topic"] = subscription(sink.config);
-    endpoint["group_id"] = literal(client.take("group.id", "connect-" + sink.name));
+    endpoint["group"] = literal(client.take("group.id", "connect-" + sink.name));
     const auto text = target.input.yaml() + target.output.yaml() + target.options.yaml();
     if (text.find("mqb.src.") != std::string::npos) endpoint["source_metadata"] = true;
     translate_security(client, endpoint);
@@ -49,14 +49,10 @@ node sink_input(connector& sink, const route& target) {
 
 constexpr std::string_view creation_defaults = "topic.creation.default.";
 
-// The properties that an output cannot apply. Edition 1 is the output of the first release, which had no topic settings.
+// The properties that an output cannot apply.
 std::vector<std::string> untranslated_topic_properties(const connector& source) {
     auto keys = source.config.keys("topic.creation.");
-    std::erase_if(keys, [&](const std::string& key) {
-        if (key == "topic.creation.enable") return true;
-        if (source.edition == 1) return is_any(key, {"topic.creation.default.partitions", "topic.creation.default.replication.factor"});
-        return key.starts_with(creation_defaults);
-    });
+    std::erase_if(keys, [](const std::string& key) { return key == "topic.creation.enable" || key.starts_with(creation_defaults); });
     return keys;
 }
 
@@ -80,9 +76,9 @@ void add_topic_creation(connector& source, node& endpoint) {
     const auto untranslated = untranslated_topic_properties(source);
     if (untranslated.empty()) {
         endpoint["partitions"] = std::max<std::int64_t>(partitions, 1);
-        if (source.edition != 1) add_topic_settings(config, endpoint);
+        add_topic_settings(config, endpoint);
     } else {
-        endpoint["create_topic"] = false;
+        endpoint["create"] = false;
         source.note("Create new topics yourself, because the route cannot apply " + join(untranslated, ", ") + ".");
     }
     config.ignore({"topic.creation.default.replication.factor"});

@@ -109,7 +109,7 @@ private:
         if (in_key || in_value) options["numeric_decimals"] = parts_name(in_key, in_value);
     }
 
-    // JsonConverter's default alone does not add the middleware, which would then run only to overwrite nulls.
+    // JsonConverter's default alone does not add the step, which would then run only to overwrite nulls.
     void add_null_handling(node& options, const route& target) {
         const bool edits_json_key = key_.kind == converter_kind::json && uses(transforms_, access::key);
         const bool edits_json_value = value_.kind == converter_kind::json && uses(transforms_, access::value);
@@ -138,6 +138,8 @@ private:
             if (options.empty()) return;
             if (!topic.empty()) options["topic"] = topic;
             if (parts != nullptr) options["parts"] = parts;
+            if (subject_.is_sink && options.find("connect_schema") == nullptr)
+                override_default(options, "int64_numbers", false, "Protobuf's 64-bit integers are numbers");
             endpoint["kafka"];  // printed above its steps
             endpoint["steps"].append(node::map({{"schema_registry", options}}));
         };

@@ -1,44 +1,14 @@
-"""Imports every connector class in both editions, and compares the effective options."""
+"""Imports every connector class and compares the routes with a reviewed file. MQB_RECORD=1 renews that file."""
 
 import json
+import os
 import pathlib
 import re
 
 import bridge
-import editions
 from connect_importing import BYTES, JSON, STRINGS, Case, properties
 
-# What edition 2 may change. Any other default needs a pin in import/edition.cpp.
-INTENDED = {
-    # Connect also adds no headers and no key.
-    ("kafka", "plain_headers", True),
-    ("ibmmq", "plain_headers", True),
-    ("kafka", "on_missing_key", "no_key"),
-    # These state what edition 1 does.
-    ("file", "compression", "none"),
-    ("s3", "compression", "none"),
-    ("ibmmq", "target", "mq"),
-    # Values stay the same on a server with the default settings.
-    ("sqlx", "portable_values", True),
-    ("postgres_cdc", "portable_values", True),
-    # Shared connections write the same rows.
-    ("sqlx", "pool_size", 10),
-    # Only the bound on duplicates grows, and Connect repeats everything since its last periodic commit.
-    ("kafka", "uncommitted_ceiling", 40000),
-    *(("route", "send_window_ceiling", 4 * window) for window in (8, 32, 128)),
-    # Edition 1 cannot create a topic with settings, and leaves that to the user.
-    ("kafka", "create_topic", True),
-    ("kafka", "partitions", 1),
-    ("kafka", "topic_settings", '{"cleanup.policy": "compact"}'),
-    # These routes send no replies.
-    ("ibmmq", "reply_format", "request"),
-    ("ibmmq", "reply_correlation", "correlation_id"),
-    # Only steps for other formats than Avro get this.
-    ("schema_registry", "avro_bytes_length", False),
-    # Every record that reaches an imported Avro output has a Connect schema.
-    ("s3", "infer_schema", True),
-}
-RELEASED_OUTPUT = pathlib.Path(__file__).with_name("imported-02685801.yaml")
+REVIEWED = pathlib.Path(__file__).with_name("imported.yaml")
 
 WORKER = {"bootstrap.servers": "127.0.0.1:9", "key.converter": JSON, "value.converter": JSON}
 TOPICS = {"topics": "t"}
@@ -144,16 +114,16 @@ def connectors():
     return [config | {"name": f"c{number}"} for number, config in enumerate(configs)]
 
 
-class Editions(Case):
+class Classes(Case):
     maxDiff = None
 
-    def route_file(self, name, *options):
+    def route_file(self):
         worker = self.write("worker.properties", properties(WORKER))
-        done = self.run_import("-", "--worker", worker, *options, stdin=json.dumps(connectors()))
+        done = self.run_import("-", "--worker", worker, stdin=json.dumps(connectors()))
         self.assertEqual(done.returncode, 0, done.stderr)
         variables = re.findall(r"(?m)^#   (\w+):", done.stdout)
         self.write(".env", properties(dict.fromkeys(variables, "0-1-1")))
-        return self.write(name, done.stdout)
+        return self.write("routes.yaml", done.stdout)
 
     def warnings(self, path):
         done = self.bridge("check", path)
@@ -161,18 +131,18 @@ class Editions(Case):
         return set(re.findall(r"warning: (\S+)", done.stderr))
 
     def test_no_class_is_left_out(self):
-        # These need the optional plugin debezium, whose options are the same in both editions.
+        # These need the optional plugin debezium.
         optional = [f"io.debezium.connector.{name.lower()}.{name}Connector" for name in ("SqlServer", "Oracle", "Db2")]
         self.assertCountEqual(self.run_import("--help").stdout.partition("Connector classes:")[2].split(), [*CLASSES, *optional])
 
-    def test_edition_1_is_the_released_output(self):
-        self.assertEqual(self.route_file("first.yaml", "--edition=1").read_text(), RELEASED_OUTPUT.read_text())
+    def test_the_routes_are_the_reviewed_ones(self):
+        text = self.route_file().read_text()
+        if os.environ.get("MQB_RECORD"):
+            REVIEWED.write_text(text)
+        self.assertEqual(text, REVIEWED.read_text())
 
-    def test_the_editions_differ_only_as_intended(self):
-        first = self.route_file("first.yaml", "--edition", "1")
-        second = self.route_file("second.yaml")
-        self.assertEqual(editions.differences(editions.resolved(self, first), editions.resolved(self, second)), INTENDED)
-        self.assertEqual(self.warnings(second) - self.warnings(first), set())
+    def test_the_routes_pass_check(self):
+        self.assertEqual(self.warnings(self.route_file()), set())
 
 
 if __name__ == "__main__":
