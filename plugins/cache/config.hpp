@@ -73,11 +73,13 @@ struct write_config : operation_config {
     }
 };
 
+enum class delete_policy { remove, store };
+
 struct set_config : write_config {
     std::optional<std::string> field;
     std::optional<sdk::name_field> value;
     std::optional<sdk::name_field> ttl;
-    std::optional<std::string> on_delete;
+    delete_policy on_delete = delete_policy::remove;
 
     static constexpr auto options() {
         using sdk::option;
@@ -89,10 +91,11 @@ struct set_config : write_config {
                                 .doc("The time until the key expires, such as `500ms`, `90s`, `5m`, `1h` or `7d`. It may be a template. By "
                                      "default the key does not expire."),
                             option("on_delete", &set_config::on_delete)
-                                .value("delete")
-                                .value("store")
+                                .by_default("delete")
+                                .value("delete", delete_policy::remove)
+                                .value("store", delete_policy::store)
                                 .doc("What `set` does with a delete from a database capture. `delete` removes the key, and `store` stores "
-                                     "the delete like any other message. In edition 1, the default is to store it, with a warning.")) +
+                                     "the delete like any other message.")) +
                write_config::options();
     }
 };

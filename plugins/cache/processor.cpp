@@ -126,7 +126,7 @@ bool processor::applies(const operation_config& operation, const mqb_message& me
 
 // A captured delete has only the fields of its key, so `when` sees it as a tombstone.
 bool processor::applies_set(mqb_message message) {
-    if (config_.set->on_delete == "delete" && is_captured_delete(message)) message.payload = {};
+    if (config_.set->on_delete == delete_policy::remove && is_captured_delete(message)) message.payload = {};
     return applies(*config_.set, message);
 }
 
@@ -140,11 +140,7 @@ std::string processor::key_of(const operation_config& operation, const mqb_messa
 store_request processor::set_request(const mqb_message& message) {
     const set_config& set = *config_.set;
     if (is_tombstone(message)) return {MQB_DELETE, key_of(set, message)};
-    if (is_captured_delete(message)) {
-        if (set.on_delete == "delete") return {MQB_DELETE, key_of(set, message)};
-        if (!set.on_delete && !std::exchange(has_warned_of_deletes_, true))
-            host_.warn("cache: a captured delete is stored as a value, so its key stays; set set.on_delete to delete or store");
-    }
+    if (set.on_delete == delete_policy::remove && is_captured_delete(message)) return {MQB_DELETE, key_of(set, message)};
     store_request request{MQB_PUT, key_of(set, message)};
     if (set.field) {
         request.value = json::field_at(json_.read(sdk::view(message.payload)), *set.field);

@@ -77,7 +77,6 @@ private:
     types::schema_cache<std::string> result_types_;
 
     phase phase_ = phase::idle;
-    bool has_warned_of_deletes_ = false;
     std::vector<item> items_;
     std::unordered_map<std::string, std::size_t> reads_;  // from a key to its request
 

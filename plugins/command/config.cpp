@@ -60,7 +60,7 @@ void config::check(std::uint32_t /*side*/) const {
     require_protocol(!guarantees_if.empty(), "guarantees_if");
     require_protocol(connect_timeout_ms.has_value(), "connect_timeout");
     if (schedule() && protocol)
-        throw sdk::bad_config(cron ? "cron" : "interval_ms", ": applies only to plain lines; with `protocol`, the program keeps running");
+        throw sdk::bad_config(cron ? "cron" : "interval", ": applies only to plain lines; with `protocol`, the program keeps running");
     if (is_pure && protocol) throw sdk::bad_config("pure: has no effect with `protocol`; remove it");
     for (const guarantee_rule& rule : guarantees_if)
         for (const sdk::json_member& condition : rule.conditions.members)

@@ -75,10 +75,12 @@ struct config {
                      "them."),
             option("guarantees_if", &config::guarantees_if)
                 .doc("With `protocol`: rules that add guarantees if the program's `options` have certain values."),
-            option("connect_timeout_ms", &config::connect_timeout_ms)
+            option("connect_timeout", &config::connect_timeout_ms)
+                .duration()
                 .at_least(1)
                 .doc("With `protocol`: how long the program may take to start and connect. If unset, it is one minute."),
-            option("request_timeout_ms", &config::request_timeout_ms)
+            option("request_timeout", &config::request_timeout_ms)
+                .duration()
                 .by_default(60'000)
                 .at_least(1)
                 .warns(timeout_rules)
@@ -104,10 +106,11 @@ struct endpoint_config : config {
         constexpr std::string_view protocol_rules =
             R"([{"sides":["consumer"],"local_state":true,"text":"the program may save its position in the state directory"}])";
         constexpr std::string_view timeout_rules =
-            R"([{"sides":["consumer"],"without":["protocol","interval_ms","cron"],)"
+            R"([{"sides":["consumer"],"without":["protocol","interval","cron"],)"
             R"("text":"has no effect on an input that runs without a schedule; set interval or cron, or remove it"}])";
         return options_with(protocol_rules, timeout_rules) +
-               sdk::options(option("interval_ms", &config::interval_ms)
+               sdk::options(option("interval", &config::interval_ms)
+                                .duration()
                                 .at_least(1)
                                 .at_most(366 * 86'400'000.0)
                                 .consumer_only()

@@ -21,20 +21,22 @@ struct config {
     sdk::name_field body;
     std::optional<std::uint64_t> count;
     missed_ticks missed = missed_ticks::latest;
-    std::optional<std::string> cursor_id;
+    std::optional<std::string> group;
     support::checkpoint_option checkpoint_store;
+    std::optional<bool> resume;  // only the rules of the surface read it
 
     static constexpr auto options() {
         using sdk::option;
         return sdk::options(
-            option("interval_ms", &config::interval_ms)
+            option("interval", &config::interval_ms)
+                .alias("every")
+                .duration()
                 .at_least(1)
                 .at_most(366 * 86'400'000.0)
-                .suggested("60000")
                 .doc("The time between ticks. The first tick is at the start of the route. Set this or `cron`."),
             option("cron", &config::expression)
                 .schema(R"("type":"string","x-mqb-clock-driven":true)")
-                .doc("The times of the ticks as a cron expression, such as `0 6 * * MON-FRI`. Set this or `interval_ms`."),
+                .doc("The times of the ticks as a cron expression, such as `0 6 * * MON-FRI`. Set this or `interval`."),
             option("timezone", &config::zone).not_empty().doc("The time zone of `cron`, such as `Europe/Berlin`. The default is UTC."),
             option("body", &config::body)
                 .by_default("{}")
@@ -47,10 +49,10 @@ struct config {
                 .value("latest", missed_ticks::latest)
                 .value("all", missed_ticks::all)
                 .warns(R"([{"is":"latest","limit":true,"text":"ticks are skipped when the route falls behind"},)"
-                       R"({"without":["cursor_id"],"limit":true,"text":"without cursor_id, a restart loses unsettled and missed ticks"}])")
+                       R"({"without":["group"],"limit":true,"text":"without group, a restart loses unsettled and missed ticks"}])")
                 .doc("What happens when the route falls behind. `latest` waits until the previous message is settled, and then sends "
                      "only the latest tick that is due. `all` sends every tick and does not wait."),
-            option("cursor_id", &config::cursor_id)
+            option("group", &config::group)
                 .not_empty()
                 .warns(R"([{"without":["checkpoint_store"],"local_state":true,"text":"the last tick is saved in the state directory"}])")
                 .doc("Saves the time of the last settled tick under this name, so that the schedule continues from there after a restart."),
@@ -58,12 +60,15 @@ struct config {
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .not_empty()
                 .warns(R"([{"prefix":"file:","local_state":true,"text":"the last tick is saved in a file"}])")
-                .doc("Where `cursor_id` saves the last tick: `file:///PATH` or a store. The default is the state directory."));
+                .doc("Where `group` saves the last tick: `file:///PATH` or a store. The default is the state directory."),
+            option("resume", &config::resume)
+                .doc("Saves the time of the last tick under the route's name, so that the schedule continues after a restart. It is off by "
+                     "default."));
     }
 
     void check(std::uint32_t /*side*/) const {
-        if (!interval_ms && !expression) throw sdk::bad_config("set interval_ms or cron");
-        if (checkpoint_store && !cursor_id) throw sdk::bad_config("checkpoint_store: requires cursor_id");
+        if (!interval_ms && !expression) throw sdk::bad_config("set interval or cron");
+        if (checkpoint_store && !group) throw sdk::bad_config("checkpoint_store: requires group");
         (void)make_schedule();
     }
 

@@ -28,7 +28,7 @@ sdk::promises consumer::promise(const config& options) {
     sdk::promises promises;
     promises.acknowledges(sdk::settles::message).stable_identity();
     if (options.count) promises.finite();
-    if (options.cursor_id) promises.keeps_position();
+    if (options.group) promises.keeps_position();
     return promises;
 }
 
@@ -81,7 +81,7 @@ void consumer::warn_of_backlog(instant now) {
     const instant saved = previous_.value();
     if (schedule_.next(schedule_.next(saved)) > now) return;
     warn(sdk::join("catching up on every tick of the current schedule since ", instant_text(saved),
-                   "; to start a changed schedule from now, change cursor_id too"));
+                   "; to start a changed schedule from now, change group too"));
 }
 
 void consumer::queue_due_ticks(instant until, std::size_t limit) {

@@ -3,17 +3,17 @@
 namespace mqb::timer {
 
 std::unique_ptr<saved_time> saved_time::open(const sdk::context& context, const config& options) {
-    if (!options.cursor_id) return nullptr;
+    if (!options.group) return nullptr;
     const support::checkpoint_context place{context};
     // Each route has its own state directory and default table, but routes can share a file.
     const bool is_named_file = options.checkpoint_store && !support::is_host_store(options.checkpoint_store);
     const std::string prefix = is_named_file ? sdk::join("timer:", place.route, '/') : "timer:";
-    auto storage = place.storage(options.checkpoint_store, prefix + *options.cursor_id);
+    auto storage = place.storage(options.checkpoint_store, prefix + *options.group);
     if (!storage) {
-        context.host().warning("cursor_id has no effect, because there is no state directory or checkpoint_store");
+        context.host().warning("group has no effect, because there is no state directory or checkpoint_store");
         return nullptr;
     }
-    return std::make_unique<saved_time>(support::checkpoint{place, *options.cursor_id, std::move(storage), {"timer"}, parse_instant});
+    return std::make_unique<saved_time>(support::checkpoint{place, *options.group, std::move(storage), {"timer"}, parse_instant});
 }
 
 saved_time::~saved_time() {

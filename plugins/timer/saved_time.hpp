@@ -12,7 +12,7 @@ namespace mqb::timer {
 // Each function takes over its call and completes it later. Calls complete in the order in which they were started.
 class saved_time {
 public:
-    // Null without `cursor_id`, or if there is no place for a checkpoint.
+    // Null without `group`, or if there is no place for a checkpoint.
     static std::unique_ptr<saved_time> open(const sdk::context& context, const config& options);
 
     explicit saved_time(support::checkpoint checkpoint) : checkpoint_(std::move(checkpoint)) {}

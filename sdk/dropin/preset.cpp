@@ -40,6 +40,12 @@ std::array<const preset*, max_presets> preset_slots{};
 mqb_text abi_text(std::string_view text) { return {text.data(), text.size()}; }
 std::string_view text_view(mqb_text text) { return {text.data, text.size}; }
 
+// A manifest writes the time limits as numbers of milliseconds.
+std::string command_option(std::string_view key) {
+    if (key == "connect_timeout_ms" || key == "request_timeout_ms") key = key.substr(0, key.rfind('_'));
+    return std::string{key};
+}
+
 std::string wrapped_options(const component& part, std::uint32_t side, std::string_view text) {
     const auto found = part.roles.find(side);
     if (found == part.roles.end()) throw std::runtime_error("this direction (input or output) is not supported");
@@ -49,9 +55,10 @@ std::string wrapped_options(const component& part, std::uint32_t side, std::stri
     boost::system::error_code error;
     const json::value options = json::parse(text, error, {}, limits);
     if (!options.is_object()) throw std::runtime_error("the options must be a map, with text in UTF-8");
-    json::object settings = found->second.settings;
+    json::object settings;
+    for (const auto& setting : found->second.settings) settings[command_option(setting.key())] = setting.value();
     for (const std::string& name : found->second.forwarded)
-        if (const json::value* const value = options.get_object().if_contains(name); value && !value->is_null()) settings[name] = *value;
+        if (const json::value* const value = options.get_object().if_contains(name); value && !value->is_null()) settings[command_option(name)] = *value;
     // Inserted as text, so that numbers keep their digits.
     std::string wrapped = json::serialize(settings);
     wrapped.pop_back();
@@ -123,7 +130,7 @@ void check_settings(const component& part, const json::object& target_schema) {
         std::vector<std::string> names = entry.second.forwarded;
         for (const auto& setting : entry.second.settings) names.emplace_back(setting.key_c_str());
         for (const std::string& name : names)
-            if (!known.contains(name))
+            if (!known.contains(command_option(name)))
                 throw std::runtime_error("a role has the unknown setting \"" + name + "\"; see docs/drop-in-plugins.md");
     }
 }

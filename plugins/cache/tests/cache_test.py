@@ -68,7 +68,7 @@ class Cache(StepCase):
         self.run_steps([{"k": "name", "v": "Ada", "hours": 2}, {"k": "text", "gone": True}], step)
         self.assertEqual(self.server.command("MGET", "name", "text"), [b"Ada", None])
         self.assertAlmostEqual(self.server.command("TTL", "name"), 7200, delta=600)
-        self.run_steps([{"k": 1}], {"deduplication": {"store": self.plain, "key": "${payload:k}", "ttl_seconds": 9}}, code=1)
+        self.run_steps([{"k": 1}], {"deduplication": {"store": self.plain, "key": "${payload:k}", "ttl": "9s"}}, code=1)
         self.assertIn("suits only `cache`", self.running.text)
 
     def test_the_route_waits_for_its_store_and_can_stop_meanwhile(self):

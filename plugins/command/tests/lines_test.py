@@ -26,7 +26,7 @@ def is_alive(pid):
 
 class Lines(routes.Case):
     def through(self, lines, step, **more):
-        return self.drain(self.append(lines), file("out"), steps=[step], reconnect_interval_ms=10, **more)
+        return self.drain(self.append(lines), file("out"), steps=[step], reconnect_interval="10ms", **more)
 
     def assert_letters(self, running, *patterns):
         errors = [letter["error"] for letter in self.dead_letters(running)]
@@ -41,7 +41,7 @@ class Lines(routes.Case):
     def test_only_a_step_is_at_least_once(self):
         for parts, code in (({"input": command("cat")}, 2), ({"output": command("cat")}, 2), ({"steps": [command("cat")]}, 0)):
             checked = route(self.append([]), file("out"), require=["at_least_once"]) | parts
-            done = self.bridge("check", self.write("r.json", json.dumps({"r": checked})))
+            done = self.bridge("check", self.write("r.json", json.dumps({"routes": {"r": checked}})))
             self.assertEqual(done.returncode, code, done.stderr)
 
     def test_a_line_keeps_the_metadata_of_its_message_when_jq_drops_others(self):
@@ -93,7 +93,7 @@ class Lines(routes.Case):
             for options in ({}, {"batch_size": 1}):
                 with self.subTest(steps=steps, **options):
                     self.write("runs", "")
-                    running = self.drain(file("in"), {"null": {}}, steps=steps, reconnect_interval_ms=10, **options)
+                    running = self.drain(file("in"), {"null": {}}, steps=steps, reconnect_interval="10ms", **options)
                     expected = ["a", "c"] if "when" in steps[0] else ["a", "b", "c"]
                     self.assertEqual([line for line in self.lines("runs") if not line.startswith("bad")], expected)
                     self.assertEqual(len(self.dead_letters(running)), 4)
@@ -198,7 +198,7 @@ class Lines(routes.Case):
         self.assertIn("unread lines are lost", self.send(["1", "2"], command("dd", "bs=1", "count=1"), code=1).text)
 
     def test_programs_that_hang_are_ended(self):
-        hanging = command("sleep", "600", request_timeout_ms=50)
+        hanging = command("sleep", "600", request_timeout="50ms")
         for parts in ({"output": hanging}, {"steps": [hanging]}):
             running = self.host(r=route(command("yes"), {"null": {}}) | parts)
             self.assertTrue(running.wait_for("within request_timeout"), running.text)
@@ -234,7 +234,7 @@ class Lines(routes.Case):
         self.write("in.txt", "1\n")
         uri = "command://?run=touch&run=ran"
         for ends in ((uri, "-"), ("in.txt", uri), (f"file://{self.folder}/in.txt|command?run=touch&run=ran", "-")):
-            self.assertIn("a URI cannot run a program", self.bridge("copy", *ends).stderr)
+            self.assertIn("a URI cannot run a program", self.bridge("transfer", *ends).stderr)
         self.assertFalse((self.folder / "ran").exists())
 
 

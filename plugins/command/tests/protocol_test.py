@@ -68,12 +68,12 @@ class Protocol(routes.Case):
 
     def test_a_faulty_reply_confirms_nothing(self):
         faults = [f"once {fault.decode()}" for fault in (b"exit", *spool_child.FRAMES)]
-        self.send(faults, queue(), reconnect_interval_ms=10)
+        self.send(faults, queue(), reconnect_interval="10ms")
         self.assertEqual(set(self.payloads()), set(faults))
 
     def test_a_message_that_keeps_killing_the_child_is_a_dead_letter(self):
         lines = ["0", "1", "exit", "2", "3"]
-        in_output = self.send(lines, queue(), reconnect_interval_ms=10)
+        in_output = self.send(lines, queue(), reconnect_interval="10ms")
         self.assertEqual(set(self.payloads()), set(numbers(4)))
         in_step = self.drain(self.append(lines), file("out"), steps=[child("step")])
         self.assertEqual(self.lines(), numbers(4))
@@ -81,7 +81,7 @@ class Protocol(routes.Case):
             self.assertRegex(self.errors(running), "^.*status 3.*other messages succeed.*$")
 
     def test_an_ordered_output_repeats_no_delivered_message_as_a_trial(self):
-        running = self.host(r=route(self.append(["0"]), queue(), require=["ordered"], max_deliveries=1, reconnect_interval_ms=10))
+        running = self.host(r=route(self.append(["0"]), queue(), require=["ordered"], max_deliveries=1, reconnect_interval="10ms"))
         self.until(lambda: self.status(running).get("delivered") == 1)
         self.append(["exit", "1"])
         children = set()
@@ -91,17 +91,17 @@ class Protocol(routes.Case):
     def test_a_child_that_crashes_from_the_start_uses_no_attempts(self):
         self.fill([])
         broken = self.write("queue/broken", "")
-        running = self.host("--drain", r=route(self.append(["1", "2"]), queue(), max_deliveries=1, reconnect_interval_ms=10))
+        running = self.host("--drain", r=route(self.append(["1", "2"]), queue(), max_deliveries=1, reconnect_interval="10ms"))
         self.until(lambda: len(self.lines("queue/crashes")) > 12 or running.process.poll() is not None)
         broken.unlink()
         self.assertEqual((running.end(), sorted(self.payloads())), (0, ["1", "2"]), running.text)
 
     def test_a_hanging_child_is_replaced(self):
-        running = self.host(r=route(self.append(["hang"]), child(request_timeout_ms=100), reconnect_interval_ms=10))
+        running = self.host(r=route(self.append(["hang"]), child(request_timeout="100ms"), reconnect_interval="10ms"))
         self.assertTrue(running.wait_for("did not answer within 100 ms"), running.text)
 
     def test_a_child_that_crashes_on_every_message_has_an_outage(self):
-        running = self.host(r=route(self.append(["0"]), queue(), reconnect_interval_ms=10))
+        running = self.host(r=route(self.append(["0"]), queue(), reconnect_interval="10ms"))
         self.until(lambda: self.status(running).get("delivered") == 1)
         broken = self.write("queue/broken", "")
         self.append(["1", "2"])
@@ -114,7 +114,7 @@ class Protocol(routes.Case):
         self.fill([])
         full = self.write("queue/full", "")
         self.write("queue/pid", "")
-        running = self.host("--drain", r=route(self.append(["1"]), queue(), reconnect_interval_ms=10))
+        running = self.host("--drain", r=route(self.append(["1"]), queue(), reconnect_interval="10ms"))
         children = set()
         self.until(lambda: children.add((self.folder / "queue/pid").read_text()) or len(children) > 5)
         full.unlink()

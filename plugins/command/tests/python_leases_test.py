@@ -18,7 +18,7 @@ _, JOBS, _ = blocks("python")
 GUARANTEES = ["at_least_once", "keeps_position", "rejects"]
 SCHEMA = {"type": "object", "properties": {"host": {"type": "string"}, "port": {"type": "integer"}}}
 LEASE_SECONDS = 5
-STALLED = {"memory": {"topic": "unread", "ack": True}}
+STALLED = {"memory": {"topic": "unread"}}
 
 
 @unittest.skipUnless(shutil.which("beanstalkd"), "needs beanstalkd: ./dev setup command")
@@ -92,7 +92,7 @@ class Beanstalk(routes.Case):
 
     def test_a_failure_of_lag_restarts_the_input_with_its_reason(self):
         self.install(JOBS.replace("stats-tube default", "stats-tube missing"))
-        running = self.until_state(self.host(r=route(self.source, file("out"), reconnect_interval_ms=10)))
+        running = self.until_state(self.host(r=route(self.source, file("out"), reconnect_interval="10ms")))
         self.assertIsNone(self.status(running)["lag"])
         self.assertTrue(running.wait_for("TypeError"), running.text)
         self.put(["later"])

@@ -82,7 +82,7 @@ class PythonPlugin(bridge.Case):
         self.declare(step={"schema": {"type": "object"}})
         self.write("orders.jsonl", '{"price":2}\n{"price":2,"count":3}\n')
         route = {"exit_on_empty": True, "input": {"file": {"path": "orders.jsonl"}}, "steps": [{"jobs": {}}], "output": {"stdout": {}}}
-        self.write("routes.yaml", json.dumps({"edition": 2, "routes": {"totals": route}}))
+        self.write("routes.yaml", json.dumps({"routes": {"totals": route}}))
         self.assertEqual(json.loads(self.succeed(RUN)), {"price": 2, "count": 3, "total": 6})
         self.assertIn("KeyError", self.succeed("mqbridge dlq list --json"))
 
@@ -91,7 +91,7 @@ class PythonPlugin(bridge.Case):
         sample = uuid.UUID(int=2**127 + 255)
         texts = ["7", "+007", "0xFf", "0x", "-1", "é", "1" * 32, str(2**128), str(sample), sample.urn, sample.hex, f"{{{sample}}}"]
         self.write("ids", "".join(json.dumps({"message_id": text, "payload": "x"}) + "\n" for text in texts))
-        self.succeed("mqbridge copy file:ids?format=json file:out?format=json --drain")
+        self.succeed("mqbridge transfer file:ids?format=envelope_json file:out?format=envelope_json --drain")
         found = [uuid.UUID(json.loads(line)["message_id"]).bytes for line in (self.folder / "out").read_text().splitlines()]
         self.assertEqual(found, list(map(id_bytes, texts)))
 

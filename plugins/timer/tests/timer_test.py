@@ -10,12 +10,13 @@ import threading
 from datetime import UTC, datetime, timedelta
 
 import bridge
+import resolving
 from croniter import croniter
 
 README = pathlib.Path(__file__).resolve().parents[1] / "README.md"
 TEST_EXAMPLE = re.findall(r"```yaml\n(.*?)```", README.read_text(), re.S)[-1]
 HOUR_MS = 3_600_000
-FILE = {"file": {"path": "out", "format": "raw"}}
+FILE = {"file": {"path": "out", "format": "lines"}}
 TIME_AND_ID = "${metadata:timer_scheduled_at} ${message:id}"
 
 
@@ -116,20 +117,20 @@ class Simulated(bridge.Case):
         latest = ticks((3500, 0, 0), (3500, 3, 2), (4000, 4, 0))
         every = ticks(*((3500, second, 0) for second in range(4)), (4000, 4, 0))
         self.assert_pass(
-            ({"interval_ms": 1000}, latest), ({"cron": "* * * * * *"}, latest), ({"interval_ms": 1000, "missed": "all"}, every)
+            ({"interval": "1s"}, latest), ({"cron": "* * * * * *"}, latest), ({"interval": "1s", "missed": "all"}, every)
         )
 
     def test_the_body_is_a_template_on_the_simulated_clock(self):
         self.assert_pass(
             (
-                {"interval_ms": 1500, "count": 2, "body": "${gen:counter} ${gen:timestamp} ${expr:now()}"},
+                {"interval": "1500ms", "count": 2, "body": "${gen:counter} ${gen:timestamp} ${expr:now()}"},
                 expecting([{"payload": "0 1767225600000 2026-01-01T00:00:00Z"}, {"payload": "1 1767225601500 2026-01-01T00:00:01.500Z"}]),
             ),
-            ({"interval_ms": 1, "count": 1, "body": "${metadata:typo}"}, {"expect": {"dead_letters": [{"error": "typo"}]}}),
+            ({"interval": "1ms", "count": 1, "body": "${metadata:typo}"}, {"expect": {"dead_letters": [{"error": "typo"}]}}),
         )
 
     def test_a_json_body_is_escaped(self):
-        timer = {"interval_ms": 1, "count": 1, "body": '{"b":"${expr:toJson({a:1})}","n":${gen:counter}}'}
+        timer = {"interval": "1ms", "count": 1, "body": '{"b":"${expr:toJson({a:1})}","n":${gen:counter}}'}
         self.assert_pass((timer, expecting([{"payload": {"b": '{"a":1}', "n": 0}}])))
 
     def test_an_unexpected_tick_is_shown_with_its_time(self):
@@ -137,7 +138,7 @@ class Simulated(bridge.Case):
         self.assertIn("+ (at 2026-01-01T00:30:00Z) {}", result.stdout)
 
     def test_a_test_touches_no_checkpoint_and_can_mock_the_timer(self):
-        timer = {"interval_ms": 1, "count": 1, "cursor_id": "c"}
+        timer = {"interval": "1ms", "count": 1, "group": "c"}
         self.assert_pass(
             (timer | {"checkpoint_store": f"file://{self.folder}/position.json"}, expecting([{"payload": {}}])),
             (timer | {"checkpoint_store": "redis://127.0.0.1:9"}, expecting([{"payload": "x"}], input=[{"payload": "x"}])),
@@ -149,7 +150,7 @@ class Simulated(bridge.Case):
             ({"cron": "@daily"}, expecting([], start="tomorrow")), ({"cron": "@daily"}, expecting([{"at": "2026-02-01"}]))
         )
         self.assertRegex(result.stderr, r"(?s)start: must be a date.*at: is never reached")
-        suite = {"routes": {"r": {"input": {"file": {"path": "in"}}, "output": FILE}}, "tests": [expecting([], name="no input")]}
+        suite = {"routes": {"r": {"input": {"file": {"path": "in.txt"}}, "output": FILE}}, "tests": [expecting([], name="no input")]}
         result = self.bridge("test", self.write("r.yaml", json.dumps(suite)))
         self.assertEqual(result.returncode, 2)
         self.assertIn("input: missing", result.stderr)
@@ -157,7 +158,7 @@ class Simulated(bridge.Case):
 
 class Live(bridge.Case):
     def configure(self, timer, output=FILE):
-        return self.write("r.yaml", json.dumps({"r": route(timer, output)}))
+        return self.write("r.yaml", json.dumps({"routes": {"r": route(timer, output)}}))
 
     def drain(self, timer, output=FILE):
         """The lines that this run writes."""
@@ -201,17 +202,33 @@ class Live(bridge.Case):
 
     def test_a_failed_poll_is_reported(self):
         request = {"to": self.serve(404)[0], "forward_to": FILE}
-        self.assertEqual(self.drain({"interval_ms": 1}, {"request": request}), ["{}"])
+        self.assertEqual(self.drain({"interval": "1ms"}, {"request": request | {"on_error": "pass"}}), ["{}"])
         self.assertIn("forwarded in place of a response", self.log)
-        self.assertEqual(self.drain({"interval_ms": 1}, {"request": request | {"on_error": "fail"}}), [])
+        self.assertEqual(self.drain({"interval": "1ms"}, {"request": request}), [])
 
     def test_a_drain_sends_what_is_due(self):
-        self.assertEqual(self.drain({"interval_ms": 1}), ["{}"])
+        self.assertEqual(self.drain({"interval": "1ms"}), ["{}"])
         self.assertEqual(self.drain({"cron": "0 0 * 2 1#5"}), [])
+
+    def test_only_resume_or_a_store_saves_a_position(self):
+        for written, name in (
+            ({"interval": "2s"}, None),
+            ({"every": "2s", "resume": True}, "r"),
+            ({"interval": "2s", "checkpoint_store": f"file://{self.folder}/positions"}, "r"),
+        ):
+            options = resolving.resolved(self, self.configure(written))["routes"]["r"]["input"]["options"]
+            self.assertEqual((options["interval"], options.get("group")), (2000, name))
+
+    def test_a_route_that_resumes_does_not_repeat_its_tick(self):
+        timer = {"interval": "1h", "resume": True}
+        self.assertEqual(self.drain(timer), ["{}"])
+        self.assertIn("no position is saved", self.log)
+        self.assertEqual(self.drain(timer), [])
+        self.assertIn("resumes after the saved time", self.log)
 
     def test_a_waiting_timer_stops_cleanly(self):
         lines = self.write("out", "")
-        host = self.start("run", self.configure({"interval_ms": HOUR_MS}))
+        host = self.start("run", self.configure({"interval": "1h"}))
         self.until(lines.read_text)
         host.process.terminate()
         self.assertEqual(host.end(), 0, host.text)
@@ -219,7 +236,7 @@ class Live(bridge.Case):
 
     def test_a_tick_in_flight_survives_a_crash_with_its_id(self):
         endpoint, requests = self.serve(503)
-        timer = {"interval_ms": HOUR_MS, "cursor_id": "c", "body": TIME_AND_ID}
+        timer = {"interval": "1h", "group": "c", "body": TIME_AND_ID}
         host = self.start("run", self.configure(timer, endpoint))
         self.until(lambda: requests)
         host.close()
@@ -228,7 +245,7 @@ class Live(bridge.Case):
         self.assertEqual(self.drain(timer), [])
 
     def test_ticks_of_a_downtime_are_sent_from_a_store(self):
-        timer = {"cron": "@yearly", "cursor_id": "c", "checkpoint_store": f"sqlite://{self.folder}/store.db", "body": TIME_AND_ID}
+        timer = {"cron": "@yearly", "group": "c", "checkpoint_store": f"sqlite://{self.folder}/store.db", "body": TIME_AND_ID}
         self.assertEqual(self.set_checkpoint(timer, "2020-02-30T00:00:00Z"), 2)
         self.assertEqual(self.set_checkpoint(timer, "2020-01-01T00:00:00Z"), 0)
         lines = self.drain(timer | {"missed": "all", "count": 2}) + self.drain(timer | {"missed": "all"})
@@ -241,26 +258,26 @@ class Live(bridge.Case):
         self.assertIn(f"skipped {len(lines) - 1} tick", self.log)
 
     def test_routes_that_share_a_checkpoint_file_keep_their_own_ticks(self):
-        timer = {"interval_ms": HOUR_MS, "cursor_id": "c", "checkpoint_store": f"file://{self.folder}/positions"}
+        timer = {"interval": "1h", "group": "c", "checkpoint_store": f"file://{self.folder}/positions"}
         for name in "abab":
-            self.bridge("run", self.write("r.yaml", json.dumps({name: route(timer | {"body": name})})), "--drain")
+            self.bridge("run", self.write("r.yaml", json.dumps({"routes": {name: route(timer | {"body": name})}})), "--drain")
         self.assertEqual((self.folder / "out").read_text(), "a\nb\n")
 
     def test_bad_options_fail_check(self):
         for timer, reason in [
-            ({}, "set interval_ms or cron"),
-            ({"interval_ms": 1, "body": "${payload:a}"}, "no payload to read"),
-            ({"interval_ms": 1, "body": "${expr:a}"}, "no payload to read"),
-            ({"cron": "@daily", "interval_ms": 1}, "cannot be combined"),
-            ({"interval_ms": 1, "timezone": "UTC"}, "requires cron"),
+            ({}, "set interval or cron"),
+            ({"interval": "1ms", "body": "${payload:a}"}, "no payload to read"),
+            ({"interval": "1ms", "body": "${expr:a}"}, "no payload to read"),
+            ({"cron": "@daily", "interval": "1ms"}, "cannot be combined"),
+            ({"interval": "1ms", "timezone": "UTC"}, "requires cron"),
             ({"cron": "@daily", "timezone": "Berlin"}, "Europe/Berlin"),
-            ({"cron": "@daily", "checkpoint_store": "c.json"}, "requires cursor_id"),
+            ({"cron": "@daily", "checkpoint_store": "file:///c.json", "resume": False}, "requires group"),
             ({"cron": "0 6 * *"}, "found 4"),
             ({"cron": "0 24 * * *"}, 'the hour must be 0 to 23, not "24"'),
             ({"cron": "*/90 * * * *"}, "the step of the minute"),
             ({"cron": "0 22-2 * * *"}, "backwards"),
             ({"cron": "0 0 30 2 *"}, "no date matches"),
-            ({"cron": "@every 5s"}, "interval_ms"),
+            ({"cron": "@every 5s"}, "interval"),
         ]:
             with self.subTest(timer):
                 result = self.bridge("check", self.configure(timer))
@@ -270,8 +287,8 @@ class Live(bridge.Case):
 
 class DateWarnings(bridge.Case):
     def configure(self, expression):
-        timer = {"interval_ms": 1, "count": 3, "missed": "all", "body": '{"at": "2026-03-01T10:00:00.123456Z"}'}
-        return self.write("r.yaml", json.dumps({"r": route(timer, FILE | {"middlewares": [{"transform": {"expression": expression}}]})}))
+        timer = {"interval": "1ms", "count": 3, "missed": "all", "body": '{"at": "2026-03-01T10:00:00.123456Z"}'}
+        return self.write("r.yaml", json.dumps({"routes": {"r": route(timer, FILE | {"steps": [{"transform": expression}]})}}))
 
     def test_a_format_as_the_zone_gets_a_hint_at_load(self):
         result = self.bridge("check", self.configure('d(at, "%d.%m.%Y")'))

@@ -18,16 +18,16 @@ class Middleware(bridge.Case):
     def feed(self, *messages):
         self.write("in", "".join(json.dumps(message) + "\n" for message in messages))
 
-    def route(self, *steps, form="raw", **options):
+    def route(self, *steps, form="lines", **options):
         query = "INSERT INTO entries VALUES (${message:payload})"
         route = {
             "require": ["exactly_once"],
             "exit_on_empty": True,
             "batch_size": 2,
-            "input": {"file": {"path": "in", "format": form}, "steps": steps},
+            "input": {"file": {"path": "in", "format": form, "resume": False}, "steps": steps},
             "output": {"sqlx": {"url": "sqlite://out.db", "table": "entries", "insert_query": query}},
         }
-        return self.write("routes.json", json.dumps({"ledger": route | options}))
+        return self.write("routes.json", json.dumps({"routes": {"ledger": route | options}}))
 
     def run_route(self, route):
         running = self.start("run", route)
@@ -63,10 +63,10 @@ class Middleware(bridge.Case):
 
     def test_unpack(self):
         self.write("plain", "1\n" * 5)
-        source = {"file": {"path": "plain", "format": "raw"}}
-        packed = {"file": {"path": "in", "format": "normal"}, "steps": [{"pack": {}}, {"compression": {}}]}
+        source = {"file": {"path": "plain", "format": "lines"}}
+        packed = {"file": {"path": "in", "format": "envelope"}, "steps": [{"pack": {}}, {"compression": {}}]}
         self.run_route(self.route(require=[], input=source, output=packed))
-        self.assert_written_once(self.route({"compression": {}}, {"unpack": {}}, form="normal"), 5)
+        self.assert_written_once(self.route({"compression": {}}, {"unpack": {}}, form="envelope"), 5)
 
     def test_line_protocol_points(self):
         self.feed([{"measurement": "m", "fields": {"v": 1}}] * 3)
@@ -98,7 +98,7 @@ class Middleware(bridge.Case):
 
     def test_missing_empty_and_conflicting_ids_are_dead_letters(self):
         self.feed({"id": 1}, {}, {"id": None}, {"id": ""}, {"id": 1, "changed": True})
-        self.run_route(self.route(UNIQUE_ID, dead_letters={"endpoint": {"file": {"path": "dead", "format": "raw"}}}))
+        self.run_route(self.route(UNIQUE_ID, dead_letters={"endpoint": {"file": {"path": "dead", "format": "lines"}}}))
         self.assertEqual(self.rows(), ['{"id": 1}'])
         self.assertEqual(len((self.folder / "dead").read_text().splitlines()), 4)
 

@@ -16,7 +16,7 @@ class Redelivery(bridge.Case):
         settings = {"size": "5s", "time": "at", "fields": {"n": "count"}, "store": "windows"} | (window or {})
         step = {"window": {name: value for name, value in settings.items() if value is not None}}
         route = {"input": source, "steps": [step], "output": {"file": {"path": "out.jsonl"}}} | options
-        return self.bridge("check", "--strict", self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": route}})))
+        return self.bridge("check", "--strict", self.write("routes.json", json.dumps({"routes": {"r": route}})))
 
     def test_a_queue_whose_delay_exceeds_the_lateness_gets_a_warning(self):
         for source, window, delay in (

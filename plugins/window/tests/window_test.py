@@ -203,9 +203,9 @@ class Results(StepCase):
         self.assertEqual(self.lines(), results([1]))
         self.assertEqual(self.run_steps(events(62), window()), results([61, 62]))
 
-    def test_results_pass_through_steps_that_hold_messages(self):
+    def test_results_pass_steps_that_hold_messages(self):
         hourly = window(size="1h", time="${metadata:window.start}", fields={"v": "collect(v)"})
-        unique = {"deduplication": {"store": "memory://", "key": "${message:id}", "ttl_seconds": 600}}
+        unique = {"deduplication": {"store": "memory://", "key": "${message:id}", "ttl": "10m"}}
         lines = self.run_steps(events(1, 2, 61, 3600), window(), unique, hourly, batch_size=1)
         self.assertEqual(lines, results([[1, 2], [61]], [[3600]]))
 
@@ -250,7 +250,7 @@ class Silence(StepCase):
         link = self.enterContext(proxy.Proxy())
         link.target = server.port
         source = server.input(self.name, url=server.url(port=link.port))
-        running = self.host(r=route(with_steps(source, window(idle_timeout="4s")), file("out"), reconnect_interval_ms=500))
+        running = self.host(r=route(with_steps(source, window(idle_timeout="4s")), file("out"), reconnect_interval="500ms"))
         self.send(events(59.1, 59.2), target)
         self.until(lambda: self.status(running).get("delivered") == 2)
         link.target = servers.free_port()
@@ -265,7 +265,7 @@ class Silence(StepCase):
         backlog = events(59, 59.1, *[0] * 300, 59.5)
         server = self.enterContext(servers.Nats())
         self.send(backlog, server.output(self.name))
-        for source in (self.append(backlog), server.input(self.name, ack_wait_ms=60_000)):
+        for source in (self.append(backlog), server.input(self.name, ack_wait="1m")):
             self.write("out", "")
             running = self.filtered(source)
             self.until(self.lines)
@@ -293,13 +293,13 @@ class Crashes(StepCase):
         return {"redis": {"url": self.redis.url(port=port), "table": self.name}}
 
     def source(self, step, port=None):
-        return with_steps(self.server.input(self.name, prefetch_count=5, url=self.server.url(port=port)), step)
+        return with_steps(self.server.input(self.name, max_in_flight=5, url=self.server.url(port=port)), step)
 
     def test_kills_lose_nothing_and_count_nothing_twice(self):
         kills = 100 if LONG else 6
         count = kills * 300
         self.send(events(*range(count)), self.server.output(self.name))
-        source, target = self.source(window(idle_timeout="0s")), file("out", format="json")
+        source, target = self.source(window(idle_timeout="0s")), file("out", format="envelope_json")
         for _ in range(kills):
             wanted = min(len(self.lines()) + 1, count // 60 - 1)
             running = self.host(r=route(source, target, require=["ordered"]))
@@ -315,8 +315,8 @@ class Crashes(StepCase):
         link = self.link_to(self.server)
         link.rewrite = lambda data: data.replace(b"PUB $JS.ACK", b"PUB dropped")
         step = window(idle_timeout="0s", store=self.redis_store())
-        stalled = with_steps(file("stalled"), {"delay": {"delay_ms": 600_000}})
-        target = file("out", format="json")
+        stalled = with_steps(file("stalled"), {"delay": {"delay": "10m"}})
+        target = file("out", format="envelope_json")
         running = self.host(r=route(self.source(step, link.port), {"fanout": [target, stalled]}))
         self.until(self.lines)
         running.close()

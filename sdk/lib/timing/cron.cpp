@@ -45,7 +45,7 @@ std::string_view expand_shorthand(std::string_view name) {
     if (name == "@WEEKLY") return "0 0 * * 0";
     if (name == "@MONTHLY") return "0 0 1 * *";
     if (name == "@YEARLY" || name == "@ANNUALLY") return "0 0 1 1 *";
-    throw std::invalid_argument("expected @hourly, @daily, @weekly, @monthly or @yearly; for another period, use interval_ms");
+    throw std::invalid_argument("expected @hourly, @daily, @weekly, @monthly or @yearly; for another period, use interval");
 }
 
 // Six fields, of which the first is the second.

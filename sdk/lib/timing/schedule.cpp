@@ -105,7 +105,7 @@ std::chrono::sys_seconds schedule::first_match(std::chrono::sys_seconds from) co
 
 std::optional<schedule> schedule_of(std::optional<std::int64_t> interval_ms, const std::optional<std::string>& expression,
                                     const std::optional<std::string>& zone) {
-    if (interval_ms && expression) throw sdk::bad_config("cron: cannot be combined with interval_ms");
+    if (interval_ms && expression) throw sdk::bad_config("cron: cannot be combined with interval");
     if (zone && !expression) throw sdk::bad_config("timezone: requires cron");
     if (interval_ms) return schedule{std::chrono::milliseconds{*interval_ms}};
     if (!expression) return std::nullopt;

@@ -44,7 +44,7 @@ private:
     const base::time_zone* zone_ = nullptr;  // null for UTC
 };
 
-// From the options `interval_ms`, `cron` and `timezone`. No value if none is set. Throws bad_config.
+// From the options `interval`, `cron` and `timezone`. No value if none is set. Throws bad_config.
 std::optional<schedule> schedule_of(std::optional<std::int64_t> interval_ms, const std::optional<std::string>& expression,
                                     const std::optional<std::string>& zone);
 

@@ -49,7 +49,7 @@ struct config {
             option("finite", &config::finite).by_default(false).consumer_only().doc("END when everything in the queue is settled."),
             option("responds", &config::responds).by_default(false).publisher_only().doc("Factory `shape`: hand responses on."),
             option("extends", &config::extends).by_default(true).consumer_only().doc("Shape `lease`: extend leases in time."),
-            option("lease_ms", &config::lease_ms).by_default(1000).at_least(1).consumer_only().doc("How long a lease lasts."),
+            option("lease", &config::lease_ms).duration().by_default(1000).at_least(1).consumer_only().doc("How long a lease lasts."),
             option("max_unsettled_messages", &config::max_unsettled_messages).by_default(0).consumer_only().doc("0: no limit."),
             option("max_unsettled_batches", &config::max_unsettled_batches).by_default(0).consumer_only().doc("0: no limit."));
     }
