@@ -9,7 +9,7 @@ class Asking(dead_letters.Letters):
     def run_routes(self, text, code=0, **files):
         for name, lines in files.items():
             (self.folder / f"{name}.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
-        self.write("routes.yaml", text)
+        self.write_routes(text)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         self.said = running.text

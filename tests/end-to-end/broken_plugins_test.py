@@ -8,7 +8,7 @@ import unittest
 
 import bridge
 
-COPY = "{exit_on_empty: true, input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: %s, format: raw}}}"
+COPY = "{exit_on_empty: true, input: {file: {path: in.jsonl, format: lines}}, output: {file: {path: %s, format: lines}}}"
 
 
 class BrokenPlugins(bridge.Case):
@@ -19,8 +19,8 @@ class BrokenPlugins(bridge.Case):
         self.plugins.mkdir(mode=0o755)
 
     def run_beside(self, endpoint):
-        self.write("routes.yaml", f"good: {COPY % 'out.jsonl'}\n"
-                   f"bad: {{exit_on_empty: true, input: {{{endpoint}: {{}}}}, output: null}}\n")
+        self.write_routes(f"good: {COPY % 'out.jsonl'}\n"
+                   f"bad: {{exit_on_empty: true, input: {{{endpoint}: {{}}}}, output: {{null: {{}}}}}}\n")
         running = self.start("run", "routes.yaml", "--plugin-dir", self.plugins)
         code = running.end()
         ledgers = running.ledgers()
@@ -50,7 +50,7 @@ class BrokenPlugins(bridge.Case):
 
     def test_a_broken_file_that_no_route_needs_harms_nobody(self):
         (self.plugins / "libmqb_cut.so").write_bytes(b"\x7fELF")
-        self.write("routes.yaml", f"good: {COPY % 'out.jsonl'}\n")
+        self.write_routes(f"good: {COPY % 'out.jsonl'}\n")
         running = self.start("run", "routes.yaml", "--plugin-dir", self.plugins)
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["good"], 1000)
@@ -64,7 +64,7 @@ class BrokenPlugins(bridge.Case):
         subprocess.run(["cc", "-shared", "-fPIC", "-o", telling, source], check=True)
         for i in range(10):
             shutil.copy(telling, self.plugins / f"libmqb_unused{i}.so")
-        self.write("routes.yaml", f"good: {COPY % 'out.jsonl'}\n")
+        self.write_routes(f"good: {COPY % 'out.jsonl'}\n")
         running = self.start("run", "routes.yaml", "--plugin-dir", self.plugins)
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["good"], 1000)
@@ -86,7 +86,7 @@ class BrokenPlugins(bridge.Case):
                           "const mqb_plugin *mqb_plugin_v1(void) { return &plugin; }\n")
         include = pathlib.Path(__file__).parents[2] / "plugin-api" / "include"
         subprocess.run(["cc", "-shared", "-fPIC", "-I", include, "-o", self.plugins / "libmqb_ending.so", source], check=True)
-        self.write("routes.yaml", "bad: {exit_on_empty: true, input: {ending: {}}, output: null}\n")
+        self.write_routes("bad: {exit_on_empty: true, input: {ending: {}}, output: {null: {}}}\n")
 
     def test_a_plugin_that_calls_exit_is_named_and_is_no_success(self):
         self.ending_plugin("exit(0);", "")
@@ -102,7 +102,7 @@ class BrokenPlugins(bridge.Case):
 
     def test_check_names_it_and_plugins_lists_it(self):
         (self.plugins / "libmqb_cut.so").write_bytes(b"\x7fELF")
-        self.write("routes.yaml", "bad: {input: {cut: {}}}\n")
+        self.write_routes("bad: {input: {cut: {}}, output: {null: {}}}\n")
         checked = self.bridge("check", "routes.yaml", "--plugin-dir", self.plugins)
         self.assertEqual(checked.returncode, 2)
         self.assertIn("libmqb_cut.so", checked.stderr)

@@ -11,8 +11,8 @@ class Buffer(bridge.Case):
         for more in ("", "  concurrency: 4\n"):
             with self.subTest(more):
                 (self.folder / "publisher.log").unlink(missing_ok=True)
-                self.write("routes.yaml", f"r:\n  exit_on_empty: true\n  batch_size: 1\n{more}  input: {{scripted: {{script: requests.json, log: consumer.log}}}}\n"
-                                          "  output:\n    scripted: {script: answers.json, log: publisher.log}\n    middlewares: [buffer: {max_messages: 4, max_delay_ms: 20}]\n")
+                self.write_routes(f"r:\n  exit_on_empty: true\n  batch_size: 1\n{more}  input: {{scripted: {{script: requests.json, log: consumer.log}}}}\n"
+                                          "  output:\n    scripted: {script: answers.json, log: publisher.log}\n    steps: [buffer: {max_messages: 4, every: 20ms}]\n")
                 running = self.start("run", "routes.yaml")
                 self.assertEqual(running.end(), 0, running.text)
                 self.assert_delivered(running.ledgers()["r"], 40)
@@ -24,19 +24,19 @@ class Buffer(bridge.Case):
 
     def test_between_two_routes_over_memory(self):
         (self.folder / "in.txt").write_text("".join(f"{i}\n" for i in range(1000)))
-        self.write("routes.yaml", """
+        self.write_routes("""
 a:
   exit_on_empty: true
   batch_size: 3
-  input: {file: {path: in.txt, format: raw}}
+  input: {file: {path: in.txt, format: lines}}
   output: {memory: {topic: t}}
 b:
   input:
     memory: {topic: t}
-    middlewares:
+    steps:
+      - buffer: {max_messages: 50, every: 5ms}
       - filter: "true"
-      - buffer: {max_messages: 50, max_delay_ms: 5}
-  output: {file: {path: out.txt, format: raw}}
+  output: {file: {path: out.txt, format: lines}}
 """.replace('filter: "true"', "filter: \"meta['none'] == null\""))
         running = self.start("run", "routes.yaml")
         out = self.folder / "out.txt"
@@ -47,15 +47,15 @@ b:
 
     def test_where_it_may_not_stand_and_wrong_settings(self):
         needs = "cannot be used on this input: it needs an in-process source, such as memory"
-        rows = [("file: {path: a.txt}", ["buffer: {max_messages: 5, max_delay_ms: 5}"], [f"5:9: r.input.middlewares[0].buffer: {needs}"]),
-                ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 5}", "delay: {delay_ms: 1}"],
-                 ["5:9: r.input.middlewares[0].buffer: must be the last entry of the list, because on an input it must run first"]),
-                ("memory: {topic: t}", ["buffer: {max_messages: 5, max_delay_ms: 0}"], ["5:35: r.input.middlewares[0].buffer.max_delay_ms: must be greater than 0 on an input"]),
+        rows = [("file: {path: a.txt}", ["buffer: {max_messages: 5, every: 5ms}"], [f"6:11: routes.r.input.steps[0].buffer: {needs}"]),
+                ("memory: {topic: t}", ["delay: {delay: 1ms}", "buffer: {max_messages: 5, every: 5ms}"],
+                 ["7:11: routes.r.input.steps[1].buffer: must be the first step of the input"]),
+                ("memory: {topic: t}", ["buffer: {max_messages: 5, every: 0s}"], ["6:37: routes.r.input.steps[0].buffer.every: must be greater than 0 on an input"]),
                 ("memory: {topic: t}", ["buffer: {max_messages: 0}"],
-                 ["5:9: r.input.middlewares[0].buffer.max_delay_ms: missing", "5:32: r.input.middlewares[0].buffer.max_messages: must be at least 1"])]
+                 ["6:11: routes.r.input.steps[0].buffer.every: missing", "6:34: routes.r.input.steps[0].buffer.max_messages: must be at least 1"])]
         for source, entries, said in rows:
             with self.subTest(entries):
-                self.write("routes.yaml", f"r:\n  input:\n    {source}\n    middlewares:\n" + "".join(f"      - {entry}\n" for entry in entries) + "  output: {file: {path: b.txt}}\n")
+                self.write_routes(f"r:\n  input:\n    {source}\n    steps:\n" + "".join(f"      - {entry}\n" for entry in entries) + "  output: {file: {path: b.txt}}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual((done.returncode, sorted(done.stderr.splitlines())), (2, sorted(f"routes.yaml:{line}" for line in said)))
 

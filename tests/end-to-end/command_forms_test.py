@@ -4,12 +4,12 @@ import json
 import bridge
 from cli_case import CliCase
 
-ROUTE = "r: {input: {file: {path: in, format: raw}}, output: {file: {path: out, format: raw}}}\n"
+ROUTE = "routes: {r: {input: {file: {path: in, format: lines}}, output: {file: {path: out, format: lines}}}}\n"
 
 
 class GeneratedRoutes(CliCase):
     def generate(self, source, target):
-        done = self.succeed("new", "route", "r", "-", "--from", source, "--to", target, "--edition", "1")
+        done = self.succeed("new", "route", "r", "-", "--from", source, "--to", target)
         return self.write("r.yaml", done.stdout).read_text()
 
     def test_a_generated_route_is_at_least_once_or_says_that_it_is_not(self):
@@ -29,7 +29,7 @@ class GeneratedRoutes(CliCase):
         text = self.generate("file", "file")
         self.assertNotIn("`csv`", self.succeed("run", "r.yaml", "--drain").stderr)
         (self.folder / "r_out").unlink()
-        self.write("r.yaml", text.replace('# format: "normal"', "format: jsonl", 1).replace('# format: "normal"', "format: csv"))
+        self.write("r.yaml", text.replace('# format: "envelope"', "format: jsonl", 1).replace('# format: "envelope"', "format: csv"))
         self.succeed("run", "r.yaml", "--drain")
         self.assertEqual(self.text("r_out"), "a\n'=1+1\n")
 
@@ -60,8 +60,8 @@ class Commands(CliCase):
         self.write("in", "a\n")
         library = bridge.PLUGINS / "libmqb_file.so"
         for options in (["--plugin", library], [f"--plugin={library}"], ["--log-level", "error", "--plugin-dir", bridge.PLUGINS]):
-            self.assertEqual(self.succeed(*options, "copy", "in", "-").stdout, "a\n")
-        self.succeed("--state-dir", "elsewhere", "copy", "in", "-")
+            self.assertEqual(self.succeed(*options, "transfer", "in", "-").stdout, "a\n")
+        self.succeed("--state-dir", "elsewhere", "transfer", "in", "-")
         self.assertTrue((self.folder / "elsewhere").is_dir())
 
     def test_explain_uses_standard_terms_and_states_its_assumption(self):

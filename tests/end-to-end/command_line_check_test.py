@@ -6,8 +6,8 @@ import bridge
 
 
 def many(count):
-    return "".join(f"r{i}: {{input: {{file: {{path: in{i}.txt}}}}, output: {{middlewares: [{{retry: {{max_attempts: 3}}}}, "
-                   f"{{dlq: {{endpoint: {{file: {{path: dead{i}.txt}}}}}}}}], memory: {{topic: t{i}}}}}}}\n" for i in range(count))
+    return "".join(f"r{i}: {{input: {{file: {{path: in{i}.txt}}}}, output: {{steps: [{{dlq: {{endpoint: {{file: {{path: dead{i}.txt}}}}}}}}, "
+                   f"{{retry: {{max_attempts: 3}}}}], memory: {{topic: t{i}}}}}}}\n" for i in range(count))
 
 
 class Check(bridge.Case):
@@ -19,32 +19,32 @@ class Check(bridge.Case):
 
     def test_files_and_folders_together(self):
         (self.folder / "routes").mkdir()
-        self.write("routes/b.yaml", "b: {input: {file: {path: b}}}\n")
-        self.write("routes/a.yaml", "a: {input: {file: {path: a}}}\n")
-        self.write("c.yaml", "c: {enabled: false, input: {file: {path: c}}}\n")
+        self.write_routes("b: {input: {file: {path: b.txt}}, output: {null: {}}}\n", "routes/b.yaml")
+        self.write_routes("a: {input: {file: {path: a.txt}}, output: {null: {}}}\n", "routes/a.yaml")
+        self.write_routes("c: {enabled: false, input: {file: {path: c.txt}}, output: {null: {}}}\n", "c.yaml")
         told = self.json("c.yaml", "routes")
         self.assertEqual([(r["name"], r["enabled"]) for r in told["routes"]], [("c", False), ("a", True), ("b", True)])
         self.assertTrue(told["ok"])
 
     def test_a_plugin_that_is_named_twice_is_one(self):
         library = str(bridge.PLUGINS / "libmqb_file.so")
-        self.write("a.yaml", f"plugins: [{library}]\nroutes: {{a: {{input: {{file: {{path: a}}}}}}}}\n")
-        self.write("b.yaml", f"plugins: [{library}]\nroutes: {{b: {{input: {{file: {{path: b}}}}}}}}\n")
+        self.write("a.yaml", f"plugins: [{library}]\nroutes: {{a: {{input: {{file: {{path: a.txt}}}}, output: {{null: {{}}}}}}}}\n")
+        self.write("b.yaml", f"plugins: [{library}]\nroutes: {{b: {{input: {{file: {{path: b.txt}}}}, output: {{null: {{}}}}}}}}\n")
         told = self.json("--plugin", library, "--plugin", library, "a.yaml", "b.yaml")
         self.assertEqual((told["ok"], told["warnings"], [r["broken"] for r in told["routes"]]), (True, [], [None, None]))
         self.assertEqual(self.bridge("check", "--plugin", library, "--plugin", library, "--json").stderr.splitlines()[0], "files is required")
 
     def test_json_has_each_finding_with_its_place(self):
-        self.write("f.yaml", "r:\n  concurency: 2\n  input: {file: {path: x}}\nui_addr: ''\n")
+        self.write("f.yaml", "routes:\n  r:\n    concurency: 2\n    input: {file: {path: x.txt}}\n    output: {response: {}}\n")
         told = self.json("f.yaml", code=2)
         self.assertFalse(told["ok"])
         self.assertEqual([(f["severity"], f["file"], f["line"], f["column"], f["path"]) for f in told["findings"]],
-                         [("error", "f.yaml", 2, 3, "r.concurency"), ("warning", "f.yaml", 4, 1, "ui_addr")])
+                         [("error", "f.yaml", 3, 5, "routes.r.concurency"), ("warning", "f.yaml", 5, 14, "routes.r.output.response")])
         told = self.json("nowhere.yaml", code=2)
         self.assertEqual((told["findings"][0]["file"], told["findings"][0]["line"]), ("nowhere.yaml", None))
 
     def test_json_has_the_guarantee_and_the_link_that_weakens_it(self):
-        self.write("f.yaml", "r: {input: {file: {path: x}}, output: {file: {path: y}}}\n")
+        self.write_routes("r: {input: {file: {path: x.txt}}, output: {file: {path: y.txt}}}\n", "f.yaml")
         route = self.json("f.yaml")["routes"][0]
         self.assertEqual((route["input"], route["output"], route["delivery"], route["ordered"]), ("file", "file", "at least once", True))
         self.assertIn("input.file ", route["weakened_by"])
@@ -52,9 +52,9 @@ class Check(bridge.Case):
 
     def test_connect_tries_each_end_for_itself(self):
         self.write("in.txt", "a\n")
-        self.write("f.yaml", "good: {input: {file: {path: in.txt}}, output: {memory: {topic: x}}}\n"
-                             "bad: {input: {file: {path: nowhere.txt}}, output: {file: {path: nowhere/out.txt}}}\n"
-                             "off: {enabled: false, input: {file: {path: nowhere.txt}}}\n")
+        self.write_routes("good: {input: {file: {path: in.txt}}, output: {memory: {topic: x}}}\n"
+                          "bad: {input: {file: {path: nowhere.txt}}, output: {file: {path: nowhere/out.txt}}}\n"
+                          "off: {enabled: false, input: {file: {path: nowhere.txt}}, output: {null: {}}}\n", "f.yaml")
         done = self.bridge("check", "--connect", "f.yaml")
         self.assertEqual(done.returncode, 1, done.stderr)
         lines = done.stdout.splitlines()[-5:]
@@ -69,19 +69,19 @@ class Check(bridge.Case):
     def test_connect_reads_nothing_and_writes_nothing(self):
         self.write("in.txt", "a\nb\n")
         self.write("out.txt", "before\n")
-        self.write("f.yaml", "r: {input: {file: {path: in.txt}}, output: {file: {path: out.txt}}}\n")
+        self.write_routes("r: {input: {file: {path: in.txt}}, output: {file: {path: out.txt}}}\n", "f.yaml")
         done = self.bridge("check", "--connect", "f.yaml")
         self.assertEqual((done.returncode, done.stdout.splitlines()[-3:]), (0, ["r: input.file: connects", "r: output.file: connects", "ok"]))
         self.assertEqual((self.folder / "out.txt").read_text(), "before\n")
         self.assertEqual((self.folder / "in.txt").read_text(), "a\nb\n")
 
     def test_a_wrong_file_is_not_connected(self):
-        self.write("f.yaml", "r: {input: {file: {pth: x}}, output: {file: {path: out.txt}}}\n")
+        self.write_routes("r: {input: {file: {pth: x}}, output: {file: {path: out.txt}}}\n", "f.yaml")
         self.assertEqual(self.json("--connect", "f.yaml", code=2)["connects"], [])
         self.assertFalse((self.folder / "out.txt").exists())
 
     def cpu_of(self, count):
-        self.write("many.yaml", many(count))
+        self.write_routes(many(count), "many.yaml")
         best = None
         for _ in range(3):
             before = resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -100,12 +100,12 @@ class Check(bridge.Case):
         return self.on_terminal("check", "f.yaml", **extra)
 
     def test_colour_is_for_terminals_that_want_it(self):
-        self.write("f.yaml", "r: {input: {file: {path: x}}}\n")
+        self.write_routes("r: {input: {file: {path: x.txt}}, output: {null: {}}}\n", "f.yaml")
         self.assertIn("\x1b[32mok\x1b[0m", self.colours())
         self.assertNotIn("\x1b", self.colours(NO_COLOR="1"))
         self.assertNotIn("\x1b", self.colours(TERM="dumb"))
         self.assertNotIn("\x1b", self.bridge("check", "f.yaml").stdout)
-        self.write("f.yaml", "r: {input: {file: {pth: x}}}\n")
+        self.write_routes("r: {input: {file: {pth: x}}}\n", "f.yaml")
         self.assertIn("\x1b[31mf.yaml:1:", self.colours())
 
 

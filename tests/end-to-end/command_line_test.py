@@ -5,21 +5,22 @@ import subprocess
 
 import bridge
 
-GOOD = "r: {exit_on_empty: true, input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: out.jsonl, format: raw}}}\n"
+GOOD = "routes:\n  r: {exit_on_empty: true, input: {file: {path: in.jsonl, format: lines}}, output: {file: {path: out.jsonl, format: lines}}}\n"
 
-# A file, and what has to be said of it.
+IN, OUT = "  input: {file: {path: x.txt}}\n", "  output: {file: {path: y.txt}}\n"
+# A route, and what has to be said of it.
 BAD = {
-    "r:\n  concurency: 2\n  input: {file: {path: x}}\n": 'f.yaml:2:3: r.concurency: unknown key (did you mean "concurrency"?)',
-    "routes:\n  r:\n    output: {file: {path: x}}\n": "f.yaml:2:3: routes.r.input: missing",
-    "r:\n  input:\n    file:\n      path: x\n      delet: true\n": 'f.yaml:5:7: r.input.file.delet: unknown key (did you mean "delete"?)',
-    "r:\n  batch_size: many\n  input: {file: {path: x}}\n": 'f.yaml:2:15: r.batch_size: "many" is not valid here; expected integer',
-    "r:\n  input:\n    file: {path: x}\n    static: t\n": "f.yaml:4:5: r.input: two endpoint types",
-    'r:\n  input: "file://x"\n': "f.yaml:2:10: r.input: an endpoint must be a map",
-    "r:\n  input: {file: {path: x}}\n  output: {fiel: {path: y}}\n": "f.yaml:3:12: r.output.fiel: ",
-    "r:\n  input: {null: {}}\n  output: {file: {path: x}}\n": 'f.yaml:2:11: r.input.null: "null" cannot be used on an input',
-    "r:\n  input: {file: {path: x}\n  output: null\n": "f.yaml:3:",
-    "r:\n  input: {file: {path: x, format: csv, csv: {header: false}}}\n": "f.yaml:2:40: r.input.file.csv: ",
-    "r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {file: {path: y}}\n": "f.yaml:2:3: r.required_delivery: requires effectively_once",
+    "r:\n  concurency: 2\n" + IN + OUT: 'f.yaml:3:5: routes.r.concurency: unknown key (did you mean "concurrency"?)',
+    "r:\n" + OUT: "f.yaml:2:3: routes.r.input: missing",
+    "r:\n  input:\n    file:\n      path: x.txt\n      delet: true\n" + OUT: 'f.yaml:6:9: routes.r.input.file.delet: unknown key (did you mean "delete"?)',
+    "r:\n  batch_size: many\n" + IN + OUT: 'f.yaml:3:17: routes.r.batch_size: "many" is not valid here; expected integer',
+    "r:\n  input:\n    file: {path: x.txt}\n    static: t\n" + OUT: "f.yaml:5:7: routes.r.input: two endpoint types",
+    'r:\n  input: "file://x"\n' + OUT: "f.yaml:3:12: routes.r.input: an endpoint must be a map",
+    "r:\n" + IN + "  output: {fiel: {path: y}}\n": "f.yaml:4:14: routes.r.output.fiel: ",
+    "r:\n  input: {null: {}}\n" + OUT: 'f.yaml:3:13: routes.r.input.null: "null" cannot be used on an input',
+    "r:\n  input: {file: {path: x.txt}\n" + OUT: "f.yaml:4:",
+    "r:\n  input: {file: {path: x, format: csv, csv: {header: false}}}\n" + OUT: "f.yaml:3:42: routes.r.input.file.csv: ",
+    "r:\n  require: [effectively_once]\n" + IN + OUT: "f.yaml:3:15: routes.r.require: requires effectively_once",
 }
 
 
@@ -66,7 +67,7 @@ class CommandLine(bridge.Case):
     def test_an_option_that_may_be_repeated_takes_one_value_each_time(self):
         """Route files behind it are route files."""
         for name in ("one", "two"):
-            self.write(f"{name}.yaml", GOOD.replace("r:", f"{name}:").replace("out.jsonl", f"{name}.out"))
+            self.write(f"{name}.yaml", GOOD.replace(" r:", f" {name}:").replace("out.jsonl", f"{name}.out"))
         self.write("in.jsonl", "a\n")
         library = next(bridge.PLUGINS.glob("libmqb_file.so"))
         for words in (["--plugin", library], ["--plugin-dir", bridge.PLUGINS], ["--plugin", library, "--plugin", library.with_name("libmqb_memory.so")],
@@ -82,7 +83,7 @@ class CommandLine(bridge.Case):
         self.assertEqual((replayed.returncode, replayed.stderr), (0, ""))
 
     def test_no_limit_is_zero_or_less(self):
-        for words in (["copy", "-", "out.jsonl"], ["dlq", "list"], ["dlq", "replay"], ["dlq", "purge", "--all"]):
+        for words in (["transfer", "-", "out.jsonl"], ["dlq", "list"], ["dlq", "replay"], ["dlq", "purge", "--all"]):
             for number in ("0", "-1", "many"):
                 with self.subTest((words, number)):
                     done = self.bridge(*words, "--limit", number)
@@ -108,7 +109,7 @@ class CommandLine(bridge.Case):
     def test_check_tells_each_mistake(self):
         for text, expected in BAD.items():
             with self.subTest(expected):
-                self.write("f.yaml", text)
+                self.write_routes(text, "f.yaml")
                 done = self.bridge("check", "f.yaml")
                 self.assertIn(expected, done.stderr)
                 self.assertEqual(done.returncode, 2)
@@ -119,7 +120,7 @@ class CommandLine(bridge.Case):
     def test_an_error_in_one_file_stops_all(self):
         self.write("in.jsonl", "{}\n")
         self.write("good.yaml", GOOD)
-        self.write("bad.yaml", "s: {input: {file: {pth: x}}}\n")
+        self.write_routes("s: {input: {file: {pth: x}}, output: {null: {}}}\n", "bad.yaml")
         self.assertEqual(self.code("run", "good.yaml", "bad.yaml"), 2)
         self.assertFalse((self.folder / "out.jsonl").exists())
 
@@ -128,10 +129,10 @@ class CommandLine(bridge.Case):
         self.write("b.yaml", GOOD)
         done = self.bridge("check", "a.yaml", "b.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("b.yaml:1:1: r: a route with this name is already defined at a.yaml:1:1", done.stderr)
+        self.assertIn("b.yaml:2:3: routes.r: a route with this name is already defined at a.yaml:2:3", done.stderr)
 
     def test_check_says_ok_with_one_line_for_each_route(self):
-        self.write("f.yaml", GOOD + "off: {enabled: false, input: {static: x}}\n")
+        self.write("f.yaml", GOOD + "  off: {enabled: false, input: {static: x}, output: {null: {}}}\n")
         done = self.bridge("check", "f.yaml")
         lines = done.stdout.splitlines()
         self.assertEqual(lines[0], "ok")
@@ -139,7 +140,8 @@ class CommandLine(bridge.Case):
 
     def test_json_is_a_form_of_the_same(self):
         self.write("in.jsonl", "a\nb\n")
-        self.write("f.json", json.dumps({"routes": {"j": {"exit_on_empty": True, "input": {"file": {"path": "in.jsonl", "format": "raw"}}}}}))
+        route = {"exit_on_empty": True, "input": {"file": {"path": "in.jsonl", "format": "lines"}}, "output": {"null": {}}}
+        self.write("f.json", json.dumps({"routes": {"j": route}}))
         running = self.start("run", "f.json")
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["j"], 2)
@@ -157,17 +159,17 @@ class CommandLine(bridge.Case):
         self.assertIn("idempotent", built_in["promises"]["publisher"])
 
     def test_a_summary_that_cannot_be_written_fails(self):
-        self.write("f.yaml", "r: {exit_on_empty: true, input: {static: x}}\n")
+        self.write_routes("r: {exit_on_empty: true, input: {static: x}, output: {null: {}}}\n", "f.yaml")
         self.assertEqual(self.code("run", "f.yaml", "--summary", "/dev/full"), 1)
         for place, why in (("nowhere/s.json", "cannot be written: No such file or directory"), (".", "is a directory")):
-            for words in (["run", "f.yaml"], ["copy", "static:?body=x&count=1", "null:", "--drain"]):
+            for words in (["run", "f.yaml"], ["transfer", "static:?body=x&count=1", "null:", "--drain"]):
                 done = self.bridge(*words, "--summary", place)
                 self.assertEqual(done.returncode, 2, words)
                 self.assertTrue(done.stderr.endswith(f"--summary {place}: {why}\n"), done.stderr)
                 self.assertNotIn("completed", done.stderr)  # told before anything has run
 
     def test_logs_as_json(self):
-        self.write("f.yaml", "r: {exit_on_empty: true, input: {static: x}, output: null}\n")
+        self.write_routes("r: {exit_on_empty: true, input: {static: x}, output: {null: {}}}\n", "f.yaml")
         done = self.bridge("run", "f.yaml", "--log-format", "json", "--summary", "-")
         self.assertEqual(done.returncode, 0, done.stderr)
         lines = [json.loads(line) for line in done.stderr.splitlines()]

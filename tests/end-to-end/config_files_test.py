@@ -6,7 +6,7 @@ import subprocess
 
 import bridge
 
-ROUTE = "{exit_on_empty: true, input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: %s, format: raw}}}\n"
+ROUTE = "{exit_on_empty: true, input: {file: {path: in.jsonl, format: lines}}, output: {file: {path: %s, format: lines}}}\n"
 
 
 class Files(bridge.Case):
@@ -17,8 +17,9 @@ class Files(bridge.Case):
     def test_a_directory_of_files_is_one_set(self):
         self.write("in.jsonl", "a\nb\nc\n")
         (self.folder / "routes").mkdir()
-        self.write("routes/1.yaml", "endpoints: {in: {file: {path: in.jsonl, format: raw}}}\na: {exit_on_empty: true, input: {ref: in}}\n")
-        self.write("routes/2.json", json.dumps({"b": {"exit_on_empty": True, "input": {"ref": "in"}}}))
+        self.write("routes/1.yaml", "endpoints: {in: {file: {path: in.jsonl, format: lines}}}\n"
+                                    "routes: {a: {exit_on_empty: true, input: {ref: in}, output: {null: {}}}}\n")
+        self.write("routes/2.json", json.dumps({"routes": {"b": {"exit_on_empty": True, "input": {"ref": "in"}, "output": {"null": {}}}}}))
         running = self.start("run", "routes")
         self.assertEqual(running.end(), 0, running.text)
         for name in ("a", "b"):
@@ -36,7 +37,7 @@ class Files(bridge.Case):
                     self.assertIn("f.yaml: no routes are defined in this file, so nothing would run\n", done.stderr)
         self.write("empty.yaml", "")
         self.assertIn("empty.yaml: no routes are defined in this file or in the other files, so nothing would run\n", self.check("empty.yaml", "f.yaml").stderr)
-        self.write("g.yaml", "r: " + ROUTE % "o")
+        self.write_routes("r: " + ROUTE % "o", "g.yaml")
         done = self.bridge("run", "empty.yaml", "f.yaml", "g.yaml")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual((self.folder / "o").read_text(), "a\n")
@@ -46,8 +47,8 @@ class Files(bridge.Case):
 
     def test_two_routes_of_one_group_do_not_both_read(self):
         self.write("in.jsonl", "a\nb\n")
-        one = "{input: {file: {path: in.jsonl, format: raw, mode: group_subscribe, group_id: %s}}, output: {file: {path: %s, format: raw}}}\n"
-        self.write("f.yaml", "x: " + one % ("g", "x.txt") + "y: " + one % ("g", "y.txt") + "z: " + one % ("other", "z.txt"))
+        one = "{input: {file: {path: in.jsonl, format: lines, group: %s, position_in_state_dir: false}}, output: {file: {path: %s, format: lines}}}\n"
+        self.write_routes("x: " + one % ("g", "x.txt") + "y: " + one % ("g", "y.txt") + "z: " + one % ("other", "z.txt"), "f.yaml")
         running = self.start("run", "f.yaml")
         self.assertTrue(running.wait_for(rf"'in.jsonl.g.offset' already has a reader, process {running.process.pid}, this one: a group allows one reader"))
         lines = {name: self.folder / f"{name}.txt" for name in "xyz"}
@@ -60,32 +61,33 @@ class Files(bridge.Case):
 
     def test_variables_and_overrides_of_the_environment_run(self):
         self.write("in.jsonl", "a\nb\n")
-        self.write("f.yaml", "r: " + ROUTE % "'${OUT}'")
-        self.assertIn("f.yaml:1:94: r.output.file.path: the variable OUT is not set", self.check("f.yaml").stderr)
+        self.write_routes("r: " + ROUTE % "'${OUT}'", "f.yaml")
+        self.assertIn("f.yaml:2:98: routes.r.output.file.path: the variable OUT is not set", self.check("f.yaml").stderr)
         done = subprocess.run([bridge.BINARY, "run", "f.yaml"], cwd=self.folder, capture_output=True, text=True, timeout=bridge.PATIENCE,
-                              env=bridge.environment() | {"OUT": "a#b: {c}.jsonl", "MQB__R__INPUT__FILE__PATH": "more.jsonl"})
+                              env=bridge.environment() | {"OUT": "a#b: {c}.jsonl", "MQB__ROUTES__R__INPUT__FILE__PATH": "more.jsonl"})
         self.assertEqual(done.returncode, 1, done.stderr)  # more.jsonl is not there
         self.write("more.jsonl", "c\n")
         done = subprocess.run([bridge.BINARY, "run", "f.yaml"], cwd=self.folder, capture_output=True, text=True, timeout=bridge.PATIENCE,
-                              env=bridge.environment() | {"OUT": "a#b: {c}.jsonl", "MQB__R__INPUT__FILE__PATH": "more.jsonl"})
+                              env=bridge.environment() | {"OUT": "a#b: {c}.jsonl", "MQB__ROUTES__R__INPUT__FILE__PATH": "more.jsonl"})
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual((self.folder / "a#b: {c}.jsonl").read_text(), "c\n")
 
     def test_an_override_that_addresses_nothing_is_an_error(self):
-        self.write("f.yaml", "orders: " + ROUTE % "o")
-        done = self.check("f.yaml", MQB__ORDRES__BATCH_SIZE="5")
+        self.write_routes("orders: " + ROUTE % "o", "f.yaml")
+        done = self.check("f.yaml", MQB__ROUTES__ORDRES__BATCH_SIZE="5")
         self.assertEqual(done.returncode, 2)
-        self.assertEqual(done.stderr, 'MQB__ORDRES__BATCH_SIZE: matches no setting: there is no route and no key "ordres" (did you mean "orders"?)\n')
+        self.assertEqual(done.stderr, 'MQB__ROUTES__ORDRES__BATCH_SIZE: matches no setting: there is no route and no key "ordres" (did you mean "orders"?)\n')
 
     def test_a_file_of_variables_in_the_working_directory(self):
-        self.write("f.yaml", "r: {batch_size: '${N}', input: {file: {path: '${IN}'}}}\n")
-        self.write(".env", "N=0\nIN=x\nMQB__R__SEND_WINDOW=0\n")
-        self.assertEqual(self.check("f.yaml", N="7").stderr, "MQB__R__SEND_WINDOW: r.send_window: must be at least 1\n")
-        self.assertEqual(self.check("f.yaml").stderr.splitlines()[0], "f.yaml:1:17: r.batch_size: must be at least 1")
+        self.write_routes("r: {batch_size: '${N}', input: {file: {path: '${IN}'}}, output: {null: {}}}\n", "f.yaml")
+        self.write(".env", "N=0\nIN=x.txt\nMQB__ROUTES__R__SEND_WINDOW=0\n")
+        self.assertEqual(self.check("f.yaml", N="7").stderr, "MQB__ROUTES__R__SEND_WINDOW: routes.r.send_window: must be at least 1\n")
+        self.assertEqual(self.check("f.yaml").stderr.splitlines()[0], "f.yaml:2:19: routes.r.batch_size: must be at least 1")
 
     def test_a_secret_of_a_file_is_not_shown(self):
         self.write("secret", "S3cr3t%21+x\n")
-        self.write("f.yaml", "r: {batch_size: '${file:secret}', description: '${file:secret}', input: {file: {path: x, format: '${file:secret}'}}}\n")
+        self.write_routes("r: {batch_size: '${file:secret}', description: '${file:secret}', input: {file: {path: x, format: '${file:secret}'}},"
+                          " output: {null: {}}}\n", "f.yaml")
         done = self.check("f.yaml")
         self.assertEqual(done.returncode, 2)
         self.assertEqual(len(done.stderr.splitlines()), 2, done.stderr)
@@ -94,7 +96,7 @@ class Files(bridge.Case):
     def test_hostile_files_are_refused_with_little_time_and_memory(self):
         bomb = "a0: &a0 [1, 1, 1, 1, 1, 1, 1, 1, 1, 1]\n"
         bomb += "".join(f"a{i}: &a{i} [{', '.join([f'*a{i - 1}'] * 10)}]\n" for i in range(1, 11))
-        refs = "endpoints:\n  e0: {file: {path: x}}\n" + "".join(f"  e{i}: {{ref: e{i + 1}}}\n" for i in range(1, 2000)) + "  e2000: {ref: e1}\n"
+        refs = "endpoints:\n  e0: {file: {path: x.txt}}\n" + "".join(f"  e{i}: {{ref: e{i + 1}}}\n" for i in range(1, 2000)) + "  e2000: {ref: e1}\n"
         hostile = {
             "bomb.yaml": bomb,
             "brackets.yaml": "[" * (1 << 24),
@@ -103,9 +105,9 @@ class Files(bridge.Case):
             "dashes.yaml": "- " * 10_000 + "x\n",
             "quote.yaml": 'a: "' + "x" * (1 << 23),
             "binary.yaml": "\x00\x01\x02",
-            "circle.yaml": refs + "r: {input: {ref: e1}}\n",
+            "circle.yaml": refs + "routes: {r: {input: {ref: e1}, output: {null: {}}}}\n",
             "huge.yaml": 1 << 30,
-            "cut.json": '{"r": {"input": {"file": {"path": "x',
+            "cut.json": '{"routes": {"r": {"input": {"file": {"path": "x',
         }
         for name, text in hostile.items():
             with self.subTest(name):
@@ -131,9 +133,9 @@ class Files(bridge.Case):
 
     def test_two_hundred_routes_are_checked_in_a_moment(self):
         routes = "".join(
-            f"route_{i}:\n  batch_size: 100\n  description: \"number {i}\"\n  input: {{file: {{path: in-{i}.jsonl, format: raw}}}}\n"
+            f"route_{i}:\n  batch_size: 100\n  description: \"number {i}\"\n  input: {{file: {{path: in-{i}.jsonl, format: lines}}}}\n"
             f"  output: {{memory: {{topic: t{i}}}}}\n" for i in range(200))
-        self.write("many.yaml", routes)
+        self.write_routes(routes, "many.yaml")
         best = 1e9
         for _ in range(3):
             before = resource.getrusage(resource.RUSAGE_CHILDREN)

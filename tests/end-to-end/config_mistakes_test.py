@@ -6,19 +6,20 @@ import bridge
 
 ROUTE = """\
 # Zürich
-r:
-  input:
-    static:
-      count: 1
-      body: |-
-        ${A}
-        ü
+routes:
+  r:
+    input:
+      static:
+        count: 1
+        body: |-
+          ${A}
+          ü
 
-  output:
-    file: {path: out, format: raw}
+    output:
+      file: {path: out, format: lines}
 """
 JSON_ROUTE = json.dumps(
-    {"r": {"input": {"static": {"count": 1, "body": "${A}\nü"}}, "output": {"file": {"path": "out", "format": "raw"}}}},
+    {"routes": {"r": {"input": {"static": {"count": 1, "body": "${A}\nü"}}, "output": {"file": {"path": "out", "format": "lines"}}}}},
     indent="\t", ensure_ascii=False)
 DOTENV = "# Zürich\nB=y\n\nexport A=é\t# a comment\nC=z\n"
 SAVED_AS = {
@@ -40,7 +41,7 @@ needs_kafka = unittest.skipUnless((bridge.PLUGINS / "libmqb_kafka.so").exists(),
 
 class Case(bridge.Case):
     def check(self, text, code=0, name="r.yaml"):
-        self.write(name, text if isinstance(text, str) else json.dumps({"r": text}))
+        self.write(name, text if isinstance(text, str) else json.dumps({"routes": {"r": text}}))
         done = self.bridge("check", name)
         self.assertEqual(done.returncode, code, done.stderr)
         return done
@@ -127,51 +128,45 @@ class Syntax(Case):
 
 
 class Warnings(Case):
-    def test_a_missing_or_empty_output_warns(self):
-        for rest in ("", "  output:\n", "  output:", "  output: {}\n", "  output:\nnullable: {input: {static: x}, output: null}\n",
-                     "  output: {ref: sink}\nendpoints:\n  sink:\n"):
+    def test_a_missing_or_empty_output_is_refused(self):
+        for rest in ("", "    output:\n", "    output:", "    output: {}\n", "    output:\n  nullable: {input: {static: x}, output: null}\n",
+                     "    output: {ref: sink}\nendpoints:\n  sink:\n"):
             with self.subTest(rest):
-                self.assertRegex(self.check("r:\n  input: {static: x}\n" + rest).stderr,
-                                 r"\A\S+ warning: r.output: is missing or empty, so all messages will be acknowledged and discarded.*\n\Z")
+                self.assertRegex(self.check("routes:\n  r:\n    input: {static: x}\n" + rest, 2).stderr, r"\A\S+ routes.r.output: is missing or empty.*\n\Z")
 
-    def test_an_explicit_null_and_a_disabled_route_do_not_warn(self):
-        for rest in ("output: {null: {}}", "output: null", "output: ~", "output: 'null'", "enabled: false"):
+    def test_an_explicit_null_does_not_warn(self):
+        for rest in ("output: {null: {}}", "output: null", "output: ~", "output: 'null'"):
             with self.subTest(rest):
-                self.assertEqual(self.check(f"r:\n  input: {{static: x}}\n  {rest}\n").stderr, "")
+                self.assertEqual(self.check(f"routes:\n  r:\n    input: {{static: x}}\n    {rest}\n").stderr, "")
 
     def test_a_filter_after_a_mapping_that_removed_its_field(self):
         self.write("in", '{"a":5}\n')
-        done = self.bridge("copy", 'file:in?format=raw|filter?expression=a>1|transform?mapping={"b":"a"}', "-?format=raw", "--drain")
+        done = self.bridge("transfer", 'file:in?format=lines|transform?mapping={"b":"a"}|filter?expression=a>1', "-", "--drain")
         self.assertEqual((done.returncode, done.stdout), (0, ""))
         self.assertRegex(done.stderr, r'reads the field "a", which the mapping of \S+ has already removed.* transform -> filter\.')
 
     def test_the_input_runs_before_the_output(self):
-        route = {"input": STATIC | {"middlewares": [{"transform": {"mapping": {"who.name": "name"}}}]},
-                 "output": NULL | {"middlewares": [{"filter": "who.age > 1"}, {"retry": {}}]}}
+        route = {"input": STATIC | {"steps": [{"transform": {"mapping": {"who.name": "name"}}}]},
+                 "output": NULL | {"steps": [{"retry": {}}, {"filter": "who.age > 1"}]}}
         self.assertRegex(self.check(route).stderr,
-                         r'r.output.middlewares\[0\].filter: reads the field "who.age".* transform -> retry -> filter')
+                         r'r.output.steps\[1\].filter: reads the field "who.age".* transform -> retry -> filter')
 
     def test_fields_that_may_exist_do_not_warn(self):
         mapping = {"mapping": {"b.c": "a"}}
-        for middlewares in (
-            [{"transform": mapping}, {"filter": "a > 1"}],
-            [{"filter": "b.c.d > 1 and b != null and b['c'] == meta.a"}, {"transform": mapping}],
-            [{"filter": "a > 1"}, {"transform": mapping | {"on_error": "pass_through"}}],
-            [{"filter": "a > 1"}, {"transform": mapping | {"schema": {"properties": {"a": {"default": 2}}}}}],
-            [{"filter": "a > 1"}, {"transform": {"expression": "{a: b.c}"}}, {"transform": mapping}],
+        for steps in (
+            [{"filter": "a > 1"}, {"transform": mapping}],
+            [{"transform": mapping}, {"filter": "b.c.d > 1 and b != null and b['c'] == meta.a"}],
+            [{"transform": mapping | {"on_error": "pass"}}, {"filter": "a > 1"}],
+            [{"transform": mapping | {"schema": {"properties": {"a": {"default": 2}}}}}, {"filter": "a > 1"}],
+            [{"transform": mapping}, {"transform": {"expression": "{a: b.c}"}}, {"filter": "a > 1"}],
         ):
-            with self.subTest(middlewares):
-                self.assertEqual(self.check({"input": STATIC | {"middlewares": middlewares}, "output": NULL}).stderr, "")
+            with self.subTest(steps):
+                self.assertEqual(self.check({"input": STATIC | {"steps": steps}, "output": NULL}).stderr, "")
 
-    def test_parallel_of_mq_bridge_is_accepted_and_says_that_it_has_no_effect(self):
-        source = STATIC | {"middlewares": [{"parallel": {"max_in_flight": 4}}]}
-        done = self.check({"input": source, "output": NULL | {"middlewares": [{"parallel": {}}]}})
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("warning: r.input.middlewares[0].parallel: has no effect", done.stderr)
-
-    def test_metrics_exports_nothing(self):
-        done = self.check({"input": STATIC, "output": NULL | {"middlewares": [{"metrics": {}}]}})
-        self.assertIn("warning: r.output.middlewares[0].metrics: exports nothing", done.stderr)
+    def test_the_steps_of_mq_bridge_that_have_no_effect_are_refused(self):
+        for name in ("parallel", "metrics"):
+            done = self.check({"input": STATIC, "steps": [{name: {}}], "output": NULL}, 2)
+            self.assertRegex(done.stderr, rf"routes.r.steps\[0\].{name}: .*no effect")
 
 
 @needs_kafka
@@ -179,7 +174,7 @@ class Kafka(Case):
     """`check` without --connect opens no connection."""
 
     def kafka(self, code=0, **options):
-        return self.check({"input": {"kafka": {"url": "broker.invalid:9092"} | options}, "output": NULL}, code)
+        return self.check({"input": {"kafka": {"url": "broker.invalid:9092", "topic": "t"} | options}, "output": NULL}, code)
 
     def test_client_options_may_be_a_map(self):
         self.assertEqual(self.kafka(consumer_options={"auto.offset.reset": "earliest", "fetch.min.bytes": 10}).stderr, "")
@@ -195,9 +190,9 @@ class Kafka(Case):
         self.assertIn('brokers: does not take a list; rename it to "url", which does\n', done.stderr)
         self.assertNotIn("is not valid here", done.stderr)
 
-    def test_at_most_once_names_the_missing_group_id(self):
-        self.assertIn("at most once (input.kafka does not acknowledge messages because group_id is not set)", self.kafka().stdout)
-        self.assertNotIn("at most once", self.kafka(group_id="g").stdout)
+    def test_at_most_once_names_the_missing_group(self):
+        self.assertIn("at most once (input.kafka does not acknowledge messages because group is not set)", self.kafka(group=None).stdout)
+        self.assertNotIn("at most once", self.kafka().stdout)
 
 
 if __name__ == "__main__":

@@ -10,24 +10,24 @@ server:
   output:
     fanout:
       - file: {{path: {topic}.jsonl, format: envelope}}
-      - static: {{body: "answered", raw: true, metadata: {metadata}}}
+      - static: {{body: "answered", metadata: {metadata}}}
 """
 CLIENT = """
 client:
   batch_size: 1
   send_window: 1
   exit_on_empty: true
-  input: {file: {path: in.jsonl, format: raw}}
+  input: {file: {path: in.jsonl, format: lines}}
   output:
     memory: {topic: shop, request_reply: true}
-    middlewares: [JAR]
+    steps: [JAR]
 """
 
 
 class CookieJar(bridge.Case):
     def run_routes(self, text, count=3):
         (self.folder / "in.jsonl").write_text("".join(f'{{"n":{i}}}\n' for i in range(count)))
-        self.write("routes.yaml", text)
+        self.write_routes(text)
         running = self.start("run", "--drain", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         for ledger in running.ledgers().values():
@@ -60,7 +60,7 @@ class CookieJar(bridge.Case):
         second = SERVER.replace("server:", "second_server:").format(topic="shop", metadata="{}")
         login = CLIENT.replace("JAR", "cookie_jar: {shared_scope: s}").replace("topic: shop", "topic: sessions")
         orders = CLIENT.replace("JAR", "cookie_jar: {shared_scope: s}").replace("client:", "second_client:")
-        text = first + second + login + orders.replace("{file: {path: in.jsonl, format: raw}}", "{memory: {topic: after}}")
+        text = first + second + login + orders.replace("{file: {path: in.jsonl, format: lines}}", "{memory: {topic: after}}")
         self.run_routes(text, count=2)
         self.assertEqual([metadata for _, metadata in self.seen("sessions")], [{}, {"cookie": "sid=9"}])
         self.assertEqual([n for n, _ in self.seen("shop")], [0, 1])
@@ -78,19 +78,19 @@ class CookieJar(bridge.Case):
         lines = [{"message_id": f"0190163d-8694-739b-aea5-966c26f8ad9{i}", "payload": f'{{"n":{i}}}', "metadata": metadata}
                  for i, metadata in enumerate([{}, {"set-cookie": "a=1"}, {"cookie": "b=2"}, {}])]
         (self.folder / "messages.jsonl").write_text("".join(json.dumps(one) + "\n" for one in lines))
-        self.run_routes("r:\n  input: {file: {path: messages.jsonl}, middlewares: [cookie_jar: {}]}\n  output: {file: {path: out.jsonl, format: envelope}}\n")
+        self.run_routes("r:\n  input: {file: {path: messages.jsonl, format: envelope}, steps: [cookie_jar: {}]}\n  output: {file: {path: out.jsonl, format: envelope}}\n")
         self.assertEqual([metadata for _, metadata in self.seen("out")], [{}, {"cookie": "a=1"}, {"cookie": "b=2"}, {"cookie": "a=1; b=2"}])
 
     def test_wrong_settings_are_named_with_their_place(self):
-        for what, said in [("{max_cookies: -1}", "35: r.output.middlewares[0].cookie_jar.max_cookies: must be at least 0"),
-                           ("{max_cookie: 1}", "22: r.output.middlewares[0].cookie_jar.max_cookie: unknown key (did you mean \"max_cookies\"?)"),
-                           ("{cookie_metadata_key: set-cookie}", "22: r.output.middlewares[0].cookie_jar.cookie_metadata_key: must differ from set_cookie_metadata_key"),
-                           ("{inject_metadata: {a: [1]}}", "43: r.output.middlewares[0].cookie_jar.inject_metadata.a: a list is not valid here; expected string")]:
+        for what, said in [("{max_cookies: -1}", "37: routes.r.output.steps[0].cookie_jar.max_cookies: must be at least 0"),
+                           ("{max_cookie: 1}", "24: routes.r.output.steps[0].cookie_jar.max_cookie: unknown key (did you mean \"max_cookies\"?)"),
+                           ("{cookie_metadata_key: set-cookie}", "24: routes.r.output.steps[0].cookie_jar.cookie_metadata_key: must differ from set_cookie_metadata_key"),
+                           ("{inject_metadata: {a: [1]}}", "45: routes.r.output.steps[0].cookie_jar.inject_metadata.a: a list is not valid here; expected string")]:
             with self.subTest(what):
-                self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    middlewares:\n      - cookie_jar: {what}\n")
+                self.write_routes(f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    steps:\n      - cookie_jar: {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
-                self.assertIn("routes.yaml:6:" + said, done.stderr)
+                self.assertIn("routes.yaml:7:" + said, done.stderr)
 
 
 if __name__ == "__main__":

@@ -41,7 +41,7 @@ class Http(routes.Case):
         self.assert_only_waiting_callers_get_messages()
 
     def test_so_does_a_nested_reader_behind_workers(self):
-        self.serve({"fanout": [{"reader": self.append([])}], "middlewares": [{"retry": {}}]}, concurrency=2)
+        self.serve({"fanout": [{"reader": self.append([])}], "steps": [{"retry": {}}]}, concurrency=2)
         self.assert_only_waiting_callers_get_messages()
 
     def test_a_caller_can_go_before_its_request_is_sent(self):
@@ -82,7 +82,7 @@ class Http(routes.Case):
 
     def serve_chain(self, **options):
         def ask(topic):
-            return {"memory": {"topic": topic, "request_reply": True, "request_timeout_ms": 600_000}}
+            return {"memory": {"topic": topic, "request_reply": True, "request_timeout": "10m"}}
 
         relay = route({"memory": {"topic": "relay"}}, ask("pull"))
         pull = route({"memory": {"topic": "pull"}}, {"reader": self.append([])})
@@ -111,12 +111,12 @@ class Http(routes.Case):
 
 class Memory(routes.Case):
     def test_a_request_that_has_timed_out_takes_no_message(self):
-        def asking(name, timeout_ms):
-            pulls = {"memory": {"topic": "pulls", "request_reply": True, "request_timeout_ms": timeout_ms}}
+        def asking(name, timeout):
+            pulls = {"memory": {"topic": "pulls", "request_reply": True, "request_timeout": timeout}}
             return route(self.append([], name), {"request": {"to": pulls, "forward_to": file(name + ".out")}}, max_deliveries=1)
 
         pull = route({"memory": {"topic": "pulls"}}, {"reader": self.append([])})
-        running = self.until_state(self.host(r=pull, hasty=asking("hasty", 1000), patient=asking("patient", 600_000)))
+        running = self.until_state(self.host(r=pull, hasty=asking("hasty", "1s"), patient=asking("patient", "10m")))
         self.append(["request"], "hasty")
         self.until(lambda: self.status(running)["discarded"] == 1)
         self.append(["first"])

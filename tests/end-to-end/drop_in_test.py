@@ -76,8 +76,8 @@ class DropIn(bridge.Case):
         return str(done.stdout + done.stderr)
 
     def routes(self, **changes: Any) -> str:
-        route = {"input": {"file": {"path": "in.txt", "format": "raw"}}, "output": {"notes": {"path": "out.txt"}}}
-        return str(self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": route | changes}})))
+        route = {"input": {"file": {"path": "in.txt", "format": "lines"}}, "output": {"notes": {"path": "out.txt"}}}
+        return str(self.write("routes.json", json.dumps({"routes": {"r": route | changes}})))
 
     def test_listing_describing_and_checking_start_no_program(self) -> None:
         listing = self.output_of("plugins")
@@ -103,6 +103,15 @@ class DropIn(bridge.Case):
         self.install(schema=schema, output={"forward": ["guarantees"]})
         self.assertIn("at most once", self.output_of("check", self.routes(output={"notes": {}})))
         self.assertIn("at least once", self.output_of("check", self.routes(output={"notes": {"guarantees": ["at_least_once"]}})))
+
+    def test_a_manifest_sets_and_forwards_a_time_limit_in_milliseconds(self) -> None:
+        self.write("more/notes/__main__.py", "import time\ntime.sleep(600)\n")
+        schema = {"type": "object", "properties": {"connect_timeout_ms": {"type": "integer"}}}
+        self.install(schema=schema, output={"connect_timeout_ms": 70, "forward": ["connect_timeout_ms"]})
+        for options, limit in (({}, 70), ({"connect_timeout": "90ms"}, 90)):
+            running = self.start("run", self.routes(output={"notes": options}), "--plugin-dir", "more")
+            self.assertTrue(running.wait_for(f"did not answer within {limit} ms"), running.text)
+            running.close()
 
     def test_what_others_can_replace_is_refused_unless_it_is_named(self) -> None:
         for name in ("more/notes.plugin.json", "more/notes", "more/notes/__main__.py"):

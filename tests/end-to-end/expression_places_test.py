@@ -9,7 +9,7 @@ import bridge
 ORDER = '{"id":1,"items":[{"qty":1,"price":5},{"qty":"3","price":4}]}\n'
 PRODUCT = "map(items, #.qty * #.price)"
 MISMATCH = '"*" does not work with the types string and number'
-HEAD = "edition: 2\nroutes:\n  r:\n    input: {file: {path: in.jsonl}}\n    output: {file: {path: out.jsonl}}\n    steps:\n"
+HEAD = "routes:\n  r:\n    input: {file: {path: in.jsonl}}\n    output: {file: {path: out.jsonl}}\n    steps:\n"
 
 
 class Failures(bridge.Case):
@@ -21,7 +21,7 @@ class Failures(bridge.Case):
             {"when": source, "transform": "1"}, {"metadata": {"set": {"k": "${expr:" + source + "}"}}},
             {"aggregate": {"key": "${payload:id}", "into": "a", "consistency": "single_writer", "expression": source}})]
         outputs.append({"switch": {"when": [{"if": source, "to": {"null": {}}}]}})
-        routes = {f"r{i}": {"input": {"file": {"path": "in.jsonl", "format": "raw"}}, "steps": output.pop("steps", []), "output": output}
+        routes = {f"r{i}": {"input": {"file": {"path": "in.jsonl", "format": "lines"}}, "steps": output.pop("steps", []), "output": output}
                   for i, output in enumerate(outputs)}
         done = self.bridge("run", self.write("r.json", json.dumps({"routes": routes})), "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -78,12 +78,6 @@ class Files(bridge.Case):
                     done = self.bridge("check", self.write("r.yaml", HEAD + f"      - {kind}: {{expression_file: {options}}}\n"))
                     self.assertIn(error, done.stderr)
                     self.assertEqual((done.returncode, done.stderr.count("steps[0]")), (2, 1), done.stderr)
-
-    def test_upgrade_keeps_the_file(self):
-        self.write("a.expr", "a > 0")
-        path = self.write("r.yaml", "r:\n  input: {static: a, middlewares: [filter: {expression_file: a.expr}]}\n  output: {null: {}}\n")
-        self.assertEqual(self.bridge("upgrade", path, "--write").returncode, 0)
-        self.assertIn("expression_file: a.expr", path.read_text())
 
 
 class Tools(bridge.Case):

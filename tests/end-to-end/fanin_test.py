@@ -55,7 +55,7 @@ class Fanin(routes.Case):
 
     def test_a_kill_loses_nothing(self) -> None:
         source = fanin(a=self.append(numbers(300), "a"), b=self.append(numbers(300, 300), "b"))
-        slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 20}}]}
+        slow = file("out") | {"steps": [{"delay": {"delay": "20ms"}}]}
         running = self.host(r=route(source, slow, batch_size=3))
         self.until(lambda: len(self.lines()) > 10)
         running.process.kill()
@@ -68,13 +68,13 @@ class Fanin(routes.Case):
             self.append([f'"b{run}"'], "b.jsonl")
             source = fanin(**{name: {"file": {"path": f"{name}.jsonl"}} for name in names})
             definition = {"input": source, "output": {"file": {"path": "out.jsonl"}}}
-            self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": definition}}))
+            self.write("routes.json", json.dumps({"routes": {"r": definition}}))
             running = self.start("run", "routes.json", "--drain", "--state-dir", "state")
             self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(sorted(self.lines("out.jsonl")), ['"a0"', '"b0"', '"b1"'])
 
     def test_a_route_test_mocks_each_input(self) -> None:
-        self.write("r.yaml", json.dumps({"r": route(fanin(a=file("a"), b=file("b")), file("out"))}))
+        self.write("r.yaml", json.dumps({"routes": {"r": route(fanin(a=file("a"), b=file("b")), file("out"))}}))
         messages = [{"payload": "1", "from": f"input.fanin.endpoints.{name}"} for name in "ab"]
         case = {"name": "t", "input": messages, "expect": {"sent": {"output": [{"payload": "1"}] * 2}}}
         self.write("r.test.yaml", json.dumps({"tests": [case]}))
@@ -106,7 +106,7 @@ class Brokers(routes.Case):
         self.until(lambda: set(self.lines()) == set(numbers(count)))
 
     def test_one_broker_is_read_while_the_other_is_down(self) -> None:
-        running = self.until_state(self.host(r=route(self.source, file("out"), shutdown_timeout_ms=40_000)))
+        running = self.until_state(self.host(r=route(self.source, file("out"), shutdown_timeout="40s")))
         with self.redis.down():
             self.until_state(running, "reconnecting")
             self.send(numbers(50), self.subject)
@@ -118,7 +118,7 @@ class Brokers(routes.Case):
         self.assertEqual(self.pending_entries(), 0)
 
     def test_a_stop_during_an_outage_loses_nothing(self) -> None:
-        definition = route(self.source, file("out"), shutdown_timeout_ms=40_000)
+        definition = route(self.source, file("out"), shutdown_timeout="40s")
         running = self.until_state(self.host(r=definition))
         with self.redis.down():
             self.until_state(running, "reconnecting")

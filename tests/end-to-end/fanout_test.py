@@ -19,7 +19,7 @@ class Fanout(dead_letters.Letters):
     def run_through(self, output, lines=LINES, more="", code=0):
         """Lines through a route with this output; what its ledger counts."""
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
-        self.write("routes.yaml", f"r:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: raw}}}}\n  output:\n{output}")
+        self.write_routes(f"r:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}\n  output:\n{output}")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         self.said = running.text
@@ -49,7 +49,7 @@ class Fanout(dead_letters.Letters):
                 (self.folder / "a.txt").unlink(missing_ok=True)
                 (self.folder / "b.log").unlink(missing_ok=True)
                 self.answers([{"answer": "again", "text": "busy"}] * (2 * COUNT), "b")
-                counts = self.run_through("    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log}}]\n", more=more)
+                counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log}}]\n", more=more)
                 self.assertEqual(counts, {"delivered": COUNT})
                 self.assertEqual(sorted(self.out("a.txt")), sorted(LINES))
                 sent = self.sent("b")
@@ -58,21 +58,21 @@ class Fanout(dead_letters.Letters):
                 self.assertIn("output.fanout[1]: busy", self.said)
 
     def test_c105_a_retry_at_the_branch_or_around_the_fanout_is_for_the_branch_alone(self):
-        retry = "middlewares: [{retry: {max_attempts: 3, initial_interval_ms: 1}}]"
+        retry = "steps: [{retry: {max_attempts: 3, initial_interval: 1ms}}]"
         for at_branch, around in ((f", {retry}", ""), ("", f"    {retry}\n")):
             with self.subTest(around):
                 (self.folder / "a.txt").unlink(missing_ok=True)
                 (self.folder / "b.log").unlink(missing_ok=True)
                 self.answers([{"answer": "again", "text": "busy"}] * (2 * COUNT), "b")
-                counts = self.run_through("    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log}" + at_branch + "}]\n" + around)
+                counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log}" + at_branch + "}]\n" + around)
                 self.assertEqual(counts, {"delivered": COUNT})
                 self.assertEqual(sorted(self.out("a.txt")), sorted(LINES))
                 self.assertEqual(len(self.sent("b")), 3 * COUNT)
 
     def test_c105_what_a_branch_refuses_for_good_is_a_dead_letter_once_that_names_it(self):
         self.answers([{"answer": "refused", "text": "no such table"}] * COUNT, "b")
-        branches = "    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log}}]\n"
-        counts = self.run_through(branches + "    middlewares: [{dlq: {endpoint: {file: {path: dead.jsonl}}}}]\n")
+        branches = "    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log}}]\n"
+        counts = self.run_through(branches + "    steps: [{dlq: {endpoint: {file: {path: dead.jsonl}}}}]\n")
         self.assertEqual(counts, {"dead_lettered": COUNT})
         self.assertEqual(self.out("a.txt"), LINES)
         letters = [json.loads(line) for line in self.out("dead.jsonl")]
@@ -87,8 +87,8 @@ class Fanout(dead_letters.Letters):
     def test_c105_what_is_refused_and_cannot_be_buried_yet_is_not_seen_again_by_those_who_have_it(self):
         self.answers([{"answer": "refused", "text": "no such table"}] * (2 * COUNT), "b")
         self.answers([{"answer": "again", "text": "busy"}] * COUNT, "d")
-        counts = self.run_through("    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log}}]\n"
-                                  "    middlewares: [{dlq: {endpoint: {scripted: {script: d.json, log: d.log}}}}]\n")
+        counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log}}]\n"
+                                  "    steps: [{dlq: {endpoint: {scripted: {script: d.json, log: d.log}}}}]\n")
         self.assertEqual(counts, {"dead_lettered": COUNT})
         self.assertEqual(self.out("a.txt"), LINES)
         self.assertEqual(len(self.sent("b")), 2 * COUNT)
@@ -96,8 +96,8 @@ class Fanout(dead_letters.Letters):
 
     def test_a_dlq_at_a_branch_takes_what_that_one_refuses(self):
         self.answers([{"answer": "refused", "text": "no"}] * 3, "b")
-        counts = self.run_through("    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log},"
-                                  " middlewares: [{dlq: {endpoint: {file: {path: dead.txt, format: raw}}}}]}]\n")
+        counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log},"
+                                  " steps: [{dlq: {endpoint: {file: {path: dead.txt}}}}]}]\n")
         self.assertEqual(counts, {"delivered": COUNT - 3, "dead_lettered": 3})
         self.assertEqual(self.out("a.txt"), LINES)
         self.assertEqual(self.out("dead.txt"), LINES[:3])
@@ -105,7 +105,7 @@ class Fanout(dead_letters.Letters):
 
     def test_what_a_branch_never_takes_is_dead_after_max_deliveries_and_the_other_has_it_once(self):
         self.answers([{"answer": "again", "text": "busy"}] * (3 * COUNT), "b")
-        counts = self.run_through("    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log}}]\n",
+        counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log}}]\n",
                                   more="  max_deliveries: 3\n")
         self.assertEqual(counts, {"dead_lettered": COUNT})
         self.assertEqual(self.out("a.txt"), LINES)
@@ -115,11 +115,11 @@ class Fanout(dead_letters.Letters):
     def test_c105_kill_while_a_branch_is_retrying(self):
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in LINES))
         route = ("r:\n  exit_on_empty: true\n  batch_size: 10\n"
-                 "  input: {file: {path: in.jsonl, format: raw, mode: group_subscribe, group_id: g}}\n"
-                 "  output:\n    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: %s}}]\n")
+                 "  input: {file: {path: in.jsonl, format: lines, group: g, position_in_state_dir: false}}\n"
+                 "  output:\n    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: %s}}]\n")
         done = 50
         self.answers([{}] * done + [{"answer": "again", "text": "busy"}] * 100_000, "b")
-        self.write("routes.yaml", route % "first.log")
+        self.write_routes(route % "first.log")
         running = self.start("run", "routes.yaml")
         place = self.folder / "in.jsonl.g.offset"
         settled = len(b"".join(line + b"\n" for line in LINES[:done]))
@@ -129,7 +129,7 @@ class Fanout(dead_letters.Letters):
         self.assertEqual(running.end(), -signal.SIGKILL)
         self.assertEqual(sorted(self.out("a.txt")), sorted(LINES))  # until here each once
         self.answers([], "b")
-        self.write("routes.yaml", route % "second.log")
+        self.write_routes(route % "second.log")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["r"], COUNT - done)
@@ -142,12 +142,12 @@ class Fanout(dead_letters.Letters):
         self.answers([{"answer": "refused", "text": "no"}] * (2 * COUNT), "b")
         self.answers([{"answer": "again", "text": "busy"}] * COUNT, "c")
         counts = self.run_through("""    scripted: {script: b.json, log: b.log}
-    middlewares:
+    steps:
       - dlq:
           endpoint:
             fanout:
-              - file: {path: x.txt, format: raw}
-              - fanout: [{file: {path: y.txt, format: raw}}, {scripted: {script: c.json, log: c.log}}]
+              - file: {path: x.txt}
+              - fanout: [{file: {path: y.txt}}, {scripted: {script: c.json, log: c.log}}]
 """)
         self.assertEqual(counts, {"dead_lettered": COUNT})
         self.assertEqual(sorted(self.out("x.txt")), sorted(LINES))
@@ -156,22 +156,22 @@ class Fanout(dead_letters.Letters):
 
     def test_what_fails_at_one_branch_comes_late_for_that_one_alone(self):
         self.answers(([{}] * 3 + [{"answer": "again"}]) * 20, "b")
-        counts = self.run_through("    fanout: [{file: {path: a.txt, format: raw}}, {scripted: {script: b.json, log: b.log}}, {file: {path: c.txt, format: raw}}]\n",
+        counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log}}, {file: {path: c.txt}}]\n",
                                   more="  batch_size: 7\n")
         self.assertEqual(counts, {"delivered": COUNT})
         self.assertEqual(self.out("a.txt"), LINES)
         self.assertEqual(self.out("c.txt"), LINES)
 
     def test_what_is_wrong_with_it(self):
-        self.write("routes.yaml", "r: {input: {static: x}, output: {fanout: []}}\ns: {input: {static: x}, output: {fanout: }}\n"
-                                  "t: {input: {fanout: [null]}, output: {fanout: [{file: {path: o}}, {file: {path: o}}, {fle: {}}]}}\n")
+        self.write_routes("r: {input: {static: x}, output: {fanout: []}}\ns: {input: {static: x}, output: {fanout: }}\n"
+                          "t: {input: {fanout: [null]}, output: {fanout: [{file: {path: o.txt}}, {file: {path: o.txt}}, {fle: {}}]}}\n")
         done = self.bridge("check", "routes.yaml")
         lines = done.stderr.splitlines()
-        self.assertEqual(lines[0], "routes.yaml:1:34: r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost")
-        self.assertEqual(lines[1], "routes.yaml:2:34: s.output.fanout: null is not valid here; expected list")
-        self.assertEqual(lines[2], 'routes.yaml:3:13: t.input.fanout: "fanout" cannot be used on an input: it is for outputs')
-        self.assertEqual(lines[3], 'routes.yaml:3:81: t.output.fanout[1].file.path: "o" is written by t.output.fanout[0].file.path too (routes.yaml:3:62)')
-        self.assertTrue(lines[4].startswith('routes.yaml:3:87: t.output.fanout[2].fle: no plugin offers the endpoint "fle"'), lines)
+        self.assertEqual(lines[0], "routes.yaml:2:36: routes.r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost")
+        self.assertEqual(lines[1], "routes.yaml:3:36: routes.s.output.fanout: null is not valid here; expected list")
+        self.assertEqual(lines[2], 'routes.yaml:4:15: routes.t.input.fanout: "fanout" cannot be used on an input: it is for outputs')
+        self.assertEqual(lines[3], 'routes.yaml:4:87: routes.t.output.fanout[1].file.path: "o.txt" is written by routes.t.output.fanout[0].file.path too (routes.yaml:4:64)')
+        self.assertTrue(lines[4].startswith('routes.yaml:4:97: routes.t.output.fanout[2].fle: no plugin offers the endpoint "fle"'), lines)
         self.assertEqual((len(lines), done.returncode), (5, 2))
 
 

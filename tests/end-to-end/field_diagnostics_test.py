@@ -51,13 +51,13 @@ class Fields(Case):
 
 class Templates(Case):
     def ask(self, static):
-        request = {"to": {"static": static}, "forward_to": {"file": {"path": "r.out", "format": "raw"}}}
-        self.routes({"r": {"input": {"file": {"path": "r.in", "format": "raw"}}, "output": {"request": request}}})
+        request = {"to": {"static": static}, "forward_to": {"file": {"path": "r.out", "format": "lines"}}}
+        self.routes({"r": {"input": {"file": {"path": "r.in", "format": "lines"}}, "output": {"request": request}}})
 
     def test_a_token_outside_quotes_is_one_json_value(self):
         values = [("n/a", "n/a"), (None, None), ("5", 5), (1.5, 1.5), ("", ""), ('1, "x": 2', '1, "x": 2'), ({"a": [1]}, {"a": [1]})]
         self.write("r.in", '{"name":"nut"}\n' + "".join(json.dumps({"name": 'a"b', "qty": given}) + "\n" for given, _ in values))
-        self.ask({"body": '{"name": "${payload:name}", "qty": ${payload:qty}}', "raw": True, "metadata": JSON_TYPE})
+        self.ask({"body": '{"name": "${payload:name}", "qty": ${payload:qty}}', "metadata": JSON_TYPE})
         self.assertEqual(self.bridge("run", "r.yaml", "--drain").returncode, 0)
         expected = [{"name": "nut", "qty": None}] + [{"name": 'a"b', "qty": value} for _, value in values]
         self.assertEqual([json.loads(line) for line in self.delivered()], expected)
@@ -65,12 +65,12 @@ class Templates(Case):
     def test_check_warns_about_a_json_body_without_a_content_type(self):
         body = '{"name": "${payload:name}"}'
         for static, warns in (
-            ({"body": body, "raw": True}, True),
+            ({"body": body}, True),
             (body, True),
-            ({"body": body, "raw": True, "metadata": JSON_TYPE}, False),
-            ({"body": body, "raw": True, "metadata": {"Content-Type": "text/plain"}}, False),
-            ({"body": '{"n": ${gen:counter}}', "raw": True}, False),
-            ({"body": "name: ${payload:name}", "raw": True}, False),
+            ({"body": body, "metadata": JSON_TYPE}, False),
+            ({"body": body, "metadata": {"Content-Type": "text/plain"}}, False),
+            ({"body": '{"n": ${gen:counter}}'}, False),
+            ({"body": "name: ${payload:name}"}, False),
         ):
             with self.subTest(static):
                 self.ask(static)

@@ -27,8 +27,8 @@ class AbsentFields(Case):
                     self.assert_one_warning(pattern)
 
     def test_the_warning_comes_while_the_route_runs(self):
-        steps = [{"filter": "totl > 100"}, {"limiter": {"messages_per_second": 100}}]
-        self.route(input={"static": ORDER[0], "middlewares": steps}, batch_size=10)
+        steps = [{"limiter": {"messages_per_second": 100}}, {"filter": "totl > 100"}]
+        self.route(input={"static": ORDER[0], "steps": steps}, batch_size=10)
         running = self.start("run", "r.json")
         self.assertTrue(running.wait_for("`totl` was absent"), running.text)
         self.assertIsNone(running.process.poll())
@@ -45,10 +45,6 @@ class AbsentFields(Case):
             with self.subTest(options):
                 self.drain([ORDER] * 8, strict=True, code=0 if "switch" in options["output"] else 3, **options)
                 self.assert_one_warning("all 8 messages .*did you mean")
-
-    def test_a_middlewares_list_warns_and_keeps_its_exit_code(self):
-        self.drain([ORDER], output=FILE | {"middlewares": [{"filter": "error == 5"}]}, strict=True)
-        self.assert_one_warning("field `error`")
 
     def test_transform_warns_and_strict_passes(self):
         for options, pattern in (

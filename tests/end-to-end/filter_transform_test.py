@@ -17,11 +17,11 @@ NOT_JSON = ("filter: the payload is not structured JSON: it has a syntax error a
 
 
 class FilterTransform(dead_letters.Letters):
-    def run_through(self, lines, input="", output="", format="raw", code=0, more=""):
-        """Lines through a route with these middlewares; its ledger and what came out."""
+    def run_through(self, lines, input="", output="", format="lines", code=0, more=""):
+        """Lines through a route with these steps; its ledger and what came out."""
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
-        self.write("routes.yaml", f"r:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: raw}}, middlewares: [{input}]}}\n"
-                                  f"  output: {{file: {{path: out.jsonl, format: {format}}}, middlewares: [{output}]}}\n")
+        self.write_routes(f"r:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: lines, resume: false}}, steps: [{input}]}}\n"
+                                  f"  output: {{file: {{path: out.jsonl, format: {format}}}, steps: [{output}]}}\n")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         self.said = running.text
@@ -65,7 +65,7 @@ class FilterTransform(dead_letters.Letters):
         counts, out = self.run_through([b'{"a":1}', b"text", b'{"a":0}'], output='filter: "a > 0"')
         self.assertEqual(counts, {"delivered": 1, "filtered": 1, "dead_lettered": 1})
         self.assertEqual(bridge.without_step(self.dlq("list")[0]["error"]), NOT_JSON)
-        counts, out = self.run_through([b"text", b'{"a":3}'], output='{filter: "a > 0"}, {dlq: {endpoint: {file: {path: dead.jsonl, format: raw}}}}')
+        counts, out = self.run_through([b"text", b'{"a":3}'], output='{dlq: {endpoint: {file: {path: dead.jsonl, format: lines}}}}, {filter: "a > 0"}')
         self.assertEqual(counts, {"delivered": 1, "dead_lettered": 1})
         self.assertEqual((self.folder / "dead.jsonl").read_bytes(), b"text\n")
 
@@ -77,8 +77,8 @@ class FilterTransform(dead_letters.Letters):
                 self.assertEqual(self.said.count("the message is discarded, and further cases are only counted"), 1)
 
     def test_a_transform_that_fails_passes_the_message_on_with_the_reason(self):
-        counts, out = self.run_through([b'{"a":"1"}', b'{"b":1}'], format="normal",
-                                       output="transform: {schema: {required: [a], properties: {a: {type: integer}}}, on_error: pass_through}")
+        counts, out = self.run_through([b'{"a":"1"}', b'{"b":1}'], format="envelope",
+                                       output="transform: {schema: {required: [a], properties: {a: {type: integer}}}, on_error: pass}")
         self.assertEqual(counts, {"delivered": 2})
         first, second = map(json.loads, out)
         self.assertEqual(first["payload"], {"a": 1} if isinstance(first["payload"], dict) else '{"a":1}')
@@ -123,15 +123,15 @@ class FilterTransform(dead_letters.Letters):
 
     def test_no_part_of_a_secret_is_shown_below_a_mistake(self):
         self.write("secret.txt", "0123456789secretX\n")
-        self.write("routes.yaml", "r:\n  input: {file: {path: in.jsonl}, middlewares: [{filter: 'a == \"${file:secret.txt}\" and ('}]}\n  output: null\n")
+        self.write_routes("r:\n  input: {file: {path: in.jsonl}, steps: [{filter: 'a == \"${file:secret.txt}\" and ('}]}\n  output: null\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertEqual(done.stderr, "routes.yaml:2:50: r.input.middlewares[0].filter: expected a value, but the expression ends\n")
+        self.assertEqual(done.stderr, "routes.yaml:3:46: routes.r.input.steps[0].filter: expected a value, but the expression ends\n")
 
     def test_an_input_inside_another_endpoint_has_no_ledger_and_takes_no_filter(self):
-        self.write("routes.yaml", "r:\n  input:\n    nesting:\n      from:\n        file: {path: in.jsonl, format: raw}\n        middlewares: [filter: 'a > 0']\n  output: null\n")
+        self.write_routes("r:\n  input:\n    nesting:\n      from:\n        file: {path: in.jsonl, format: lines}\n        steps: [filter: 'a > 0']\n  output: null\n")
         done = self.bridge("check", "routes.yaml", "--plugin", bridge.BUILD / "tests" / "boundary-plugins" / "libmqb_nesting.so")
-        self.assertEqual((done.returncode, done.stderr), (2, 'routes.yaml:6:23: r.input.nesting.from.middlewares[0].filter: "filter" cannot be used on a '
+        self.assertEqual((done.returncode, done.stderr), (2, 'routes.yaml:7:19: routes.r.input.nesting.from.steps[0].filter: "filter" cannot be used on a '
                                                              'nested input; move it to the input of the route\n'))
 
     def test_a_filter_of_an_input_keeps_the_bound_of_what_is_in_flight(self):
@@ -140,8 +140,8 @@ class FilterTransform(dead_letters.Letters):
             lines.write(b'{"keep":1}\n')
             for _ in range(60):
                 lines.write((b'{"keep":0,"x":"' + b"x" * 1000 + b'"}\n') * 1000)
-        self.write("routes.yaml", "r:\n  max_in_flight_bytes: 4MiB\n  input: {file: {path: in.jsonl, format: raw}, middlewares: [filter: 'keep == 1']}\n"
-                                  "  output: {memory: {topic: nobody, ack: true}}\n")
+        self.write_routes("r:\n  max_in_flight_bytes: 4MiB\n  input: {file: {path: in.jsonl, format: lines}, steps: [filter: 'keep == 1']}\n"
+                                  "  output: {memory: {topic: nobody}}\n")
         running = self.start("run", "routes.yaml")
 
         def asked():
@@ -157,35 +157,35 @@ class FilterTransform(dead_letters.Letters):
         self.assertLess(peak, 60 * 1024, status)
         running.signal_until_end(15)
 
-    def test_copy_takes_a_filter_and_a_transform(self):
+    def test_transfer_takes_a_filter_and_a_transform(self):
         (self.folder / "in.jsonl").write_bytes(b'{"a":1}\n{"a":2}\n')
-        done = self.bridge("copy", "file:in.jsonl?format=raw|filter?expression=a%20%3E%201", "file:copied.jsonl?format=raw", "--drain")
+        done = self.bridge("transfer", "file:in.jsonl|filter?expression=a%20%3E%201", "copied.jsonl", "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual((self.folder / "copied.jsonl").read_bytes(), b'{"a":2}\n')
 
     def test_mistakes_are_told_with_their_place_before_anything_starts(self):
-        self.write("routes.yaml", "r:\n  input: {file: {path: in.jsonl}, middlewares: [{filter: {expression: 'lenn(a) > 1'}}]}\n"
-                                  "  output:\n    file: {path: o.jsonl, format: envelope}\n    middlewares:\n"
+        self.write_routes("r:\n  input: {file: {path: in.jsonl}, steps: [{filter: {expression: 'lenn(a) > 1'}}]}\n"
+                                  "  output:\n    file: {path: o.jsonl, format: envelope}\n    steps:\n"
                                   "      - transform: {schema: {type: strin}}\n      - transform: {schema: {}, schema_file: x.json}\n"
                                   "      - filter: {expression: a, on_error: ignore}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
         self.assertEqual(done.stderr.splitlines()[:3], [
-            'routes.yaml:2:50: r.input.middlewares[0].filter: there is no function "lenn" (did you mean "len"?)', "  lenn(a) > 1", "  ^^^^"])
-        self.assertEqual([line.split(": ", 1)[0] for line in done.stderr.splitlines()[3:]], ["routes.yaml:6:9", "routes.yaml:7:9", "routes.yaml:8:43"])
+            'routes.yaml:3:46: routes.r.input.steps[0].filter: there is no function "lenn" (did you mean "len"?)', "  lenn(a) > 1", "  ^^^^"])
+        self.assertEqual([line.split(": ", 1)[0] for line in done.stderr.splitlines()[3:]], ["routes.yaml:7:11", "routes.yaml:8:11", "routes.yaml:9:45"])
 
     def test_each_part_of_a_transform_tells_its_mistake_at_its_own_line(self):
-        self.write("routes.yaml", "r:\n  input:\n    static: x\n    middlewares:\n      - transform:\n"
-                                  "          mapping: {a: 'b['}\n          expression: '1 +'\n          schema_file: nowhere\n")
+        self.write_routes("r:\n  input:\n    static: x\n    steps:\n      - transform:\n"
+                                  "          mapping: {a: 'b['}\n          expression: '1 +'\n          schema_file: nowhere\n  output: {null: {}}\n")
         said = [line.split(": ")[:2] for line in self.bridge("check", "routes.yaml").stderr.splitlines() if line.startswith("routes")]
-        self.assertEqual(said, [[f"routes.yaml:{line}:11", f"r.input.middlewares[0].transform.{key}"]
-                                for line, key in enumerate(("mapping", "expression", "schema_file"), 6)])
+        self.assertEqual(said, [[f"routes.yaml:{line}:13", f"routes.r.input.steps[0].transform.{key}"]
+                                for line, key in enumerate(("mapping", "expression", "schema_file"), 7)])
 
     def test_null_is_a_default_and_a_token_may_have_blanks(self):
-        self.write("routes.yaml", """r:
+        self.write_routes("""r:
   exit_on_empty: true
-  input: {static: {body: '{"a": "x"}', raw: true, count: 1}, middlewares: [{transform: {mapping: {a: a, b: {path: b, default: null}}}}]}
-  output: {file: {path: '${ payload : a }.jsonl', format: raw}}
+  input: {static: {body: '{"a": "x"}', count: 1}, steps: [{transform: {mapping: {a: a, b: {path: b, default: null}}}}]}
+  output: {file: {path: '${ payload : a }.jsonl', format: lines}}
 """)
         done = self.bridge("run", "routes.yaml")
         self.assertEqual(done.returncode, 0, done.stderr)

@@ -8,15 +8,15 @@ r:
   exit_on_empty: true
   %s
   handler: {name: errand, config: {mark: "%s"}}
-  input: {file: {path: in.txt, format: raw}}
-  output: {file: {path: out.txt, format: raw}%s}
+  input: {file: {path: in.txt, resume: false}}
+  output: {file: {path: out.txt}%s}
 """
 
 
 class Handler(bridge.Case):
-    def run_route(self, lines, keys="batch_size: 64", mark="", middlewares="", code=0):
+    def run_route(self, lines, keys="batch_size: 64", mark="", steps="", code=0):
         self.write("in.txt", "".join(line + "\n" for line in lines))
-        self.write("routes.yaml", ROUTE % (keys, mark, f", middlewares: [{middlewares}]" if middlewares else ""))
+        self.write_routes(ROUTE % (keys, mark, f", steps: [{steps}]" if steps else ""))
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         ledger = running.ledgers()["r"]
@@ -48,7 +48,7 @@ class Handler(bridge.Case):
 
     def test_refused_is_a_dead_letter_and_neither_retry_nor_dlq_sees_it(self):
         _, ledger = self.run_route(["publish a", "refuse", "publish b"],
-                                   middlewares="{retry: {}}, {dlq: {endpoint: {file: {path: dlq.txt}}}}")
+                                   steps="{dlq: {endpoint: {file: {path: dlq.txt}}}}, {retry: {}}")
         self.assertEqual(self.lines(), ["a", "b"])
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
         self.assertFalse((self.folder / "dlq.txt").exists() and self.lines("dlq.txt"))
@@ -75,7 +75,7 @@ class Handler(bridge.Case):
 
     def test_an_exception_that_comes_each_time_is_dead_after_max_deliveries(self):
         self.write("in.txt", "boom\npublish a\n")
-        self.write("routes.yaml", ROUTE % ("max_deliveries: 3", "", ""))
+        self.write_routes(ROUTE % ("max_deliveries: 3", "", ""))
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         ledger = running.ledgers()["r"]
@@ -97,8 +97,8 @@ class Handler(bridge.Case):
 
     def test_the_answer_of_a_request_is_what_the_handler_publishes(self):
         self.write("requests.json", json.dumps([{"payload": "publish one"}, {"payload": "ack"}, {"payload": "publish two"}]))
-        self.write("routes.yaml", "r:\n  exit_on_empty: true\n  handler: {name: errand, config: {mark: ok-}}\n"
-                                  "  input: {scripted: {script: requests.json, log: consumer.log}}\n  output: {static: {body: done, raw: true}}\n")
+        self.write_routes("r:\n  exit_on_empty: true\n  handler: {name: errand, config: {mark: ok-}}\n"
+                                  "  input: {scripted: {script: requests.json, log: consumer.log}}\n  output: {static: {body: done}}\n")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         ledger = running.ledgers()["r"]
@@ -106,13 +106,13 @@ class Handler(bridge.Case):
         self.assertEqual((ledger["replied"], ledger["filtered"]), (2, 1))
 
     def test_wrong_handlers_are_told_with_their_place(self):
-        for keys, said in [("handler: {name: errant}", '2:3: r.handler: no plugin offers the handler "errant"; did you mean errand? Looked in '),
-                           ("handler: {config: {}}", "2:3: r.handler.name: missing"),
-                           ("handler: {name: errand, config: {makr: x}}", '2:36: r.handler.config.makr: unknown key (did you mean "mark"?)'),
-                           ("handler: {name: errand, conf: {}}", '2:27: r.handler.conf: unknown key (did you mean "config"?)'),
-                           ("handler: errand", '2:12: r.handler: "errand" is not valid here; expected map')]:
+        for keys, said in [("handler: {name: errant}", '3:5: routes.r.handler: no plugin offers the handler "errant"; did you mean errand? Looked in '),
+                           ("handler: {config: {}}", "3:5: routes.r.handler.name: missing"),
+                           ("handler: {name: errand, config: {makr: x}}", '3:38: routes.r.handler.config.makr: unknown key (did you mean "mark"?)'),
+                           ("handler: {name: errand, conf: {}}", '3:29: routes.r.handler.conf: unknown key (did you mean "config"?)'),
+                           ("handler: errand", '3:14: routes.r.handler: "errand" is not valid here; expected map')]:
             with self.subTest(keys):
-                self.write("routes.yaml", f"r:\n  {keys}\n  input: {{file: {{path: in.txt}}}}\n")
+                self.write_routes(f"r:\n  {keys}\n  input: {{file: {{path: in.txt}}}}\n  output: {{null: {{}}}}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(said, done.stderr)

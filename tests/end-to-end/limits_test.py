@@ -4,18 +4,18 @@ import time
 
 import bridge
 
-DELAY = {"delay": {"delay_ms": 200}}
+DELAY = {"delay": {"delay": "200ms"}}
 LIMITER = {"limiter": {"messages_per_second": 20}}
 CHEAP = {"filter": "n == 1"}
 COSTLY = {"filter": "len(map([0..2000], sha256(string(# + n)))) > 0"}
-LOOKUP = {"lookup": {"from": {"static": "{}", "middlewares": [DELAY]}, "into": "found"}}
+LOOKUP = {"lookup": {"from": {"static": "{}", "steps": [DELAY]}, "into": "found"}}
 PLUGIN = {"compression": {"algorithm": "gzip"}}
-SLOW_OUTPUT = {"fanout": [{"null": {}, "middlewares": [DELAY]}]}
+SLOW_OUTPUT = {"fanout": [{"null": {}, "steps": [DELAY]}]}
 
 
 def route(before=(), after=(), source=None, sink=None, **options):
     """The steps are in the order in which a message passes them."""
-    source = source or {"static": {"body": '{"n":1}', "raw": True}}
+    source = source or {"static": {"body": '{"n":1}'}}
     return {"input": source | {"steps": list(before)}, "output": (sink or {"null": {}}) | {"steps": list(after)}, "batch_size": 4} | options
 
 
@@ -28,7 +28,7 @@ class Limits(bridge.Case):
 
     def assert_limits(self, **cases):
         """Each case is a route and the path of its limit."""
-        self.write("routes.yaml", json.dumps({name: case[0] for name, case in cases.items()}))
+        self.write("routes.yaml", json.dumps({"routes": {name: case[0] for name, case in cases.items()}}))
         checked = self.bridge("check", "routes.yaml")
         self.assertEqual(checked.returncode, 0, checked.stderr)
         self.running = self.start("run", "routes.yaml")
@@ -51,10 +51,10 @@ class Limits(bridge.Case):
 
     def test_endpoints(self):
         self.write("in.txt", '{"n":1}\n')
-        buffer = {"buffer": {"max_messages": 8, "max_delay_ms": 1}}
+        buffer = {"buffer": {"max_messages": 8, "every": "1ms"}}
         self.assert_limits(
-            idle=(route([CHEAP, LIMITER], [PLUGIN], source={"file": {"path": "in.txt", "format": "raw"}}), "input"),
-            slow=(route([{"delay": {"delay_ms": 20}}], [CHEAP, PLUGIN], sink=SLOW_OUTPUT), "output"),
+            idle=(route([CHEAP, LIMITER], [PLUGIN], source={"file": {"path": "in.txt", "format": "lines"}}), "input"),
+            slow=(route([{"delay": {"delay": "20ms"}}], [CHEAP, PLUGIN], sink=SLOW_OUTPUT), "output"),
             buffered=(route(after=[buffer], sink=SLOW_OUTPUT), "output"),
             workers=(route(after=[CHEAP], sink=SLOW_OUTPUT, concurrency=4), "output"),
             out_of_bytes=(route([CHEAP], sink=SLOW_OUTPUT, max_in_flight_bytes=1024, batch_size=512), "output"))
@@ -65,8 +65,8 @@ class Limits(bridge.Case):
                            workers=(route([CHEAP], steps, concurrency=2), "output.steps[1]"))
 
     def test_a_plugin_and_a_handler(self):
-        numbers = {"static": {"body": str(list(range(5000))), "raw": True}}
-        words = {"static": {"body": "crowd 500", "raw": True}}
+        numbers = {"static": {"body": str(list(range(5000)))}}
+        words = {"static": {"body": "crowd 500"}}
         self.assert_limits(plugin=(route(after=[PLUGIN], source=numbers), "output.steps[0]"),
                            handled=(route(source=words, handler={"name": "errand"}), "handler"))
 

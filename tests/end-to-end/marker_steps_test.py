@@ -4,6 +4,9 @@ import json
 
 import bridge
 
+SOURCE = {"file": {"path": "in", "format": "envelope", "resume": False}}
+TARGET = {"file": {"path": "out", "format": "envelope"}}
+
 
 class Markers(bridge.Case):
     def assert_passes(self, step, is_reshaped=False, sides=("input", "output")):
@@ -13,7 +16,7 @@ class Markers(bridge.Case):
         for side in sides:
             with self.subTest(step=step, side=side):
                 output = self.write("out", "")
-                route = {"input": {"file": {"path": "in"}}, "output": {"file": {"path": "out"}}, "on_error": "stop"}
+                route = {"input": dict(SOURCE), "output": dict(TARGET), "on_error": "stop"}
                 route[side]["steps"] = [step]
                 done = self.bridge("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--drain")
                 self.assertEqual(done.returncode, 0, done.stderr)
@@ -38,8 +41,8 @@ class BuiltIn(Markers):
         rows[2]["metadata"] = {"cdc.pass": "1"}
         self.write("in", "".join(json.dumps(row) + "\n" for row in rows))
         output = self.write("out", "")
-        step = {"deduplication": {"key": "${payload:a}", "store": "memory://seen", "ttl_seconds": 3600}}
-        route = {"input": {"file": {"path": "in"}, "steps": [step]}, "output": {"file": {"path": "out"}}}
+        step = {"deduplication": {"key": "${payload:a}", "store": "memory://seen", "ttl": "1h"}}
+        route = {"input": SOURCE, "steps": [step], "output": TARGET}
         done = self.bridge("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertCountEqual(["cdc.pass" in line for line in output.read_text().splitlines()], [False, True])

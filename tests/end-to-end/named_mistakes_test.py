@@ -9,15 +9,15 @@ OUTPUT = "output: {null: {}}\n"
 
 
 class Mistakes(bridge.Case):
-    def errors(self, route, edition=2):
-        self.write("r.yaml", f"edition: {edition}\n{route}")
+    def errors(self, route):
+        self.write("r.yaml", route)
         done = self.bridge("check", "r.yaml")
         self.assertEqual(done.returncode, 2, done.stderr)
         return [line for line in done.stderr.splitlines() if line.startswith("r.yaml:")]
 
     def test_options_level_with_their_type_give_one_error(self):
         for route, advice in (
-            (INPUT + "output:\n  file:\n  path: a\n  format: csv\n", 'r.yaml:5:3: output: indent "path" and "format" under "file"'),
+            (INPUT + "output:\n  file:\n  path: a\n  format: csv\n", 'r.yaml:4:3: output: indent "path" and "format" under "file"'),
             (INPUT + "output:\n  fanout:\n    - file:\n      path: a\n", 'output.fanout[0]: indent "path" under "file"'),
             (INPUT + OUTPUT + "steps:\n  - name: a\n    retry:\n    max_attempts: 3\n", 'steps[0]: indent "max_attempts" under "retry"'),
         ):
@@ -34,10 +34,9 @@ class Mistakes(bridge.Case):
             with self.subTest(advice):
                 self.assertIn(advice, "\n".join(self.errors(route)))
 
-    def test_a_second_type_names_the_list_of_steps_as_the_edition_does(self):
-        for edition, key in ((1, "middlewares"), (2, "steps")):
-            (error,) = self.errors(INPUT + "output:\n  file: {path: a, format: jsonl}\n  fsync: batch\n", edition)
-            self.assertIn(f'optionally, "{key}"; if one is an option, indent it under the type', error)
+    def test_a_second_type_names_the_list_of_steps(self):
+        (error,) = self.errors(INPUT + "output:\n  file: {path: a, format: jsonl}\n  fsync: batch\n")
+        self.assertIn('optionally, "steps"; if one is an option, indent it under the type', error)
 
     def test_a_mode_of_an_endpoint_points_to_that_endpoint(self):
         advice = 'no plugin offers the endpoint "ipc"; use memory: {topic: "ipc://NAME"}'

@@ -53,10 +53,10 @@ class NewPlugin(bridge.Case):
         lines = "".join(f"line {i}\n" for i in range(1000))
         self.write("in.txt", lines)
         for name, route in {
-            "writes": {"input": {"file": {"path": "in.txt", "format": "raw"}}, "output": {"pulsar": {"path": "lines.txt"}}},
-            "reads": {"input": {"pulsar": {"path": "lines.txt"}}, "output": {"file": {"path": "out.txt", "format": "raw"}}},
+            "writes": {"input": {"file": {"path": "in.txt"}}, "output": {"pulsar": {"path": "lines.txt"}}},
+            "reads": {"input": {"pulsar": {"path": "lines.txt"}}, "output": {"file": {"path": "out.txt"}}},
         }.items():
-            self.write("routes.json", json.dumps({name: route}))
+            self.write("routes.json", json.dumps({"routes": {name: route}}))
             running = self.start("run", "routes.json", "--drain", "--plugin", library)
             self.assertEqual(running.end(), 0, running.text)
             self.assert_delivered(running.ledgers()[name], 1000)

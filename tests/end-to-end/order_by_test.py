@@ -14,7 +14,7 @@ r:
   concurrency: 8
   batch_size: 64
   order_by: "${payload:key}"
-  input: {file: {path: in.jsonl, format: raw}}
+  input: {file: {path: in.jsonl}}
   output: {scripted: {script: answers.json, log: out.log, ordered: %s}}
 """
 
@@ -30,7 +30,7 @@ class OrderBy(bridge.Case):
                 file.write(json.dumps({"key": key, "n": count[key]}) + "\n")
                 count[key] += 1
         self.write("answers.json", json.dumps(answers))
-        self.write("routes.yaml", ROUTE % json.dumps(ordered))
+        self.write_routes(ROUTE % json.dumps(ordered))
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["r"], MESSAGES)

@@ -69,7 +69,7 @@ class Http(routes.Case):
         by_key = {"order_by": "${payload:k}", "concurrency": 2}
         for name, target, options in (
             ("lane", output, {"require": ["ordered"]}),
-            ("workers", output | {"middlewares": [{"retry": {"initial_interval_ms": 1}}]}, by_key),
+            ("workers", output | {"steps": [{"retry": {"initial_interval": "1ms"}}]}, by_key),
             ("fanout", {"fanout": [output, {"null": {}}]}, by_key | {"require": ["ordered"]}),
             ("isolated", output, by_key | {"isolate": True}),
         ):
@@ -91,13 +91,14 @@ class Scripted(routes.Case):
         self.assertEqual([payload for _, payload in self.sends()], ["0"])
 
     def test_order_by_warns_if_the_route_is_not_ordered(self):
-        output = {"memory": {"topic": "t", "ack": True}}
+        output = {"memory": {"topic": "t"}}
         for options, warning in (
             ({}, "order_by: the route is not ordered"),
             ({"require": ["ordered"]}, "order_by: has no effect"),
             ({"require": ["ordered"], "concurrency": 2}, "^$"),
         ):
-            path = self.write("r.json", json.dumps({"r": route({"static": "x"}, output, order_by="${payload:k}", **options)}))
+            definition = route({"static": "x"}, output, order_by="${payload:k}", **options)
+            path = self.write("r.json", json.dumps({"routes": {"r": definition}}))
             self.assertRegex(self.bridge("check", path).stderr.replace("warning: ", ""), warning)
 
     def test_an_outage_names_its_endpoint_and_ends_once_when_a_send_succeeds(self):

@@ -10,8 +10,8 @@ import bridge
 class Pace(bridge.Case):
     def route(self, input="", output="", more="  exit_on_empty: true\n", lines=12):
         (self.folder / "in.jsonl").write_text("".join(f'{{"n":{i}}}\n' for i in range(lines)))
-        self.write("routes.yaml", f"r:\n{more}  input: {{file: {{path: in.jsonl, format: raw}}, middlewares: [{input}]}}\n"
-                                  f"  output: {{file: {{path: out.jsonl, format: raw}}, middlewares: [{output}]}}\n")
+        self.write_routes(f"r:\n{more}  input: {{file: {{path: in.jsonl, resume: false}}, steps: [{input}]}}\n"
+                                  f"  output: {{file: {{path: out.jsonl, format: lines}}, steps: [{output}]}}\n")
 
     def out(self):
         path = self.folder / "out.jsonl"
@@ -43,7 +43,7 @@ class Pace(bridge.Case):
         for side in ("input", "output"):
             with self.subTest(side):
                 (self.folder / "out.jsonl").unlink(missing_ok=True)
-                self.route(**{side: "delay: {delay_ms: 40}"}, more="  exit_on_empty: true\n  batch_size: 3\n")
+                self.route(**{side: "delay: {delay: 40ms}"}, more="  exit_on_empty: true\n  batch_size: 3\n")
                 self.assertGreaterEqual(self.seconds(), 4 * 0.04)
 
     def test_workers_have_one_limit(self):
@@ -57,7 +57,7 @@ class Pace(bridge.Case):
         for side in ("input", "output"):
             with self.subTest(side=side):
                 (self.folder / "out.jsonl").unlink(missing_ok=True)
-                self.route(**{side: "delay: {delay_ms: 3600000}"}, more="")
+                self.route(**{side: "delay: {delay: 1h}"}, more="")
                 running = self.start("run", "routes.yaml")
                 self.until(lambda: self.is_in_the_wait(reads=side == "output"))
                 begin = time.monotonic()
@@ -75,11 +75,11 @@ class Pace(bridge.Case):
                 with self.subTest(side=side, rate=rate):
                     self.setUp()
                     self.write("in.txt", "\n".join(lines) + "\n")
-                    route = {"input": {"file": {"path": "in.txt", "format": "raw", "mode": "group_subscribe", "group_id": "g"}},
-                             "output": {"file": {"path": "out.jsonl", "format": "raw"}}}
-                    self.write("free.json", json.dumps({"r": route}))
+                    route = {"input": {"file": {"path": "in.txt"}},
+                             "output": {"file": {"path": "out.jsonl", "format": "lines"}}}
+                    self.write("free.json", json.dumps({"routes": {"r": route}}))
                     route[side]["steps"] = [{"limiter": {"messages_per_second": rate}}]
-                    self.write("limited.json", json.dumps({"r": route}))
+                    self.write("limited.json", json.dumps({"routes": {"r": route}}))
                     running = self.start("run", "limited.json")
                     self.until(self.out)
                     running.process.send_signal(signal.SIGTERM)
@@ -90,11 +90,11 @@ class Pace(bridge.Case):
                     self.assertEqual(self.out(), lines)
 
     def test_a_stop_at_the_limiter_of_a_worker_a_branch_or_an_isolated_route_is_clean(self):
-        output = {"file": {"path": "out.jsonl", "format": "raw"}, "steps": [{"limiter": {"messages_per_second": 5}}]}
+        output = {"file": {"path": "out.jsonl", "format": "lines"}, "steps": [{"limiter": {"messages_per_second": 5}}]}
         for options in ({"concurrency": 3}, {"output": {"fanout": [output]}}, {"isolate": True}):
             with self.subTest(options):
                 self.setUp()
-                self.write("r.json", json.dumps({"r": {"input": {"static": "x"}, "output": output} | options}))
+                self.write("r.json", json.dumps({"routes": {"r": {"input": {"static": "x"}, "output": output} | options}}))
                 running = self.start("run", "r.json")
                 self.until(self.out)
                 running.process.send_signal(signal.SIGTERM)
@@ -102,8 +102,8 @@ class Pace(bridge.Case):
                 self.assertLess(len(self.out()), 512)
 
     def test_a_stop_lifts_the_limit_for_standard_input(self):
-        self.write("r.yaml", "r: {input: {file: {path: '-', format: raw}}, "
-                             "output: {file: {path: out.jsonl, format: raw}, steps: [limiter: {messages_per_second: 0.001, burst: 2}]}}")
+        self.write("r.yaml", "{input: {file: {path: '-'}}, "
+                             "output: {file: {path: out.jsonl, format: lines}, steps: [limiter: {messages_per_second: 0.001, burst: 2}]}}")
         reader, writer = os.pipe()
         self.addCleanup(os.close, reader)
         self.addCleanup(os.close, writer)
@@ -115,20 +115,20 @@ class Pace(bridge.Case):
         self.assertEqual((running.end(), self.out()), (0, list("abcd")), running.text)
 
     def test_wrong_settings_are_named_with_their_place(self):
-        for what, said in [("limiter: {messages_per_second: 0}", "40: r.output.middlewares[0].limiter.messages_per_second: must be at least 1e-09"),
-                           ("limiter: {}", "9: r.output.middlewares[0].limiter.messages_per_second: missing"),
+        for what, said in [("limiter: {messages_per_second: 0}", "42: routes.r.output.steps[0].limiter.messages_per_second: must be at least 1e-09"),
+                           ("limiter: {}", "11: routes.r.output.steps[0].limiter.messages_per_second: missing"),
                            ("limiter: {messages_per_second: .inf}", None),
-                           ("limiter: {messages_per_second: many}", "40: r.output.middlewares[0].limiter.messages_per_second: \"many\" is not valid here; expected number"),
-                           ("delay: {delay_ms: -1}", "27: r.output.middlewares[0].delay.delay_ms: must be at least 0"),
-                           ("delay: {delay: 1}", "17: r.output.middlewares[0].delay.delay: must be a duration with a unit")]:
+                           ("limiter: {messages_per_second: many}", "42: routes.r.output.steps[0].limiter.messages_per_second: \"many\" is not valid here; expected number"),
+                           ("delay: {delay: -1ms}", "19: routes.r.output.steps[0].delay.delay: must be at least 0s"),
+                           ("delay: {delay: 1}", "19: routes.r.output.steps[0].delay.delay: must be a duration with a unit")]:
             with self.subTest(what):
-                self.write("routes.yaml", f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    middlewares:\n      - {what}\n")
+                self.write_routes(f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    steps:\n      - {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 if said:
-                    self.assertIn("routes.yaml:6:" + said, done.stderr)
+                    self.assertIn("routes.yaml:7:" + said, done.stderr)
                 else:
-                    self.assertRegex(done.stderr, r"routes.yaml:6:\d+: r.output.middlewares\[0\].limiter")
+                    self.assertRegex(done.stderr, r"routes.yaml:7:\d+: routes.r.output.steps\[0\].limiter")
 
 
 if __name__ == "__main__":

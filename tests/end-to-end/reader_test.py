@@ -12,20 +12,21 @@ class Reader(asking.Asking):
 callers:
   exit_on_empty: true
   batch_size: 2
-  input: {{file: {{path: in.jsonl, format: raw}}}}
+  input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}
   output:
     request:
       to: {{memory: {{topic: pulls, request_reply: true{more}}}}}
       forward_to: {{file: {{path: out.jsonl, format: envelope}}}}
+      on_error: pass
 pull:
   exit_on_empty: true
   input: {{memory: {{topic: pulls}}}}
   output:
-    reader: {{file: {{path: stock.jsonl, mode: group_subscribe, group_id: g{format}}}}}
-{middlewares}"""
+    reader: {{file: {{path: stock.jsonl, {stock}}}}}
+{steps}"""
 
-    def pull(self, triggers, stock, more="", format="", middlewares=""):
-        text = self.ROUTES.format(more=more, format=format, middlewares=middlewares)
+    def pull(self, triggers, stock, more="", options="format: envelope", steps=""):
+        text = self.ROUTES.format(more=more, stock=options, steps=steps)
         return self.run_routes(text, **{"in": [b"pull"] * triggers, "stock": stock})
 
     def test_each_message_is_answered_with_one_that_is_read_in_order(self):
@@ -45,7 +46,7 @@ pull:
         self.assertEqual([row["payload"] for row in self.rows()], ["s5", "s6"])
 
     def test_a_timeout_bounds_the_wait_and_loses_nothing(self):
-        ledgers = self.pull(1, [], middlewares="    middlewares: [{timeout: {timeout_ms: 100}}]\n  max_deliveries: 2\n")
+        ledgers = self.pull(1, [], steps="    steps: [{timeout: {timeout: 100ms}}]\n  max_deliveries: 2\n")
         self.assertEqual(self.counts(ledgers["callers"]), {"delivered": 1})
         self.assertEqual(self.counts(ledgers["pull"]), {"dead_lettered": 1})
         self.assertEqual([(row["payload"], "mqb.request.error" in row["metadata"]) for row in self.rows()], [("pull", True)])
@@ -57,7 +58,7 @@ pull:
     def test_a_request_that_waits_in_vain_gets_an_empty_response(self):
         for options, status in (("wait: 50ms", "204"), ("wait: 50ms, empty_status: 408", "408")):
             self.write("stock.jsonl", "")
-            routes = self.ROUTES.format(more="", format=", format: raw", middlewares="").replace("g, format: raw}", f"g{status}, format: raw}}, {options}")
+            routes = self.ROUTES.format(more="", stock="format: lines", steps="").replace("stock.jsonl, format: lines}", f"stock.jsonl, format: lines, group: g{status}}}, {options}")
             ledgers = self.run_routes(routes, **{"in": [b"pull"] * 4, "stock": [b"only"]})
             self.assertEqual(self.counts(ledgers["pull"]), {"replied": 4})
             responses = [(row["payload"], row["metadata"].get("http_status_code")) for row in self.rows()]
@@ -66,7 +67,7 @@ pull:
             (self.folder / "out.jsonl").unlink()
 
     def check(self, route, *options):
-        document = {"edition": 2, "routes": {"r": {"input": {"memory": {"topic": "pulls"}}} | route}}
+        document = {"routes": {"r": {"input": {"memory": {"topic": "pulls"}}} | route}}
         return self.bridge("check", self.write("r.json", json.dumps(document)), *options)
 
     def test_a_status_without_a_waiting_time_is_refused(self):
@@ -91,28 +92,28 @@ pull:
                 self.assertRegex(done.stderr, f"warning: .*requires at_least_once, but the route is at most once: .*{cause}")
 
     def test_a_broken_record_refuses_its_message_and_is_passed_over(self):
-        ledgers = self.pull(3, [b"short", b"x" * 100, b"last"], format=", format: raw, max_record_bytes: 50")
+        ledgers = self.pull(3, [b"short", b"x" * 100, b"last"], options="format: lines, max_message_bytes: 50")
         self.assertEqual(self.counts(ledgers["pull"]), {"replied": 2, "dead_lettered": 1})
         letters = self.dlq("list")
         self.assertEqual(len(letters), 1)
-        self.assertRegex(letters[0]["error"], r"^output\.reader: file source 'stock\.jsonl': record 2, .* has 100 bytes, more than max_record_bytes \(50\)")
+        self.assertRegex(letters[0]["error"], r"^output\.reader: file source 'stock\.jsonl': record 2, .* has 100 bytes, more than max_message_bytes \(50\)")
         self.assertIn("short", [row["payload"] for row in self.rows()])
         self.assertIn("last", [row["payload"] for row in self.rows()])
 
     def test_an_input_that_has_ended_refuses_what_is_left(self):
-        ledgers = self.run_routes(self.ROUTES.format(more="", format="", middlewares="").replace(
-            "file: {path: stock.jsonl, mode: group_subscribe, group_id: g}", "static: {body: x, count: 3}"), **{"in": [b"pull"] * 4})
+        ledgers = self.run_routes(self.ROUTES.format(more="", stock="format: lines", steps="").replace(
+            "file: {path: stock.jsonl, format: lines}", "static: {body: x, count: 3}"), **{"in": [b"pull"] * 4})
         self.assertEqual(self.counts(ledgers["pull"]), {"replied": 3, "dead_lettered": 1})
         self.assertEqual([letter["error"] for letter in self.dlq("list")], ["output.reader: the input has ended"])
 
     def test_a_shutdown_does_not_wait_for_a_message_that_does_not_come(self):
         self.write("stock.jsonl", "")
         self.write("pulls.json", json.dumps([{"payload": "first"}]))
-        self.write("routes.yaml", """
+        self.write_routes("""
 pull:
-  shutdown_timeout_ms: 60000
+  shutdown_timeout: 1m
   input: {scripted: {script: pulls.json, log: pulls.log}}
-  output: {reader: {file: {path: stock.jsonl, mode: group_subscribe, group_id: g}}}
+  output: {reader: {file: {path: stock.jsonl}}}
 """)
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.received("pull") == 1)

@@ -23,7 +23,7 @@ class Request(asking.Asking):
         return self.counts(self.run_routes(f"""
 r:
   exit_on_empty: true
-  input: {{file: {{path: in.jsonl, format: raw}}}}
+  input: {{file: {{path: in.jsonl, format: lines}}}}
   output:
     request: {{to: {ASKED}, forward_to: {forward_to}{more}}}
 """, code, **{"in": lines})["r"])
@@ -45,32 +45,32 @@ r:
         ledgers = self.run_routes("""
 ask:
   exit_on_empty: true
-  input: {file: {path: in.jsonl, format: raw}}
-  output: {request: {to: {memory: {topic: q, request_reply: true}}, forward_to: {file: {path: out.jsonl, format: text}}}}
+  input: {file: {path: in.jsonl, format: lines}}
+  output: {request: {to: {memory: {topic: q, request_reply: true}}, forward_to: {file: {path: out.jsonl, format: envelope_text}}, on_error: pass}}
 answer:
   exit_on_empty: true
   input: {memory: {topic: q}}
-  output: {response: {}, middlewares: [{transform: {expression: 'a + 1'}}]}
+  output: {response: {}, steps: [{transform: {expression: 'a + 1'}}]}
 """, **{"in": [b'{"a":1}', b"no JSON"]})
         self.assertEqual(self.counts(ledgers["answer"]), {"replied": 1, "dead_lettered": 1})
         self.assertEqual([(row["payload"], "rejected the request" in row["metadata"].get("mqb.request.error", "")) for row in self.rows()],
                          [("2", False), ("no JSON", True)])
 
     def test_what_is_sent_again_is_told_with_its_own_reason(self):
-        self.ask([{"answer": "refused", "text": "never"}, {"answer": "again", "text": "busy"}, {"response": "b"}], [b"1", b"2"], ", on_error: fail")
+        self.ask([{"answer": "refused", "text": "never"}, {"answer": "again", "text": "busy"}, {"response": "b"}], [b"1", b"2"])
         self.assertRegex(self.said, r"a message will be (retried|redelivered): .*busy")
 
-    def test_a_question_that_fails_goes_on_itself_with_the_reason_in_its_place(self):
+    def test_with_on_error_pass_a_question_that_fails_goes_on_itself_with_the_reason_in_its_place(self):
         answers = [{"response": "one"}, {"answer": "refused", "text": "no"}, {"answer": "again", "text": "busy"}, {"response": "four"},
                    {"answer": "uncertain"}]
-        self.assertEqual(self.ask(answers, [b"q%d" % i for i in range(5)]), {"delivered": 5})
+        self.assertEqual(self.ask(answers, [b"q%d" % i for i in range(5)], ", on_error: pass"), {"delivered": 5})
         self.assertEqual([(row["payload"], row["metadata"].get("mqb.request.error")) for row in self.rows()],
                          [("one", None), ("q1", "no"), ("q2", "busy"), ("four", None), ("q4", "output.request.to: may or may not have received the message")])
         self.assertEqual(self.sent("asked"), [f"q{i}" for i in range(5)])
 
-    def test_with_on_error_fail_a_question_goes_the_way_of_failures(self):
+    def test_a_question_that_fails_goes_the_way_of_failures(self):
         answers = [{"response": "one"}, {"answer": "refused", "text": "no"}, {"answer": "again", "text": "busy"}, {"response": "at last"}]
-        self.assertEqual(self.ask(answers, [b"q0", b"q1", b"q2"], more=", on_error: fail"), {"delivered": 2, "dead_lettered": 1})
+        self.assertEqual(self.ask(answers, [b"q0", b"q1", b"q2"]), {"delivered": 2, "dead_lettered": 1})
         self.assertEqual([row["payload"] for row in self.rows()], ["one", "at last"])
         self.assertEqual(self.sent("asked"), ["q0", "q1", "q2", "q2"])
         self.assertEqual([letter["error"] for letter in self.dlq("list")], ["output.request.to: no"])
@@ -96,11 +96,11 @@ answer:
         ledger = self.run_routes("""
 r:
   exit_on_empty: true
-  input: {file: {path: in.jsonl, format: raw}}
+  input: {file: {path: in.jsonl, format: lines}}
   output:
     fanout:
-      - file: {path: out.txt, format: raw}
-      - request: {to: {scripted: {script: asked.json, log: asked.log}}, forward_to: {}}
+      - file: {path: out.txt, format: lines}
+      - request: {to: {scripted: {script: asked.json, log: asked.log}}, forward_to: {null: {}}, on_error: pass}
 """, **{"in": [b"a", b"b", b"c"]})["r"]
         self.assertEqual(self.counts(ledger), {"delivered": 3})
         self.assertEqual((self.folder / "out.txt").read_text(), "a\nb\nc\n")
@@ -110,12 +110,12 @@ r:
     def test_a_question_that_a_shutdown_cancels_is_no_failure(self):
         self.answers([{"answer": "never"}] * 2, "asked")
         (self.folder / "in.jsonl").write_bytes(b"q0\nq1\n")
-        self.write("routes.yaml", f"""
+        self.write_routes(f"""
 r:
-  shutdown_timeout_ms: 100
+  shutdown_timeout: 100ms
   batch_size: 1
-  input: {{file: {{path: in.jsonl, format: raw, mode: group_subscribe, group_id: g}}}}
-  output: {{request: {{to: {ASKED}, forward_to: {{file: {{path: out.jsonl, format: envelope}}}}}}}}
+  input: {{file: {{path: in.jsonl, format: lines}}}}
+  output: {{request: {{to: {ASKED}, forward_to: {{file: {{path: out.jsonl, format: envelope}}}}, on_error: pass}}}}
 """)
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.sent("asked") == ["q0", "q1"])
@@ -132,30 +132,30 @@ r:
         self.assertEqual([row["payload"] for row in self.rows()], ["zero", "one"])
 
     def test_a_check_says_what_is_guaranteed_and_what_is_wrong(self):
-        self.write("routes.yaml", """
-r: {input: {file: {path: a, mode: group_subscribe, group_id: g}}, output: {request: {to: {static: x}, forward_to: {file: {path: o}}}}}
+        self.write_routes("""
+r: {input: {file: {path: a.txt}}, output: {request: {to: {static: x}, forward_to: {file: {path: o.txt}}}}}
 """)
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("r: file to request, at least once, not ordered\n", done.stdout)
         self.assertIn("the order can change: output.request may receive a retried message", self.bridge("explain", "routes.yaml").stdout)
         for output, said in (
-                ("{request: {to: {static: x}}}", "1:34: r.output.request.forward_to: missing"),
-                ("{request: {forward_to: null}}", "1:34: r.output.request.to: missing"),
-                ("{request: {to: {static: x}, forward_to: null, on_eror: fail}}", '1:79: r.output.request.on_eror: unknown key (did you mean "on_error"?)'),
+                ("{request: {to: {static: x}}}", "2:36: routes.r.output.request.forward_to: missing"),
+                ("{request: {forward_to: null}}", "2:36: routes.r.output.request.to: missing"),
+                ("{request: {to: {static: x}, forward_to: null, on_eror: fail}}", '2:81: routes.r.output.request.on_eror: unknown key (did you mean "on_error"?)'),
                 ("{request: {to: {static: x}, forward_to: null, on_error: no}}",
-                 '1:89: r.output.request.on_error: "no" is not a valid value; expected forward or fail'),
-                ("{request: {to: {memory: {topic: t}}, forward_to: {file: {path: o}}}}",
-                 '1:44: r.output.request.to: "memory" returns no responses as configured, so forward_to would receive nothing: use an endpoint that responds, or set '
+                 '2:91: routes.r.output.request.on_error: "no" is not a valid value; expected fail or pass'),
+                ("{request: {to: {memory: {topic: t}}, forward_to: {file: {path: o.txt}}}}",
+                 '2:46: routes.r.output.request.to: "memory" returns no responses as configured, so forward_to would receive nothing: use an endpoint that responds, or set '
                  '"forward_to: null"'),
-                ("{reader: null}", '1:34: r.output.reader: "null" cannot be used on an input: it is for outputs'),
-                ("{reader: {fanout: []}}", '1:43: r.output.reader.fanout: "fanout" cannot be used on an input: it is for outputs')):
+                ("{reader: null}", '2:36: routes.r.output.reader: "null" cannot be used on an input: it is for outputs'),
+                ("{reader: {fanout: []}}", '2:45: routes.r.output.reader.fanout: "fanout" cannot be used on an input: it is for outputs')):
             with self.subTest(output):
-                self.write("routes.yaml", f"r: {{input: {{static: x}}, output: {output}}}\n")
+                self.write_routes(f"r: {{input: {{static: x}}, output: {output}}}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.stderr.splitlines()[0], "routes.yaml:" + said)
                 self.assertEqual(done.returncode, 2)
-        self.write("routes.yaml", "r: {input: {request: {to: {static: x}, forward_to: null}}}\n")
+        self.write_routes("r: {input: {request: {to: {static: x}, forward_to: null}}, output: {null: {}}}\n")
         self.assertIn('r.input.request: "request" cannot be used on an input: it is for outputs', self.bridge("check", "routes.yaml").stderr)
 
     def test_c106_each_caller_gets_its_own_answer_or_an_error_and_late_ones_reach_nobody(self):
@@ -171,11 +171,12 @@ callers:
   exit_on_empty: true
   batch_size: 1
   send_window: 100
-  input: {file: {path: in.jsonl}}
+  input: {file: {path: in.jsonl, format: envelope}}
   output:
     request:
-      to: {memory: {topic: questions, request_reply: true, request_timeout_ms: 2500}}
+      to: {memory: {topic: questions, request_reply: true, request_timeout: 2500ms}}
       forward_to: {file: {path: out.jsonl, format: envelope}}
+      on_error: pass
 responder:
   exit_on_empty: true
   batch_size: 1
@@ -186,7 +187,7 @@ responder:
       when: [{if: "n % 10 == 9", to: null}]
       default:
         fanout:
-          - {response: {}, middlewares: [{transform: {expression: "{answer: n}"}}]}
+          - {response: {}, steps: [{transform: {expression: "{answer: n}"}}]}
           - scripted: {script: pauses.json, log: pauses.log}
 """, **{"in": lines})
         self.assertEqual(self.counts(ledgers["callers"]), {"delivered": 100})
@@ -197,13 +198,13 @@ responder:
             payload = row["payload"] if isinstance(row["payload"], dict) else json.loads(row["payload"])
             self.assertEqual(payload, {"n": n} if n in late else {"answer": n})
             self.assertEqual(row["metadata"]["correlation_id"], f"c{n}")
-            self.assertEqual(row["metadata"].get("mqb.request.error"), "no response within request_timeout_ms (2500 ms)" if n in late else None)
+            self.assertEqual(row["metadata"].get("mqb.request.error"), "no response within request_timeout (2500ms)" if n in late else None)
         self.assertEqual(self.said.count("a response arrived after its request had timed out or been cancelled, and is dropped"), 1, self.said)
         self.assertIn('topic "questions": 10 responses arrived too late', self.said)
         self.assertEqual(self.said.count("accepted a message without responding"), 1, self.said)
 
     def test_a_response_that_nobody_gets_is_told_when_the_file_is_loaded(self):
-        ledger = self.run_routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: raw}}\n  output: {response: {}}\n", **{"in": [b"a", b"b"]})["r"]
+        ledger = self.run_routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: lines}}\n  output: {response: {}}\n", **{"in": [b"a", b"b"]})["r"]
         self.assertEqual(self.counts(ledger), {"discarded": 2})
         self.assertEqual(self.said.count("messages sent there are discarded, because input.file does not accept replies"), 1, self.said)
 

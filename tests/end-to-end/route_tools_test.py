@@ -13,16 +13,16 @@ r:
   batch_size: 10
   input:
     dir_spool: {path: "spool <&\\">"}
-    middlewares: [deduplication: {store: "memory://?max_bytes=8MiB", ttl_seconds: 1}, filter: a > 1]
+    steps: [filter: a > 1, deduplication: {store: "memory://?max_bytes=8MiB", ttl: 1s}]
   output:
-    switch: {when: [{if: 'b == "x"', to: {file: {path: "${file:secret}"}}}], default: {file: {path: rest}}}
-    middlewares: [retry: {}, dlq: {endpoint: {file: {path: failed}}}]
+    switch: {when: [{if: 'b == "x"', to: {file: {path: "${file:secret}", format: lines}}}], default: {file: {path: rest.txt}}}
+    steps: [dlq: {endpoint: {file: {path: failed}}}, retry: {}]
 """
 
 
 class Test(bridge.Case):
     def tried(self, tests, *options, routes=PLAIN):
-        self.write("r.yaml", routes), self.write("r.test.yaml", tests)
+        self.write_routes(routes, "r.yaml"), self.write("r.test.yaml", tests)
         return self.bridge("test", "r.yaml", *options)
 
     def test_a_difference_has_its_place_on_the_screen_and_in_junit(self):
@@ -68,7 +68,7 @@ class Test(bridge.Case):
 
     def test_it_needs_no_plugin_and_leaves_nothing(self):
         alone = shutil.copy(bridge.BINARY, self.folder)
-        self.write("r.yaml", "r: {input: {sequence: {endpoints: [a: {url: '${URL}'}, b: {}], cursor_id: c, checkpoint_store: 'file:///c'}}, output: {file: {path: o}}}")
+        self.write_routes("r: {input: {sequence: {endpoints: [a: {url: '${URL}'}, b: {}], group: c, checkpoint_store: 'file:///c'}}, output: {file: {path: o.txt}}}", "r.yaml")
         self.write("r.test.yaml", "env_vars: {URL: u}\ntests: [{name: t, input: [{payload: 2, from: 'input.sequence.endpoints[1]'}, payload: 1],"
                                   " expect: {sent: {output: [payload: 1, payload: 2]}}}]")
         done = subprocess.run([alone, "test", "r.yaml"], cwd=self.folder, env={}, capture_output=True, text=True)
@@ -77,7 +77,7 @@ class Test(bridge.Case):
 
 class Outlines(bridge.Case):
     def said(self, command, *options):
-        self.write("r.yaml", RICH), self.write("secret", "hunter2-hunter2")
+        self.write_routes(RICH, "r.yaml"), self.write("secret", "hunter2-hunter2")
         done = self.bridge(command, "r.yaml", *options)
         self.assertEqual((done.returncode, done.stderr), (0, ""))
         self.assertNotIn("hunter2", done.stdout)

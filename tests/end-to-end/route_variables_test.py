@@ -6,9 +6,7 @@ import bridge
 
 ROUTE = {
     "MQB__ROUTES__COPY__INPUT__FILE__PATH": "in.txt",
-    "MQB__ROUTES__COPY__INPUT__FILE__FORMAT": "raw",
     "MQB__ROUTES__COPY__OUTPUT__FILE__PATH": "out.txt",
-    "MQB__ROUTES__COPY__OUTPUT__FILE__FORMAT": "raw",
 }
 
 

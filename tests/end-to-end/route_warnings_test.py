@@ -8,7 +8,7 @@ import bridge
 
 
 def file(path, **more):
-    return {"file": {"path": path, "format": "raw"} | more}
+    return {"file": {"path": path, "format": "lines"} | more}
 
 
 def memory(topic):
@@ -17,27 +17,27 @@ def memory(topic):
 
 class Case(bridge.Case):
     def check(self, code=0, **routes):
-        done = self.bridge("check", self.write("routes.json", json.dumps(routes)))
+        done = self.bridge("check", self.write("routes.json", json.dumps({"routes": routes})))
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stderr
 
 
 class Anchors(Case):
     def test_a_warning_under_an_anchor_is_printed_once(self):
-        text = "a: {input: {file: {path: a}}, output: &out {response: {}}}\nb: {input: {file: {path: b}}, output: *out}\n"
-        self.assertEqual(self.bridge("check", self.write("routes.yaml", text)).stderr.count("are discarded"), 1)
+        text = "a: {input: {file: {path: a.txt}}, output: &out {response: {}}}\nb: {input: {file: {path: b.txt}}, output: *out}\n"
+        self.assertEqual(self.bridge("check", self.write_routes(text)).stderr.count("are discarded"), 1)
 
 
 class Cycles(Case):
     def test_each_cycle_is_named(self):
         spool = {"dir_spool": {"path": "spool"}}
-        dlq = {"middlewares": [{"dlq": {"endpoint": memory("a")}}]}
+        dlq = {"steps": [{"dlq": {"endpoint": memory("a")}}]}
         for routes, text in (
             ({"r": {"input": spool, "output": {"fanout": [file("out"), {"dir_spool": {"path": "./spool"}}]}}},
              "the route r feeds its own input"),
             ({"r": {"input": memory("a"), "output": file("out") | dlq}}, "the route r feeds its own input"),
             ({"x": {"input": file("a"), "output": file("b")}, "y": {"input": file("b"), "output": memory("c")},
-              "z": {"input": memory("c"), "output": file("a")}, "other": {"input": file("b"), "output": None}},
+              "z": {"input": memory("c"), "output": file("a")}, "other": {"input": file("b"), "output": {"null": {}}}},
              "the routes x, y, z form a cycle"),
             ({"r": {"input": file("in/*.txt"), "output": file("in/${payload:k}.txt")}}, "feeds its own input"),
         ):
@@ -46,15 +46,15 @@ class Cycles(Case):
 
     def test_chains_and_guarded_or_disabled_cycles_get_no_warning(self):
         back = {"input": memory("b"), "output": memory("a")}
-        guarded = memory("b") | {"middlewares": [{"hop_limit": {}}]}
+        guarded = memory("b") | {"steps": [{"hop_limit": {}}]}
         for other in (back | {"output": memory("c")}, back | {"enabled": False}, back | {"input": guarded}):
             self.assertNotIn("warning", self.check(there={"input": memory("a"), "output": memory("b")}, other=other))
 
-    def run_loop(self, output, *middlewares):
-        seed = {"input": file("in", mode="group_subscribe", group_id="g"), "output": memory("loop")}
+    def run_loop(self, output, *steps):
+        seed = {"input": file("in"), "output": memory("loop")}
         self.write("in", '{"n":0}\n')
-        loop = {"input": memory("loop") | {"middlewares": list(middlewares)}, "output": output}
-        return self.start("run", self.write("routes.json", json.dumps({"seed": seed, "loop": loop})))
+        loop = {"input": memory("loop") | {"steps": list(steps)}, "output": output}
+        return self.start("run", self.write("routes.json", json.dumps({"routes": {"seed": seed, "loop": loop}})))
 
     def dead_letters(self):
         done = self.bridge("dlq", "list", "--json")
@@ -74,9 +74,9 @@ class Cycles(Case):
         count = [{"transform": {"expression": "{n: n + 1}"}}]
         back = {"switch": {"when": [{"if": "n < 3000", "to": memory("a")}], "default": file("out")}}
         routes = {"seed": {"input": file("in"), "output": memory("a")},
-                  "there": {"input": memory("a") | {"middlewares": count}, "output": {"fanout": [memory("b"), file("seen")]}},
+                  "there": {"input": memory("a") | {"steps": count}, "output": {"fanout": [memory("b"), file("seen")]}},
                   "back": {"input": memory("b"), "output": back}}
-        running = self.start("run", self.write("routes.json", json.dumps(routes)))
+        running = self.start("run", self.write("routes.json", json.dumps({"routes": routes})))
         self.until(lambda: (self.folder / "seen").exists() and (self.folder / "seen").stat().st_size)
         running.process.terminate()
         self.assertEqual(running.end(), 0, running.text)
@@ -97,18 +97,18 @@ class Options(Case):
     def test_the_option_that_weakens_delivery_is_named_unless_the_route_accepts_it(self):
         weak = {"input": file("in", mode="subscribe"), "output": file("out")}
         self.assertIn("r.input.file.mode: makes the route at most once", self.check(r=weak))
-        self.assertNotIn("warning", self.check(r=weak | {"required_delivery": "at_most_once"}))
+        self.assertNotIn("warning", self.check(r=weak | {"require": ["at_most_once"]}))
 
     def test_two_deduplications_on_one_table(self):
         def entry(**more):
-            return {"deduplication": {"store": "sqlite://keys.db?table=t", "ttl_seconds": 60} | more}
+            return {"deduplication": {"store": "sqlite://keys.db?table=t", "ttl": "1m"} | more}
 
-        said = self.check(2, r={"input": file("in") | {"middlewares": [entry(), entry()]}, "output": None})
-        self.assertIn("has the same store, table and key as r.input.middlewares[1]", said)
-        self.check(r={"input": file("in") | {"middlewares": [entry(), entry(key="${payload:k}")]}, "output": None})
+        said = self.check(2, r={"input": file("in") | {"steps": [entry(), entry()]}, "output": {"null": {}}})
+        self.assertIn("has the same store, table and key as r.input.steps[0]", said)
+        self.check(r={"input": file("in") | {"steps": [entry(), entry(key="${payload:k}")]}, "output": {"null": {}}})
 
     def test_settings_without_the_expected_effect(self):
-        shrinking = {"input": file("in"), "output": file("out") | {"middlewares": [{"retry": {"multiplier": 0.5}}]}}
+        shrinking = {"input": file("in"), "output": file("out") | {"steps": [{"retry": {"multiplier": 0.5}}]}}
         with mock.patch.dict(os.environ, MQ_BRIDGE_KAFKA_PREFETCH="1"):
             said = self.check(r=shrinking)
         self.assertIn("multiplier: is below 1", said)
@@ -129,7 +129,7 @@ class Conditions(Case):
     def test_status_shows_a_lasting_condition(self):
         (self.folder / "in").mkdir()
         os.mkfifo(self.folder / "in" / "pipe.txt")
-        self.start("run", self.write("routes.json", json.dumps({"r": {"input": file("in/*.txt"), "output": None}})))
+        self.start("run", self.write("routes.json", json.dumps({"routes": {"r": {"input": file("in/*.txt"), "output": {"null": {}}}}})))
         self.until(lambda: "pipe.txt' is not read" in self.bridge("status").stdout)
         self.assertIn("pipe.txt", json.loads(self.bridge("status", "--json").stdout)["routes"]["r"]["warnings"][0])
 

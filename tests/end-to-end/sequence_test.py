@@ -16,10 +16,10 @@ r:
     sequence:
       endpoints: [%s]
       %s
-  output: {file: {path: out.txt, format: raw}}
+  output: {file: {path: out.txt}}
 """
-FILE = "{file: {path: %s, format: raw}}"
-MARKED = 'cursor_id: s\n      checkpoint_store: "file://%s"'
+FILE = "{file: {path: %s, resume: false}}"
+MARKED = 'group: s\n      checkpoint_store: "file://%s"'
 
 
 class Sequence(bridge.Case):
@@ -29,7 +29,7 @@ class Sequence(bridge.Case):
 
     def run_route(self, names, more="", keys="", code=0):
         endpoints = ", ".join(FILE % f"{name}.txt" for name in names)
-        self.write("routes.yaml", ROUTE % (keys, endpoints, more))
+        self.write_routes(ROUTE % (keys, endpoints, more))
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         ledger = running.ledgers()["r"]
@@ -70,12 +70,12 @@ class Sequence(bridge.Case):
         marks.write_text('{"sequence:s":"1 file,file"}')
         self.files(a=["a"], b=["b"], c=["c"])
         running, ledger = self.run_route("abc", MARKED % marks, code=1)
-        self.assertIn('was saved by a sequence of file,file, but this sequence reads file,file,file: use a different cursor_id', running.text)
+        self.assertIn('was saved by a sequence of file,file, but this sequence reads file,file,file: use a different group', running.text)
         self.assertEqual(ledger["received"], 0)
 
     def test_a_mark_that_cannot_be_kept_is_told_and_nothing_is_lost(self):
         self.files(a=["a"], b=["b"])
-        self.write("routes.yaml", ROUTE % ("", ", ".join(FILE % f"{n}.txt" for n in "ab"), MARKED % (self.folder / "later" / "marks.json")))
+        self.write_routes(ROUTE % ("", ", ".join(FILE % f"{n}.txt" for n in "ab"), MARKED % (self.folder / "later" / "marks.json")))
         running = self.start("run", "routes.yaml")
         running.wait_for("cannot save the checkpoint before switching to the next endpoint: .*marks.json: cannot be written: No such file or directory")
         self.assertEqual(self.out(), ["a"])
@@ -85,15 +85,15 @@ class Sequence(bridge.Case):
 
     def test_files_and_a_channel_one_after_the_other(self):
         self.files(a=["a0", "a1"], live=["l0", "l1"])
-        self.write("routes.yaml", """
+        self.write_routes("""
 feed:
   exit_on_empty: true
-  input: {file: {path: live.txt, format: raw}}
+  input: {file: {path: live.txt}}
   output: {memory: {topic: live}}
 r:
   exit_on_empty: true
-  input: {sequence: {endpoints: [{file: {path: a.txt, format: raw}}, {memory: {topic: live}}]}}
-  output: {file: {path: out.txt, format: raw}}
+  input: {sequence: {endpoints: [{file: {path: a.txt}}, {memory: {topic: live}}]}}
+  output: {file: {path: out.txt}}
 """)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
@@ -102,14 +102,14 @@ r:
     def test_wrong_ones_are_told_with_their_place(self):
         for text, said in [("input: {sequence: {endpoints: []}}", "r.input.sequence.endpoints: needs at least one endpoint"),
                            ("input: {sequence: {}}", "r.input.sequence.endpoints: missing"),
-                           ("input: {sequence: {endpoints: [{file: {path: a}}], checkpoint_store: file:///m}}", "r.input.sequence.checkpoint_store: requires cursor_id"),
-                           ("input: {sequence: {endpoints: [{file: {path: a}}], cursor_id: x, checkpoint_store: 'file:m'}}",
+                           ("input: {sequence: {endpoints: [{file: {path: a.txt}}], checkpoint_store: file:///m}}", "r.input.sequence.checkpoint_store: requires group"),
+                           ("input: {sequence: {endpoints: [{file: {path: a.txt}}], group: x, checkpoint_store: 'file:m'}}",
                             'r.input.sequence.checkpoint_store: "file:m" does not name a file: use file:///PATH'),
-                           ("input: null\n  output: {sequence: {endpoints: [{file: {path: a}}]}}", 'r.output.sequence: "sequence" cannot be used on an output: it is for inputs'),
-                           ("input: {sequence: {endpoints: [{file: {path: a}, middlewares: [{filter: 'true'}]}]}}",
+                           ("input: null\n  output: {sequence: {endpoints: [{file: {path: a.txt}}]}}", 'r.output.sequence: "sequence" cannot be used on an output: it is for inputs'),
+                           ("input: {sequence: {endpoints: [{file: {path: a.txt}, steps: [{filter: 'true'}]}]}}",
                             '"filter" cannot be used on a nested input; move it to the input of the route')]:
             with self.subTest(text):
-                self.write("routes.yaml", f"r:\n  {text}\n")
+                self.write_routes(f"r:\n  {text}\n" + ("" if "output:" in text else "  output: {null: {}}\n"))
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(said, done.stderr)

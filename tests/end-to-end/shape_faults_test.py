@@ -12,7 +12,7 @@ SINKS = ("plain", "pipelined", "ordered", "idempotent")
 
 class ShapeFaults(shape_broker.Case):
     def run_all(self, pairs, batch_size=100):
-        self.write("routes.yaml", "".join(self.route(*pair, number, batch_size) for number, pair in enumerate(pairs)))
+        self.write_routes("".join(self.route(*pair, number, batch_size) for number, pair in enumerate(pairs)))
         running = self.start("run", "routes.yaml")
         code = running.end()
         return running, code, {pair: running.ledgers()["%s_to_%s" % pair] for pair in pairs}
@@ -76,7 +76,7 @@ class ShapeFaults(shape_broker.Case):
             self.broker.tell(f"chance out-{number} send retry 0.1")
             self.broker.tell(f"chance out-{number} send disconnected 0.05")
             text += self.route("prefix", "ordered", number, 20).replace("prefix_to_ordered", f"r{number}")
-        self.write("routes.yaml", text)
+        self.write_routes(text)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         ledgers = running.ledgers()
@@ -118,7 +118,7 @@ class ShapeFaults(shape_broker.Case):
             self.broker.tell(f"fill in-{number} {count} {shape_broker.LANES}")
             self.broker.tell(f"delay out-{number} 2")
         self.broker.tell("refuse out-0 send 60 mute")  # the first route cannot finish, however late the kill is
-        self.write("routes.yaml", "".join(self.route(*pair, number, 20) for number, pair in enumerate(pairs)))
+        self.write_routes("".join(self.route(*pair, number, 20) for number, pair in enumerate(pairs)))
         running = self.start("run", "routes.yaml")
         self.wait_for_acknowledged([f"in-{number}" for number in range(1, len(pairs))], count // 4)
         self.until(lambda: self.broker.summary("out-0")["faults"] == 1)

@@ -14,7 +14,7 @@ class ShapeRoutes(shape_broker.Case):
         for number, (source, sink) in enumerate(pairs):
             self.broker.tell(f"fill in-{number} {COUNT} {shape_broker.LANES}")
             text += self.route(source, sink, number, responds=self.responds(source, sink))
-        self.write("routes.yaml", text)
+        self.write_routes(text)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         ledgers = running.ledgers()
@@ -42,7 +42,7 @@ class ShapeRoutes(shape_broker.Case):
                 first = 10 * number + (5 if kind == "switch" else 0)
                 self.broker.tell(f"fill in-{first} {COUNT} {shape_broker.LANES}")
                 text += self.branching_route(f"{source}_{kind}", source, sinks, first, output)
-        self.write("routes.yaml", text)
+        self.write_routes(text)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         for number, source in enumerate(shape_broker.INPUTS):
@@ -79,7 +79,7 @@ class ShapeRoutes(shape_broker.Case):
 
     def run_one(self, source, sink, count, **options):
         self.broker.tell(f"fill in-0 {count} {shape_broker.LANES}")
-        self.write("routes.yaml", self.route(source, sink, 0, 20, **options))
+        self.write_routes(self.route(source, sink, 0, 20, **options))
         return self.start("run", "routes.yaml")
 
     def test_a_response_that_comes_twice_counts_once(self):
@@ -107,7 +107,7 @@ class ShapeRoutes(shape_broker.Case):
     def test_a_lease_that_runs_out_is_gone_and_its_message_comes_again(self):
         self.start_broker()
         self.broker.tell("delay out-0 60")
-        running = self.run_one("lease", "plain", 100, more=", extends: false, lease_ms: 20")
+        running = self.run_one("lease", "plain", 100, more=", extends: false, lease: 20ms")
         while self.broker.summary("in-0")["expired"] == 0:
             self.assertIsNone(running.process.poll())
         self.broker.tell("delay out-0 0")
@@ -123,7 +123,7 @@ class ShapeRoutes(shape_broker.Case):
     def test_a_lease_that_is_extended_lasts(self):
         self.start_broker()
         self.broker.tell("delay out-0 1600")
-        running = self.run_one("lease", "plain", 20, more=", lease_ms: 1400")
+        running = self.run_one("lease", "plain", 20, more=", lease: 1400ms")
         self.assertEqual(running.end(), 0, running.text)
         ledger, = running.ledgers().values()
         self.assert_delivered(ledger, 20)

@@ -7,7 +7,7 @@ import bridge
 ROUTE = """
 asking:
   exit_on_empty: true
-  reconnect_interval_ms: 20
+  reconnect_interval: 20ms
   input: {scripted: {script: requests.json, log: consumer.log}}
   output: {scripted: {script: answers.json, log: publisher.log, responds: true}}
 """
@@ -17,7 +17,7 @@ class Scripted(bridge.Case):
     def run_script(self, requests, answers, code=0, more=""):
         self.write("requests.json", json.dumps(requests))
         self.write("answers.json", json.dumps(answers))
-        self.write("routes.yaml", ROUTE + more)
+        self.write_routes(ROUTE + more)
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         return running, running.ledgers()["asking"]

@@ -8,7 +8,7 @@ import bridge
 MESSAGES = 50
 ROUTE = """
 flow:
-  shutdown_timeout_ms: 1000
+  shutdown_timeout: 1s
   input: {scripted: {script: requests.json, log: consumer.log}}
   output: {scripted: {script: answers.json, log: publisher.log}}
 """
@@ -21,7 +21,7 @@ class Shutdown(bridge.Case):
         self.write("answers.json", json.dumps(answers))
         for log in ("consumer.log", "publisher.log"):
             (self.folder / log).unlink(missing_ok=True)
-        self.write("routes.yaml", routes)
+        self.write_routes(routes)
         return self.start("run", "routes.yaml")
 
     def was_sent(self):
@@ -58,7 +58,7 @@ class Shutdown(bridge.Case):
     def test_a_second_signal_ends_it_at_once(self):
         best = 60.0
         for _ in range(3):
-            running = self.start_with(BLACK_HOLE, routes=ROUTE.replace("1000", "50000"))
+            running = self.start_with(BLACK_HOLE, routes=ROUTE.replace("1s", "50s"))
             self.until(self.was_sent)
             began = time.monotonic()
             code = running.signal_until_end(signal.SIGTERM)
@@ -83,7 +83,7 @@ class Shutdown(bridge.Case):
                 self.assertEqual(code, 1, running.text)
                 self.assertNotIn("second signal", running.text)
                 self.assertEqual(running.ledgers()["flow"]["returned"], 9)
-        running = self.start_with(BLACK_HOLE, routes=ROUTE.replace("1000", "50000"))
+        running = self.start_with(BLACK_HOLE, routes=ROUTE.replace("1s", "50s"))
         self.until(self.was_sent)
         running.process.send_signal(signal.SIGHUP)
         running.wait_for("SIGHUP: stopping")
@@ -107,7 +107,7 @@ class Shutdown(bridge.Case):
         best = 60.0
         for _ in range(3):
             self.write("in.txt", "one\n")
-            self.write("routes.yaml", "flow: {input: {file: {path: in.txt, format: raw}}, output: {file: {path: /dev/stdout, format: raw}}}")
+            self.write_routes("flow: {input: {file: {path: in.txt, resume: false}}, output: {file: {path: /dev/stdout, format: lines}}}")
             running = self.start("run", "routes.yaml")
             self.assertTrue(running.wait_until(lambda: running.output_size == 4), running.text)
             seconds, code = self.end_after(running, signal.SIGTERM)
@@ -118,11 +118,11 @@ class Shutdown(bridge.Case):
 
 class WhatOnlyThisProcessHas(bridge.Case):
     """A channel of the process is emptied at the stop; what cannot be read any more is told of."""
-    FILL = "fill: {shutdown_timeout_ms: 1500, input: {file: {path: in.txt, format: raw}}, output: {memory: {topic: t}}}\n"
+    FILL = "fill: {shutdown_timeout: 1500ms, input: {file: {path: in.txt, resume: false}}, output: {memory: {topic: t, ack: false}}}\n"
 
     def run_to_the_stop(self, reader):
         self.write("in.txt", "".join(f"{n}\n" for n in range(400)))
-        self.write("routes.yaml", self.FILL + reader)
+        self.write_routes(self.FILL + reader)
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.delivered_by("fill") == 400)
         running.process.send_signal(signal.SIGTERM)
@@ -133,10 +133,10 @@ class WhatOnlyThisProcessHas(bridge.Case):
         return json.loads(answer.stdout)["routes"][route]["delivered"] if answer.returncode == 0 else 0
 
     def test_it_waits_for_no_pace(self):
-        delay, limiter = "{delay: {delay_ms: 600000}}", "{limiter: {messages_per_second: 0.001}}"
+        delay, limiter = "{delay: {delay: 10m}}", "{limiter: {messages_per_second: 0.001}}"
         for reader, before, behind in (("", delay, ""), ("", "", delay), ("", "", limiter), ("concurrency: 2, order_by: \"${payload:}\", ", "", delay)):
-            slow = (f"{{{reader}batch_size: 1, input: {{memory: {{topic: t}}, middlewares: [{before}]}}, "
-                    f"output: {{file: {{path: out.txt, format: raw}}, middlewares: [{behind}]}}}}")
+            slow = (f"{{{reader}batch_size: 1, input: {{memory: {{topic: t}}, steps: [{before}]}}, "
+                    f"output: {{file: {{path: out.txt}}, steps: [{behind}]}}}}")
             with self.subTest(slow):
                 (self.folder / "out.txt").unlink(missing_ok=True)
                 running, code = self.run_to_the_stop(f"drain: {slow}\n")
@@ -146,8 +146,8 @@ class WhatOnlyThisProcessHas(bridge.Case):
                 self.assert_delivered(running.ledgers()["drain"], 400, "stopped")
 
     def test_what_cannot_be_read_in_time_is_counted_and_the_exit_code_says_so(self):
-        running, code = self.run_to_the_stop("drain: {shutdown_timeout_ms: 500, batch_size: 1, allow_fault_injection: true, input: {memory: {topic: t}}, "
-                                             "output: {file: {path: out.txt, format: raw}, middlewares: [{random_panic: {mode: nack}}]}}\n")
+        running, code = self.run_to_the_stop("drain: {shutdown_timeout: 500ms, batch_size: 1, allow_fault_injection: true, input: {memory: {topic: t}}, "
+                                             "output: {file: {path: out.txt}, steps: [{random_panic: {mode: nack}}]}}\n")
         self.assertEqual(code, 1, running.text)
         self.assertIn('topic "t": 400 messages are left unread', running.text)
         self.assertIn("drain: failed: input: was not drained within the shutdown timeout", running.text)
@@ -155,9 +155,9 @@ class WhatOnlyThisProcessHas(bridge.Case):
 
     def test_a_channel_that_nobody_reads(self):
         self.write("in.txt", "".join(f"{n}\n" for n in range(40)))
-        for output in ("memory: {topic: t}", "memory: {topic: t, subscribe_mode: true}"):
+        for output in ("memory: {topic: t, ack: false}", "memory: {topic: t, subscribe_mode: true}"):
             with self.subTest(output):
-                self.write("routes.yaml", f"fill: {{input: {{file: {{path: in.txt, format: raw}}}}, output: {{{output}}}}}")
+                self.write_routes(f"fill: {{input: {{file: {{path: in.txt, resume: false}}}}, output: {{{output}}}}}")
                 running = self.start("run", "routes.yaml", "--drain")
                 self.assertEqual(running.end(), 0, running.text)
                 self.assertEqual(running.text.count('topic "t": 40 messages are left unread, and no route has the topic open'), 1, running.text)

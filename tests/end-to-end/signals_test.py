@@ -11,13 +11,13 @@ import bridge
 ENDLESS = """
 flow:
   input: {static: {body: "one line"}}
-  output: {file: {path: /dev/stdout, format: raw}}
+  output: {file: {path: /dev/stdout, format: lines}}
 """
 
 
 class Signals(bridge.Case):
     def stop_in_the_middle(self, number):
-        self.write("routes.yaml", ENDLESS)
+        self.write_routes(ENDLESS)
         running = self.start("run", "routes.yaml")
         lines = [0]
 
@@ -48,7 +48,7 @@ class Signals(bridge.Case):
         """Shell and terminal both send one; behind a SIGTERM, too."""
         for numbers in ([signal.SIGHUP] * 3, [signal.SIGTERM, signal.SIGHUP]):
             with self.subTest(numbers):
-                self.write("routes.yaml", ENDLESS)
+                self.write_routes(ENDLESS)
                 running = self.start("run", "routes.yaml")
                 self.assertTrue(running.wait_until(lambda: running.output_size > 1 << 16), running.text)
                 for number in numbers:
@@ -61,7 +61,7 @@ class Signals(bridge.Case):
     def waiting(self, **how):
         """A host whose route waits behind its first message."""
         self.write("in.jsonl", "one\n")
-        self.write("routes.yaml", "idle: {input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: /dev/stdout, format: raw}}}")
+        self.write_routes("idle: {input: {file: {path: in.jsonl, format: lines, resume: false}}, output: {file: {path: /dev/stdout}}}")
         before = {number: signal.signal(number, signal.SIG_IGN) for number in how.get("ignored", ())}
         try:
             running = self.start("run", "routes.yaml")
@@ -95,8 +95,8 @@ class Signals(bridge.Case):
     def test_a_file_at_its_limit_is_tried_again(self):
         """SIGXFSZ does not end the host; what was taken back goes on when there is room."""
         self.write("in.jsonl", "".join(f"{i:0999}\n" for i in range(100)))
-        self.write("routes.yaml", """
-flow: {input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: out.jsonl, format: raw}}}
+        self.write_routes("""
+flow: {input: {file: {path: in.jsonl, format: lines}}, output: {file: {path: out.jsonl, format: lines}}}
 """)
         own = resource.getrlimit(resource.RLIMIT_FSIZE)
         resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, own[1]))
@@ -114,7 +114,7 @@ flow: {input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: out.j
 
     def test_a_route_that_waits_stops_at_once(self):
         self.write("in.jsonl", "one\n")
-        self.write("routes.yaml", "idle: {input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: /dev/stdout, format: raw}}}")
+        self.write_routes("idle: {input: {file: {path: in.jsonl, format: lines}}, output: {file: {path: /dev/stdout, format: lines}}}")
         running = self.start("run", "routes.yaml")
         self.assertTrue(running.wait_until(lambda: running.output_size == 4), running.text)
         running.process.send_signal(signal.SIGTERM)
@@ -132,7 +132,7 @@ flow: {input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: out.j
         except BlockingIOError:
             pass
         os.set_blocking(writing, True)
-        self.write("routes.yaml", ENDLESS.replace("/dev/stdout", "out.txt"))
+        self.write_routes(ENDLESS.replace("/dev/stdout", "out.txt"))
         process = subprocess.Popen([bridge.BINARY, "run", "routes.yaml", "--log-level", "debug", "--summary", "summary.json"], cwd=self.folder,
                                    env=bridge.environment(), stdin=subprocess.DEVNULL, stderr=writing)
         os.close(writing)

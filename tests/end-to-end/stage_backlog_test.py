@@ -30,10 +30,10 @@ def expected(count):
 class StageBacklog(bridge.Case):
     def start_route(self, on_input, on_output, *options, target="out"):
         route = {
-            "input": {"file": {"path": "in", "format": "raw"}, "middlewares": on_input[::-1]},
-            "output": {"file": {"path": target, "format": "raw"}, "middlewares": on_output[::-1]},
+            "input": {"file": {"path": "in", "format": "lines", "resume": False}, "steps": on_input},
+            "output": {"file": {"path": target, "format": "lines"}, "steps": on_output},
         }
-        self.write("routes.json", json.dumps({"r": route}))
+        self.write("routes.json", json.dumps({"routes": {"r": route}}))
         return self.start("run", "routes.json", *options)
 
     def assert_complete(self, running):
@@ -53,7 +53,7 @@ class StageBacklog(bridge.Case):
                 (self.folder / "out").unlink(missing_ok=True)
                 running = self.start_route(STAGES[:on_input], STAGES[on_input:], "--drain")
                 self.assertEqual(self.assert_complete(running), COUNT)
-                self.assertRegex(running.text, r"put\.middlewares.*filter: .*not structured JSON.*discarded")
+                self.assertRegex(running.text, r"put\.steps.*filter: .*not structured JSON.*discarded")
 
     def test_a_stop_delivers_what_was_read_ahead(self):
         (self.folder / "in").write_bytes(b"".join(map(line_of, range(5 * COUNT))))

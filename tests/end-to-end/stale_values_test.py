@@ -4,7 +4,7 @@ import json
 
 import bridge
 
-SQL = {"url": "postgres://127.0.0.1:1/d", "table": "t", "columns": "auto"}
+SQL = {"url": "postgres://127.0.0.1:1/d", "table": "t"}
 MONGODB = {"url": "mongodb://127.0.0.1:1", "database": "d", "collection": "c"}
 SEARCH = {"url": "http://127.0.0.1:1"}
 UPSERT = "INSERT INTO t VALUES (${payload:id}, ${payload:v}) ON CONFLICT (id) DO UPDATE SET v = excluded.v"
@@ -15,9 +15,9 @@ TIMEOUT = {"steps": [{"timeout": {"timeout": "1s"}}]}
 
 
 class StaleValues(bridge.Case):
-    def warns(self, output, edition=2, **options):
+    def warns(self, output, **options):
         route = {"input": {"file": {"path": "in.jsonl"}}, "output": output} | options
-        result = self.bridge("check", self.write("routes.json", json.dumps({"edition": edition, "routes": {"r": route}})))
+        result = self.bridge("check", self.write("routes.json", json.dumps({"routes": {"r": route}})))
         self.assertEqual(result.returncode, 0, result.stderr)
         return "an old value can overwrite a newer one" in result.stderr
 
@@ -55,9 +55,6 @@ class StaleValues(bridge.Case):
         ):
             with self.subTest(output):
                 self.assertFalse(self.warns(output | TIMEOUT))
-
-    def test_edition_1_gets_no_new_warning(self):
-        self.assertFalse(self.warns({"sqlx": SQL | KEY, "middlewares": TIMEOUT["steps"]}, edition=1))
 
 
 if __name__ == "__main__":

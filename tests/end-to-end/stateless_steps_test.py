@@ -27,7 +27,7 @@ class StatelessSteps(bridge.Case):
         output = self.write("out", "")
         for name, text in schemas.items():
             self.write(name, text)
-        self.write("routes.json", json.dumps({"r": ends}))
+        self.write("routes.json", json.dumps({"routes": {"r": ends}}))
         running = bridge.Running(self.folder, ["run", "routes.json", "--drain"], stdin=subprocess.PIPE,
                                  preexec_fn=lambda: os.sched_setaffinity(0, cores))
         self.addCleanup(running.close)
@@ -49,9 +49,9 @@ class StatelessSteps(bridge.Case):
             "counts": {name: ledger[name] for name in bridge.COUNTERS},
         }
 
-    def on_side(self, side: str, steps: Steps, source_format: str = "raw") -> dict[str, Any]:
+    def on_side(self, side: str, steps: Steps, source_format: str = "lines") -> dict[str, Any]:
         ends: dict[str, Any] = {"input": {"file": {"path": "/dev/stdin", "format": source_format}},
-                                "output": {"file": {"path": "out", "format": "normal"}}}
+                                "output": {"file": {"path": "out", "format": "envelope"}}}
         ends[side]["steps"] = steps
         return ends
 
@@ -78,7 +78,7 @@ class StatelessSteps(bridge.Case):
         written = self.results(lines, self.on_side("output", [step]), {}, cores)["messages"]
         envelopes = [json.dumps(message) for message in written]
         envelopes.insert(COUNT // 2, json.dumps({"message_id": 1, "payload": "damaged", "metadata": {}}))
-        read = self.results(envelopes, self.on_side("input", [step], "normal"), {}, cores)
+        read = self.results(envelopes, self.on_side("input", [step], "envelope"), {}, cores)
         self.assertEqual(len(read["errors"]), 1)
         for message, line in zip(read["messages"], lines, strict=True):
             self.assertEqual(message["payload"], line)

@@ -81,7 +81,8 @@ class BuiltIn(KeysCase):
 
     def test_a_tombstone_skips_a_step_whose_condition_reads_the_payload(self):
         tombstone = {"message_id": 1, "payload": "", "metadata": {"mqb.kafka.tombstone": "true"}}
-        document = {"input": {"file": {"path": "in"}}, "steps": [DOUBLE | {"when": "on"}], "output": {"file": {"path": "out"}}}
+        document = {"input": {"file": {"path": "in", "format": "envelope"}}, "steps": [DOUBLE | {"when": "on"}],
+                    "output": {"file": {"path": "out", "format": "envelope"}}}
         self.assertEqual(len(self.drain(document, as_lines([tombstone]))), 1)
 
     def test_options_of_the_step_apply_first(self):
@@ -89,12 +90,12 @@ class BuiltIn(KeysCase):
         self.assertEqual(self.drain(route(steps=[step])), [])
 
     def test_check_refuses_keys_that_cannot_work(self):
-        join = {"weak_join": {"group_by": "k", "expected_count": 2, "timeout_ms": 10}}
+        join = {"weak_join": {"group_by": "k", "expected_count": 2, "timeout": "10ms"}}
         for steps, error in (
             ([{"when": "a", "retry": {}}], 'steps[0].when: cannot be used, because "retry" handles the failures'),
             ([DLQ | {"on_error": "drop"}], 'steps[0].on_error: cannot be used, because "dlq"'),
             ([join | {"when": "a"}], '"weak_join" holds messages'),
-            ([{"on_error": "drop", "timeout": {"timeout_ms": 5}}], "use retry and dlq"),
+            ([{"on_error": "drop", "timeout": {"timeout": "5ms"}}], "use retry and dlq"),
             ([DOUBLE | {"when": "a >"}], "steps[0].when: expected a value"),
             ([DOUBLE | {"when": None}], "steps[0].when: must be an expression"),
             ([DOUBLE | {"on_error": "skip"}], "must be fail, drop or pass"),
@@ -112,15 +113,14 @@ class BuiltIn(KeysCase):
                       self.diagnostics(route(steps=[{"transform": "{v: a}"}, DOUBLE | {"when": "a > 0"}])))
 
     def test_the_tools_know_the_keys(self):
-        document = route(input=SOURCE | {"middlewares": [DOUBLE | {"name": "double", "when": "v == 1", "on_error": "pass"}]})
+        document = route(input=SOURCE | {"steps": [DOUBLE | {"name": "double", "when": "v == 1", "on_error": "pass"}]})
         for tool in ("explain", "graph"):
             self.assertRegex(self.command(tool, document).stdout, r"double: transform.*\[when v == 1\] \[on_error pass\]")
-        self.assertNotIn("plugin is missing", self.command("upgrade", document).stderr)
 
     def test_a_reload_restarts_a_route_for_a_changed_key_but_not_for_a_moved_line(self):
         def write(condition, margin):
-            source = {"file": {"path": "in", "format": "raw", "mode": "subscribe"}}
-            return self.write("r.yaml", margin + json.dumps({"r": route(input=source, steps=[DOUBLE | {"when": condition}])}))
+            source = {"file": {"path": "in", "format": "lines"}}
+            return self.write("r.yaml", margin + json.dumps({"routes": {"r": route(input=source, steps=[DOUBLE | {"when": condition}])}}))
 
         self.write("in", "")
         running = self.start("run", write("v > 1", ""))
@@ -134,7 +134,7 @@ class BuiltIn(KeysCase):
 
     def test_deduplication_sees_only_matching_messages(self):
         rows = [{"k": n % 3, "n": n} for n in range(30)]
-        step = {"when": "k != 1", "deduplication": {"key": "$${payload:k}", "store": "memory://", "ttl_seconds": 60}}
+        step = {"when": "k != 1", "deduplication": {"key": "$${payload:k}", "store": "memory://", "ttl": "1m"}}
         self.assertEqual(self.drain(route(steps=[step]), as_lines(rows)), [row for row in rows if row["n"] < 3 or row["k"] == 1])
 
 
@@ -158,7 +158,7 @@ class Plugins(KeysCase):
 
     def test_packed_and_plain_messages_share_a_stream(self):
         rows = [{"n": n} for n in range(40)]
-        packed = {"file": {"path": "packed"}}
+        packed = {"file": {"path": "packed", "format": "envelope"}}
         self.drain(route(output=packed | {"steps": [{"when": "n % 5 > 1", "pack": {}}]}), as_lines(rows))
         self.assertEqual(len(self.rows("packed")), 24)
         self.assertEqual(self.drain(route(input=packed | {"steps": [{"on_error": "pass", "unpack": {}}]})), rows)
@@ -213,9 +213,9 @@ class Lookup(KeysCase):
         self.assertEqual(self.drain(route(steps=[self.step]), as_lines(rows)), rows)
 
     def test_lookups_resume_when_the_service_is_back(self):
-        source = {"static": {"body": '{"link":200}', "raw": True}}
+        source = {"static": {"body": '{"link":200}'}}
         output = self.write("out", "")
-        document = route(input=source, steps=[{"delay": {"delay_ms": 20}}, self.step], batch_size=1)
+        document = route(input=source, steps=[{"delay": {"delay": "20ms"}}, self.step], batch_size=1)
         running = self.start("run", self.write("r.yaml", json.dumps(document)))
         self.assertTrue(running.wait_for("continues unchanged"), running.text)
         self.serve()

@@ -13,8 +13,8 @@ ROW = (
     '{"id":18446744073709551615,"price":1234567890123456789012345678.0123456780,"ratio":-0.0,"day":19000,"name":"7",'
     '"home":{"zip":1,"since":2},"lines":[{"sku":"a","qty":2}],"tags":{"a":0.0}}'
 )
-SOURCE = {"file": {"path": "in", "format": "text"}}
-SINK = {"file": {"path": "out", "format": "text"}}
+SOURCE = {"file": {"path": "in", "format": "envelope_text", "resume": False}}
+SINK = {"file": {"path": "out", "format": "envelope_text"}}
 
 
 def without(*names):
@@ -31,7 +31,7 @@ class Case(bridge.Case):
         self.write("in", "".join(json.dumps(row) + "\n" for row in rows))
 
     def drain(self, routes):
-        result = self.bridge("run", self.write("routes.json", json.dumps(routes)), "--drain")
+        result = self.bridge("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain")
         self.assertEqual(result.returncode, 0, result.stderr)
         return result.stderr
 
@@ -55,9 +55,9 @@ class Case(bridge.Case):
             with self.subTest(options):
                 self.assertEqual([types for _, types in self.taken(f"out{n}")], [expected])
 
-    def check(self, steps, output, source=None, edition=2, **options):
+    def check(self, steps, output, source=None, **options):
         route = {"input": source or {"file": {"path": "in.jsonl"}}, "steps": steps, "output": output} | options
-        result = self.bridge("check", self.write("routes.json", json.dumps({"edition": edition, "routes": {"r": route}})))
+        result = self.bridge("check", self.write("routes.json", json.dumps({"routes": {"r": route}})))
         return result.stdout + result.stderr
 
 
@@ -112,7 +112,7 @@ class Transform(Case):
             ({"mapping": {"d": "day"}, "expression": "{e: d}"}, {"e": DAY}),
             ({"schema": {"type": "object", "properties": coerced}}, TYPES | {"id": "string", "name": "unknown", "ratio": "unknown"}),
             ({"expression": "name", "format": "text"}, None),
-            ({"expression": "{a: error('no')}", "on_error": "pass_through"}, TYPES),
+            ({"expression": "{a: error('no')}", "on_error": "pass"}, TYPES),
             ({"metadata": {"key": "name"}}, TYPES),
         ]
         self.assert_types("transform", cases)
@@ -179,14 +179,14 @@ class Steps(Case):
         self.assert_types("aggregate", [(count, TYPES | {"home": HOME | {"zip": "unknown"}})])
 
     def test_a_join_has_the_types_of_its_members(self):
-        join = {"group_by": "g", "expected_count": 2, "timeout_ms": 600_000}
+        join = {"group_by": "g", "expected_count": 2, "timeout": "10m"}
         members = ("{}", HOME, {"b": "home"}), ("{}", {"zip": "string"}, {"b": "*"})
         self.assertEqual(self.through([{"weak_join": join}], *members)[0][1], [HOME | {"zip": "unknown"}])
         self.assertEqual(self.through([{"weak_join": join | {"branch_by": "b"}}], *members)[0][1], {"home": HOME, "\\*": {"zip": "string"}})
 
     def test_types_survive_a_dead_letter_and_its_replay(self):
         self.assertEqual(self.through([{"transform": "error('no')"}]), [])
-        self.write("routes.json", json.dumps({"r": {"input": SOURCE, "steps": [{"transform": "home"}], "output": SINK}}))
+        self.write("routes.json", json.dumps({"routes": {"r": {"input": SOURCE, "steps": [{"transform": "home"}], "output": SINK}}}))
         result = self.bridge("dlq", "replay", "routes.json")
         self.assertEqual([types for _, types in self.taken()], [HOME], result.stderr)
 
@@ -241,7 +241,6 @@ class Inference(Case):
         steps = [{"transform": "set(update($root, 'n', # * 2), 'total', price * n, 'a', b ?? 0, 'c', upper(c))"}, {"filter": "n > 0"}]
         self.assertIn("infers the types of n, total from", self.check(steps, table, typed))
         for report in (
-            self.check([], table, edition=1),
             self.check([], table, exit_on_empty=True),
             self.check([{"types": {"price": "double"}}], table),
             self.check([{"split": {"format": "parquet"}}], table),

@@ -3,9 +3,9 @@ import json
 
 import bridge
 
-SOURCE = {"file": {"path": "in", "format": "raw"}}
-TARGET = {"file": {"path": "out", "format": "raw"}}
-DLQ = {"dlq": {"endpoint": {"file": {"path": "dead", "format": "raw"}}}}
+SOURCE = {"file": {"path": "in", "format": "lines", "resume": False}}
+TARGET = {"file": {"path": "out", "format": "lines"}}
+DLQ = {"dlq": {"endpoint": {"file": {"path": "dead", "format": "lines"}}}}
 
 
 def route(**keys):

@@ -7,7 +7,7 @@ from steps_case import DLQ, SOURCE, TARGET, StepsCase, route
 
 TOTAL = {"transform": {"expression": "merge($root, {total: price * qty})"}}
 LARGE = {"filter": "total > 100"}
-RETRY = {"retry": {"max_attempts": 2, "initial_interval_ms": 1}}
+RETRY = {"retry": {"max_attempts": 2, "initial_interval": "1ms"}}
 
 
 def transform(expression):
@@ -22,21 +22,21 @@ def digits(*numbers):
 class Order(StepsCase):
     def test_steps_run_from_top_to_bottom_in_every_place(self):
         steps = {"steps": [TOTAL, LARGE]}
-        for document in (route(**steps), route(input=SOURCE | steps), route(output=steps | TARGET), {"steps": route(**steps)},
+        for document in (route(**steps), route(input=SOURCE | steps), route(output=steps | TARGET), {"routes": {"steps": route(**steps)}},
                          route(output={"fanout": [TARGET | steps]}), route(isolate=True, **steps)):
             with self.subTest(document):
                 rows = self.drain(document, '{"price":60,"qty":2}\n{"price":1,"qty":2}\n')
                 self.assertEqual(rows, [{"price": 60, "qty": 2, "total": 120}])
 
-    def test_lists_of_both_kinds_join_from_the_source_to_the_destination(self):
-        document = route(endpoints={"a": SOURCE | {"middlewares": digits(2, 1)}, "b": TARGET | {"steps": digits(9, 0)}},
+    def test_all_lists_join_from_the_source_to_the_destination(self):
+        document = route(endpoints={"a": SOURCE | {"steps": digits(1, 2)}, "b": TARGET | {"steps": digits(9, 0)}},
                          input={"ref": "a", "steps": digits(3, 4)}, steps=[*digits(5), RETRY, *digits(6)],
-                         output={"ref": "b", "middlewares": digits(8, 7)})
+                         output={"ref": "b", "steps": digits(7, 8)})
         self.assertEqual(self.drain(document), [{"n": 1234567890}])
 
     def test_a_route_takes_steps_for_inputs_and_for_outputs(self):
-        steps = [{"split": {}}, {"deduplication": {"store": "seen", "ttl_seconds": 600, "key": "${payload:n}"}}, *digits(1), DLQ, RETRY,
-                 {"buffer": {"max_messages": 2, "max_delay_ms": 0}}]
+        steps = [{"split": {}}, {"deduplication": {"store": "seen", "ttl": "10m", "key": "${payload:n}"}}, *digits(1), DLQ, RETRY,
+                 {"buffer": {"max_messages": 2, "every": "0s"}}]
         document = route(steps=steps, output={"file": TARGET["file"] | {"max_message_bytes": 10}})
         self.assertEqual(self.drain(document, '[{"n":1},{"n":1},{"n":99999}]\n'), [{"n": 11}])
         self.assertEqual(self.rows("dead"), [{"n": 999991}])
@@ -53,15 +53,14 @@ class Order(StepsCase):
                 self.command("dlq replay", route(steps=[*steps, *digits(3)]))
                 self.assertEqual(self.rows(), [{"n": 123}])
 
-    def test_state_survives_rewriting_middlewares_as_steps(self):
+    def test_state_survives_moving_steps_between_the_input_and_the_route(self):
         self.write("stock", "1\n2\n3\n4\n")
-        stock = {"path": "stock", "format": "raw", "mode": "group_subscribe", "group_id": "g", "position_in_state_dir": True}
+        stock = {"path": "stock", "format": "lines", "group": "g"}
         steps = [{"lookup": {"from": {"reader": {"file": stock}}, "into": "item"}},
                  {"aggregate": {"store": "sums", "key": "${payload:n}", "into": "sum", "expression": "(state ?? 0) + item"}},
                  {"transform": {"validate": True, "schema": {"type": "object"}}}]
-        forms = (route(input=SOURCE | {"middlewares": steps[::-1]}), route(input=SOURCE | {"steps": steps}), route(steps=steps),
-                 route(input=SOURCE | {"steps": steps[:1]}, steps=steps[1:]))
-        self.assertEqual([(row["item"], row["sum"]) for form in forms for row in self.drain(form)], [(1, 1), (2, 3), (3, 6), (4, 10)])
+        forms = (route(input=SOURCE | {"steps": steps}), route(steps=steps), route(input=SOURCE | {"steps": steps[:1]}, steps=steps[1:]))
+        self.assertEqual([(row["item"], row["sum"]) for form in forms for row in self.drain(form)], [(1, 1), (2, 3), (3, 6)])
 
     def test_variables_override_and_define_steps(self):
         self.write(".env", "MQB__STEPS__0__TRANSFORM__EXPRESSION='{n: 7}'\n")
@@ -69,7 +68,7 @@ class Order(StepsCase):
         self.assertEqual(self.drain(route()), [{"n": 7}])
 
     def test_a_reload_applies_changed_steps(self):
-        source = {"file": SOURCE["file"] | {"mode": "group_subscribe", "group_id": "g"}}
+        source = {"file": SOURCE["file"] | {"resume": True}}
         self.write("in", '{"n":0}\n')
         self.write("out", "")
         self.write("r.yaml", json.dumps(route(input=source, steps=digits(1, 2))))
@@ -95,7 +94,6 @@ class Diagnostics(StepsCase):
             (route(steps=[{"compression": {}}]), "decompresses on an input and compresses on an output; move it"),
             (route(steps=[{"encryption": {}}]), "decrypts on an input and encrypts on an output; move it"),
             (route(input=SOURCE | {"steps": [RETRY, LARGE]}), 'input.steps[0].retry: "retry" cannot be used on an input'),
-            (route(input=SOURCE | {"steps": [], "middlewares": []}), 'input.steps: cannot be combined with "middlewares"'),
             (route(output={"steps": [LARGE]}), 'use "steps" beside the type of an endpoint'),
             (route(steps=LARGE), "steps: must be a list"),
             ("input: {static: x}\nsteps:\n  - filter: a\n  - retry\n", "r.yaml:4:5: steps[1]: must be a map with one key"),
@@ -112,7 +110,7 @@ class Diagnostics(StepsCase):
         validator = jsonschema.Draft202012Validator(json.loads(self.bridge("schema").stdout))
         validator.validate(route(input=SOURCE | {"steps": [LARGE]}, steps=[{"split": {}}, DLQ], output=TARGET | {"steps": [RETRY]}))
         for document in (route(steps=[{"filtre": "a"}]), route(steps=[{"compression": {}}]), route(input=SOURCE | {"steps": [RETRY]}),
-                         route(input={"steps": []}), route(input={"steps": [], "middlewares": []})):
+                         route(input={"steps": []})):
             self.assertFalse(validator.is_valid(document), document)
 
     def test_a_filter_reads_a_field_that_a_later_step_creates(self):
@@ -120,15 +118,15 @@ class Diagnostics(StepsCase):
                         {"transform": 'set($root, "total", price)'}, transform('rename($root, "sum", "total")'),
                         {"lookup": {"from": {"static": "1"}, "into": "total"}}):
             with self.subTest(creator):
-                self.assertRegex(self.diagnostics(route(input=SOURCE | {"middlewares": [creator, LARGE]})),
-                                 r'\[1\].filter: reads the field "total", which input.middlewares\[0\].\w+ creates later.*last to first')
+                self.assertRegex(self.diagnostics(route(input=SOURCE | {"steps": [LARGE, creator]})),
+                                 r'\[0\].filter: reads the field "total", which input.steps\[1\].\w+ creates later')
                 self.assertIn("creates later. The order is filter -> ", self.diagnostics(route(steps=[LARGE, creator])))
 
     def test_this_is_not_the_message(self):
         for step in ({"filter": "this.total > 100"}, transform("{a: this.total}")):
-            (line,) = self.diagnostics(route(input=SOURCE | {"middlewares": [step]})).splitlines()
+            (line,) = self.diagnostics(route(input=SOURCE | {"steps": [step]})).splitlines()
             self.assertIn('"this" reads a field of that name', line)
-        self.assertIn('"this" reads', self.diagnostics(route(output={"file": {"path": "out/${expr:this.name}"}})))
+        self.assertIn('"this" reads', self.diagnostics(route(output={"file": {"path": "out/${expr:this.name}.txt"}})))
         self.assertEqual(self.diagnostics(route(steps=[{"filter": "$root.this.total > 100"}])), "")
 
     def test_fields_that_messages_may_have_do_not_warn(self):
@@ -155,7 +153,7 @@ class Diagnostics(StepsCase):
 
 class OtherTools(StepsCase):
     def test_a_comment_that_cuts_an_expression(self):
-        start = "output: null\ninput:\n  static: x\n  middlewares:\n    "
+        start = "output: null\ninput:\n  static: x\n  steps:\n    "
         for rest in ("- filter: some(items, #.n > 2)", "- filter: tag == 'a #1'", "- transform:\n        expression: map(a, # + 1)",
                      "[filter: some(items, #.n > 2)]"):
             with self.subTest(rest):
@@ -164,20 +162,18 @@ class OtherTools(StepsCase):
 
     def test_types_and_keys_name_their_equivalent(self):
         for document, text in (
-            (route(output={"stdout": {}}), 'use file: {path: "-", format: raw}'),
             (route(input={"http_server": {}}), "did you mean http?"),
             (route(input={"nats_jetstream": {}}), "did you mean nats?"),
             (route(output={"sql_insert": {}}), "sqlx?"),
-            (route(input=SOURCE | {"middlewares": [{"bloblang": "a"}]}), 'use "transform"'),
+            (route(input=SOURCE | {"steps": [{"bloblang": "a"}]}), 'use "transform"'),
             (route(pipeline={"processors": []}), 'under "steps"'),
-            (route(middlewares=[]), 'under "steps"'),
             (route(input=SOURCE | {"processors": []}), 'under "steps"'),
             ({"sources": {"a": {"type": "stdin"}}}, 'did you mean "input"?'),
             (route(input={"kafka": {"url": "127.0.0.1", "consumer_group": "g"}}), 'did you mean "group_id"?'),
         ):
             with self.subTest(document):
                 self.assertIn(text, self.diagnostics(document, 2))
-        self.assertEqual(self.diagnostics({"pipeline": route()}), "")
+        self.assertEqual(self.diagnostics({"routes": {"pipeline": route()}}), "")
 
     def test_commands_name_their_equivalent(self):
         for words, text in (("lint r.yaml", '"check"'), ("list", '"plugins"'), ("run -c r.yaml", "mqbridge run FILE"),
@@ -193,7 +189,7 @@ class OtherTools(StepsCase):
         self.assertIn('"switch" is built in', done.stderr)
 
     def test_a_new_route_is_short(self):
-        text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres", "--edition", "1").stdout
+        text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres").stdout
         self.assertLess(text.count("\n"), 45, text)
         self.assertNotIn("no effect", text)
         self.assertIn('\n        columns: "auto"', text)

@@ -10,10 +10,10 @@ GOLDEN = pathlib.Path(os.environ["MQB_TEST_GOLDEN"])
 
 
 class Switch(dead_letters.Letters):
-    def run_through(self, lines, output, more="", input="file: {path: in.jsonl, format: raw}", code=0):
+    def run_through(self, lines, output, more="", input="file: {path: in.jsonl, format: lines}", code=0):
         """Lines through a route with this output; what its ledger counts."""
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
-        self.write("routes.yaml", f"r:\n  exit_on_empty: true\n{more}  input: {{{input}}}\n  output:\n{output}")
+        self.write_routes(f"r:\n  exit_on_empty: true\n{more}  input: {{{input}}}\n  output:\n{output}")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         self.said = running.text
@@ -30,10 +30,10 @@ class Switch(dead_letters.Letters):
         counts = self.run_through(lines, """
     switch:
       when:
-        - {if: "n % 10 == 0", to: {file: {path: tens.jsonl, format: raw}}}
-        - {if: "c == 'DE'", to: {file: {path: de.jsonl, format: raw}, middlewares: [{filter: "n > 5"}]}}
+        - {if: "n % 10 == 0", to: {file: {path: tens.jsonl, format: lines}}}
+        - {if: "c == 'DE'", to: {file: {path: de.jsonl, format: lines}, steps: [{filter: "n > 5"}]}}
         - {if: "n == 2", to: null}
-      default: {file: {path: rest.jsonl, format: raw}}
+      default: {file: {path: rest.jsonl, format: lines}}
 """, more="  batch_size: 70\n")
         self.assertEqual(counts, {"delivered": 1997, "filtered": 3})
         self.assertEqual(self.out("tens.jsonl"), lines[::10])
@@ -46,9 +46,9 @@ class Switch(dead_letters.Letters):
         counts = self.run_through(lines, """
     switch:
       metadata_key: kind
-      cases: {US: {file: {path: us.txt, format: raw}}, DE: null}
-      default: {file: {path: rest.txt, format: raw}}
-""", input="file: {path: in.jsonl}")
+      cases: {US: {file: {path: us.txt}}, DE: null}
+      default: {file: {path: rest.txt}}
+""", input="file: {path: in.jsonl, format: envelope}")
         self.assertEqual(counts, {"delivered": 5})
         self.assertEqual(self.out("us.txt"), [b"0", b"3"])
         self.assertEqual(self.out("rest.txt"), [b"1", b"4"])
@@ -57,7 +57,7 @@ class Switch(dead_letters.Letters):
         output = """
     switch:
       when:
-        - {if: "n > 1", to: {file: {path: out.txt, format: raw}}}
+        - {if: "n > 1", to: {file: {path: out.txt}}}
 """
         counts = self.run_through([b'{"n":2}', b'{"n":1}', b"text", b'{"n":3}'], output)
         self.assertEqual(counts, {"delivered": 2, "dead_lettered": 2})
@@ -72,13 +72,13 @@ class Switch(dead_letters.Letters):
 
     def test_a_dlq_around_it_takes_what_matches_nothing_and_may_be_a_switch_itself(self):
         counts = self.run_through([b'{"n":2}', b'{"n":1}', b"text", b'{"n":0}'], """
-    switch: {when: [{if: "n > 1", to: {file: {path: out.txt, format: raw}}}]}
-    middlewares:
+    switch: {when: [{if: "n > 1", to: {file: {path: out.txt}}}]}
+    steps:
       - dlq:
           endpoint:
             switch:
-              when: [{if: "startsWith(meta['mq_bridge.dlq.error'], 'non-retryable error: unmatched')", to: {file: {path: unmatched.txt, format: raw}}}]
-              default: {file: {path: wrong.txt, format: raw}}
+              when: [{if: "startsWith(meta['mq_bridge.dlq.error'], 'non-retryable error: unmatched')", to: {file: {path: unmatched.txt}}}]
+              default: {file: {path: wrong.txt}}
 """)
         self.assertEqual(counts, {"delivered": 1, "dead_lettered": 3})
         self.assertEqual(self.out("unmatched.txt"), [b'{"n":1}', b'{"n":0}'])
@@ -90,7 +90,7 @@ class Switch(dead_letters.Letters):
         counts = self.run_through(lines, """
     switch:
       when: [{if: "n % 2 == 1", to: {scripted: {script: odd.json, log: odd.log}}}]
-      default: {file: {path: even.txt, format: raw}}
+      default: {file: {path: even.txt}}
 """)
         self.assertEqual(counts, {"delivered": 19, "dead_lettered": 1})
         self.assertEqual(self.out("even.txt"), lines[::2])
@@ -98,9 +98,9 @@ class Switch(dead_letters.Letters):
         self.assertEqual(self.dlq("list")[0]["error"], "output.switch.when[0].to: no")
 
     def test_a_check_says_what_is_guaranteed(self):
-        self.write("routes.yaml", """
-ordered: {input: {file: {path: a, mode: group_subscribe, group_id: g}}, output: {switch: {metadata_key: k, cases: {a: {file: {path: x}}}, default: null}}}
-any: {input: {file: {path: a, mode: group_subscribe, group_id: h}}, output: {switch: {metadata_key: k, cases: {a: {memory: {topic: t, subscribe_mode: true}}}, default: null}}}
+        self.write_routes("""
+ordered: {input: {file: {path: a.txt}}, output: {switch: {metadata_key: k, cases: {a: {file: {path: x.txt}}}, default: null}}}
+any: {input: {file: {path: a.txt}}, output: {switch: {metadata_key: k, cases: {a: {memory: {topic: t, subscribe_mode: true}}}, default: null}}}
 """)
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -109,27 +109,27 @@ any: {input: {file: {path: a, mode: group_subscribe, group_id: h}}, output: {swi
         self.assertIn("the order can change: output.switch may receive a retried message", self.bridge("explain", "routes.yaml").stdout)
 
     def test_a_wrong_key_hides_no_mistake_of_an_expression_and_makes_none(self):
-        self.write("routes.yaml", """r:
-  input: {static: x, middlewares: [{transform: {expression: '1 +', coerse: true}}]}
+        self.write_routes("""r:
+  input: {static: x, steps: [{transform: {expression: '1 +', coerse: true}}]}
   output: {switch: {when: [{iff: a, to: null}, {if: 'b >', to: null}, {if: [c], to: null}, 7]}}
 """)
         lines = [line.split(": ", 1)[1] for line in self.bridge("check", "routes.yaml").stderr.splitlines() if line.startswith("routes.yaml")]
         self.assertEqual([line.split(":")[0] for line in lines], [
-            "r.input.middlewares[0].transform.expression", "r.input.middlewares[0].transform.coerse", "r.output.switch.when[0].if",
-            "r.output.switch.when[0].iff", "r.output.switch.when[1].if", "r.output.switch.when[2].if", "r.output.switch.when[3]"], lines)
+            "routes.r.input.steps[0].transform.expression", "routes.r.input.steps[0].transform.coerse", "routes.r.output.switch.when[0].if",
+            "routes.r.output.switch.when[0].iff", "routes.r.output.switch.when[1].if", "routes.r.output.switch.when[2].if", "routes.r.output.switch.when[3]"], lines)
 
     def test_a_condition_from_a_place_for_secrets_is_not_shown_and_one_beside_it_is(self):
         self.write("hidden.txt", "pass_word >")
-        self.write("routes.yaml", "r: {input: {static: x}, output: {switch: {when: [{if: '${file:hidden.txt}', to: null}, {if: 'b >', to: null}]}}}\n")
+        self.write_routes("r: {input: {static: x}, output: {switch: {when: [{if: '${file:hidden.txt}', to: null}, {if: 'b >', to: null}]}}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.stderr.splitlines(), [
-            "routes.yaml:1:51: r.output.switch.when[0].if: expected a value, but the expression ends",
-            "routes.yaml:1:89: r.output.switch.when[1].if: expected a value, but the expression ends", "  b >", "     ^"])
+            "routes.yaml:2:53: routes.r.output.switch.when[0].if: expected a value, but the expression ends",
+            "routes.yaml:2:91: routes.r.output.switch.when[1].if: expected a value, but the expression ends", "  b >", "     ^"])
 
     def test_a_destination_that_can_never_be_opened_fails_the_route_and_is_named(self):
-        counts = self.run_through([b"{}"], "    switch: {when: [{if: 'true', to: {file: {path: nowhere/out}}}]}\n", code=1)
+        counts = self.run_through([b"{}"], "    switch: {when: [{if: 'true', to: {file: {path: nowhere/out.txt}}}]}\n", code=1)
         self.assertEqual(counts, {})
-        self.assertIn("output.switch.when[0].to: cannot open file target 'nowhere/out'", self.said)
+        self.assertIn("output.switch.when[0].to: cannot open file target 'nowhere/out.txt'", self.said)
 
 
 if __name__ == "__main__":

@@ -22,7 +22,7 @@ class Templates(bridge.Case):
     def routes(self, text, lines=(), code=0, **variables):
         """Runs the routes to their end; the program."""
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
-        self.write("routes.yaml", text)
+        self.write_routes(text)
         with unittest.mock.patch.dict(os.environ, variables):
             running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
@@ -66,7 +66,8 @@ class Templates(bridge.Case):
         self.assertNotIn("body", done.stderr)
 
     def test_golden_static_source(self):
-        self.routes((GOLDEN / "18-static-source.yaml").read_text())
+        done = self.bridge("run", GOLDEN / "18-static-source.yaml")
+        self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.lines("out18a.txt"), ["hello"] * 3)
         records = [json.loads(line) for line in self.lines("out18b.jsonl")]
         self.assertEqual([r["payload"] for r in records], [f"n={i} r=5 lit=${{payload:x}} keep=${{other:x}}" for i in range(4)])
@@ -79,13 +80,13 @@ class Templates(bridge.Case):
                                ("${gen:random(5,5)}", "5")):
             with self.subTest(body):
                 (self.folder / "out.txt").unlink(missing_ok=True)
-                self.routes(f"r:\n  exit_on_empty: true\n  batch_size: 1\n  input: {{static: '{body}'}}\n  output: {{file: {{path: out.txt, format: raw}}}}\n",
+                self.routes(f"r:\n  exit_on_empty: true\n  batch_size: 1\n  input: {{static: '{body}'}}\n  output: {{file: {{path: out.txt, format: lines}}}}\n",
                             EA="one", EB="two")
                 self.assertEqual(self.lines("out.txt"), [expected])
 
     def test_an_id_is_there_where_every_token_has_a_value(self):
-        running = self.routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: raw}, middlewares: [id: '${payload:country}-${payload:name}']}\n"
-                              "  output: {file: {path: out.jsonl, format: normal}}\n", [*ORDERS, b"text"])
+        running = self.routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: lines}, steps: [id: '${payload:country}-${payload:name}']}\n"
+                              "  output: {file: {path: out.jsonl, format: envelope}}\n", [*ORDERS, b"text"])
         self.assertEqual([json.loads(line)["metadata"].get("mqb.id") for line in self.lines("out.jsonl")], ["DE-Ada", 'FR-B"o', None, None])
         self.assertEqual(running.text.count("mqb.id is not set"), 1, running.text)
         self.assertIn("id: mqb.id is not set for a message: ${payload:name} has no value; further cases are not logged", running.text)
@@ -99,8 +100,8 @@ class Templates(bridge.Case):
                 (self.folder / "out.jsonl").unlink(missing_ok=True)
                 # The warnings are about messages that the filter removes.
                 lines = [b'{"n":%d,"name":"x%d"}' % (n, n) if n % 3 else b'{"n":0}' for n in range(count)]
-                running = self.routes(f"r:\n  exit_on_empty: true\n  input: {{file: {{path: in.jsonl, format: raw}}}}\n  steps: {steps}\n"
-                                      "  output: {file: {path: out.jsonl, format: normal}}\n", lines)
+                running = self.routes(f"r:\n  exit_on_empty: true\n  input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}\n  steps: {steps}\n"
+                                      "  output: {file: {path: out.jsonl, format: envelope}}\n", lines)
                 found = [[json.loads(line)["metadata"][key] for key in ("mqb.id", "a", "b", "d")] for line in self.lines("out.jsonl")]
                 self.assertEqual(found, [[f"x{n}", str(n), str(n + 1), str(2 * n)] for n in range(count) if n % 3])
                 self.assertEqual(running.text.count("mqb.id is not set"), 1, running.text)
@@ -108,26 +109,26 @@ class Templates(bridge.Case):
 
     def test_mistakes_are_told_with_place_and_excerpt(self):
         for route, said in (
-                ("input: {static: 'a ${gen:uid}'}", "r.yaml:1:21: r.input.static: unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and "
+                ("input: {static: 'a ${gen:uid}'}", "r.yaml:2:23: routes.r.input.static: unknown selector: ${gen:…} supports uuid, uuid4, now, timestamp, counter and "
                                                     "random(a,b)\n  a ${gen:uid}\n          ^^^\n"),
-                ("input: {static: {body: '${env:NO_SUCH_VARIABLE_X}'}}", "r.yaml:1:28: r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set and has no default; "
+                ("input: {static: {body: '${env:NO_SUCH_VARIABLE_X}'}}", "r.yaml:2:30: routes.r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set and has no default; "
                                                                          "export it, or write ${NO_SUCH_VARIABLE_X:-DEFAULT}\n"),
                 ("input: {static: {body: '$${env:NO_SUCH_VARIABLE_X}'}}",
-                 "r.yaml:1:28: r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set\n  ${env:NO_SUCH_VARIABLE_X}\n        ^^^^^^^^^^^^^^^^^^\n"),
-                ("input: {memory: {topic: t}, middlewares: [id: fixed]}",
-                 "r.yaml:1:47: r.input.middlewares[0].id: would be the same for all messages: add a token such as ${payload:order.id}\n"),
-                ("input: {memory: {topic: t}}, output: {null: {}, middlewares: [id: '${message:id}']}",
-                 'r.yaml:1:67: r.output.middlewares[0].id: "id" cannot be used on an output: it is for inputs\n'),
-                ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:1:44: r.order_by: must give the same value when a message is redelivered, so it cannot use ${gen:…} or functions such as uuid()\n")):
+                 "r.yaml:2:30: routes.r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set\n  ${env:NO_SUCH_VARIABLE_X}\n        ^^^^^^^^^^^^^^^^^^\n"),
+                ("input: {memory: {topic: t}, steps: [id: fixed]}",
+                 "r.yaml:2:43: routes.r.input.steps[0].id: would be the same for all messages: add a token such as ${payload:order.id}\n"),
+                ("input: {memory: {topic: t}}, output: {null: {}, steps: [id: '${message:id}']}",
+                 'r.yaml:2:63: routes.r.output.steps[0].id: "id" cannot be used on an output: it is for inputs\n'),
+                ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:2:46: routes.r.order_by: must give the same value when a message is redelivered, so it cannot use ${gen:…} or functions such as uuid()\n")):
             with self.subTest(route):
-                self.write("r.yaml", f"r: {{{route}}}\n")
+                self.write_routes(f"r: {{{route}{'' if 'output:' in route else ', output: null'}}}\n", "r.yaml")
                 done = self.bridge("check", "r.yaml")
                 self.assertEqual((done.stderr, done.returncode), (said, 2))
 
     def test_messages_of_one_field_of_the_payload_stay_in_order(self):
         lines = [b'{"k":%d,"n":%d}' % (i % 7, i) for i in range(5_000)]
-        self.routes("r:\n  exit_on_empty: true\n  concurrency: 4\n  batch_size: 16\n  order_by: '${payload:k}'\n  input: {file: {path: in.jsonl, format: raw}}\n"
-                    "  output: {file: {path: out.jsonl, format: raw}, middlewares: [filter: 'n >= 0']}\n", lines)
+        self.routes("r:\n  exit_on_empty: true\n  concurrency: 4\n  batch_size: 16\n  order_by: '${payload:k}'\n  input: {file: {path: in.jsonl, format: lines}}\n"
+                    "  output: {file: {path: out.jsonl, format: lines}, steps: [filter: 'n >= 0']}\n", lines)
         came = [json.loads(line) for line in self.lines("out.jsonl")]
         self.assertEqual(len(came), 5_000)
         for k in range(7):

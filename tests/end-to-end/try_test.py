@@ -23,7 +23,7 @@ def results(message):
 class Trying(bridge.Case):
     def route(self, *steps, **keys):
         route = {"input": {"source": {}}, "steps": steps, "output": {"sink": {}}} | keys
-        self.write("r.yaml", json.dumps({"edition": 2, "routes": {"r": route}}))
+        self.write("r.yaml", json.dumps({"routes": {"r": route}}))
 
     def attempt(self, sample, *options, name="sample.jsonl", code=0):
         (self.folder / name).write_bytes(sample if isinstance(sample, bytes) else sample.encode())

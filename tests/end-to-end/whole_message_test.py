@@ -63,7 +63,7 @@ class Transform(Case):
 
     def test_a_key_built_from_a_missing_field_is_reported(self):
         for expression, warnings in (("[x, a]", 1), ("sha256(`${a}`)", 1), ("[x, a ?? 0]", 0)):
-            step = {"deduplication": {"store": "s", "ttl_seconds": 99, "key": "${expr:" + expression + "}"}}
+            step = {"deduplication": {"store": "s", "ttl": "99s", "key": "${expr:" + expression + "}"}}
             self.drain(['{"x":1}', '{"x":2}'], step)
             self.assertEqual(self.log.count("is missing or null"), warnings, self.log)
 
@@ -95,7 +95,7 @@ class Transform(Case):
         self.assertNotIn("absent", self.log)
 
     def test_metadata_reads_the_incoming_message_and_a_failure_changes_nothing(self):
-        step = {"transform": {"mapping": {"b": "a"}, "expression": "b + 1", "metadata": {"a": "a"}, "on_error": "pass_through"}}
+        step = {"transform": {"mapping": {"b": "a"}, "expression": "b + 1", "metadata": {"a": "a"}, "on_error": "pass"}}
         got = self.drain(['{"a":1}', '{"a":2}', '{"a":[]}'], step)
         self.assertEqual(got[:2], [("2", {"a": "1"}), ("3", {"a": "2"})])
         self.assertEqual((got[2][0], list(got[2][1])), ('{"a":[]}', ["mqb.transform_error"]))
@@ -125,7 +125,7 @@ class Transform(Case):
 
 class Templates(Case):
     def test_a_path_is_computed_and_stays_in_its_directory(self):
-        output = {"file": {"path": "${expr:lower(country)}/${expr:d(at).format('%Y-%m')}.txt", "format": "raw"}}
+        output = {"file": {"path": "${expr:lower(country)}/${expr:d(at).format('%Y-%m')}.txt", "format": "lines"}}
         self.drain([ORDER, ORDER.replace("DE", "a/b"), "{}"], output=output)
         self.assertEqual((self.folder / "de/2026-03.txt").read_text(), ORDER + "\n")
         self.assertIn("the value contains a /", str(self.errors))
@@ -136,7 +136,7 @@ class Templates(Case):
         self.assertEqual(self.drain([ORDER], {"metadata": {"set": {"k": template}}})[0][1], {"k": "} r-9$$ true | raw MQ== x"})
 
     def test_json_templates_keep_types_and_escape_strings(self):
-        static = {"body": '[${expr:a}, "${expr:[a]}", ${expr:a == "5"}]', "raw": True, "metadata": JSON_TYPE}
+        static = {"body": '[${expr:a}, "${expr:[a]}", ${expr:a == "5"}]', "metadata": JSON_TYPE}
         values = ["5", '", "x', None, {"b": 1}]
         output = {"request": {"to": {"static": static}, "forward_to": {"file": {"path": "out.jsonl", "format": "envelope"}}}}
         got = self.drain([json.dumps({"a": value}) for value in values], output=output)
@@ -152,7 +152,7 @@ class Templates(Case):
             with self.subTest(step):
                 self.assertEqual(self.drain(["{}"], step), [])
                 self.assertIn(reason, self.errors[0])
-        workers = {"file": {"path": "out.jsonl", "format": "envelope"}, "middlewares": [{"filter": "true"}]}
+        workers = {"file": {"path": "out.jsonl", "format": "envelope"}, "steps": [{"filter": "true"}]}
         for options in ({"step": {"id": template}}, {"order_by": template, "concurrency": 2, "output": workers}):
             self.assertEqual(len(self.drain(["{}"] * 2, **options)), 2)
             self.assertEqual(self.log.count(reason), 1, self.log)

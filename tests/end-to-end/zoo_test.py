@@ -9,12 +9,12 @@ import bridge
 
 ROWS = 2000
 # How the animal is used: the route `bad` reads from it, writes to it, or reads what the route `fill` has written to it.
-READING = "bad: {shutdown_timeout_ms: 300, input: {zoo: {topic: t}}, output: null}\n"
-WRITING = "bad: {shutdown_timeout_ms: 300, input: {file: {path: in.jsonl, format: raw}}, output: {zoo: {topic: t}}}\n"
+READING = "bad: {shutdown_timeout: 300ms, input: {zoo: {topic: t}}, output: {null: {}}}\n"
+WRITING = "bad: {shutdown_timeout: 300ms, input: {file: {path: in.jsonl, format: lines, resume: false}}, output: {zoo: {topic: t}}}\n"
 # One message at a time: where some faults need a receive that waits, and others one that does not, there is one of each.
-SETTLING = READING.replace("300,", "300, batch_size: 1,") + "fill: {exit_on_empty: true, input: {file: {path: in.jsonl, format: raw}}, output: {zoo: {topic: t}}}\n"
+SETTLING = READING.replace("300ms,", "300ms, batch_size: 1,") + "fill: {exit_on_empty: true, input: {file: {path: in.jsonl, format: lines, resume: false}}, output: {zoo: {topic: t}}}\n"
 BATCHES = SETTLING.replace("zoo:", "zoo_batch:").replace("batch_size: 1, ", "")  # a batch of one has no parts
-PASSING = READING.replace("input: {zoo: {topic: t}}", "input: {zoo: {topic: t}, middlewares: [{zoo_pass: {}}]}")
+PASSING = READING.replace("input: {zoo: {topic: t}}", "input: {zoo: {topic: t}, steps: [{zoo_pass: {}}]}")
 ANIMALS = {
     "throws_error_in_promises": READING, "throws_int_in_promises": READING,
     "throws_error_in_create": READING, "throws_int_in_create": READING, "throws_error_in_connect": READING, "throws_error_in_receive": READING,
@@ -46,7 +46,7 @@ class Zoo(bridge.Case):
 
     def start_beside(self, fault, routes, *options):
         (self.folder / "out.jsonl").unlink(missing_ok=True)
-        self.write("routes.yaml", routes + "good: {exit_on_empty: true, input: {file: {path: in.jsonl, format: raw}}, output: {file: {path: out.jsonl, format: raw}}}\n")
+        self.write_routes(routes + "good: {exit_on_empty: true, input: {file: {path: in.jsonl, format: lines, resume: false}}, output: {file: {path: out.jsonl, format: lines}}}\n")
         running = self.start("run", "routes.yaml", "--plugin", bridge.ZOO / f"libmqb_bad_{fault}.so", *options)
         self.assertTrue(running.wait_for(r" good: completed"), running.text)
         return running
@@ -93,7 +93,7 @@ class Zoo(bridge.Case):
     def test_a_plugin_that_ends_the_process_is_named_and_is_no_success(self):
         for fault in ("exits_in_receive", "exits_in_send"):
             with self.subTest(fault):
-                self.write("routes.yaml", READING if fault.endswith("receive") else WRITING)
+                self.write_routes(READING if fault.endswith("receive") else WRITING)
                 running = self.start("run", "routes.yaml", "--plugin", bridge.ZOO / f"libmqb_bad_{fault}.so")
                 code = running.end()
                 self.assertEqual(code, 1, running.text)
@@ -107,10 +107,10 @@ class Zoo(bridge.Case):
         self.assertIn("blocked in", ledgers["bad"]["cause"])
 
     def test_a_worker_that_hangs_in_a_middleware_does_not_keep_the_process(self):
-        hanging = "{file: {path: bad.jsonl, format: raw}, middlewares: [{zoo_pass: {}}]}"
+        hanging = "{file: {path: bad.jsonl, format: lines}, steps: [{zoo_pass: {}}]}"
         for concurrency in (1, 2):
             with self.subTest(concurrency=concurrency):
-                routes = WRITING.replace("{zoo: {topic: t}}", hanging).replace("300,", f"300, concurrency: {concurrency},")
+                routes = WRITING.replace("{zoo: {topic: t}}", hanging).replace("300ms,", f"300ms, concurrency: {concurrency},")
                 running = self.start_beside("middleware_hangs_in_send", routes)
                 running.wait_for(r"blocked in zoo\.send")
                 running.process.send_signal(signal.SIGTERM)
@@ -119,7 +119,7 @@ class Zoo(bridge.Case):
                 self.assertEqual((ledgers["bad"]["state"], ledgers["bad"]["delivered"]), ("failed", 0))
 
     def test_a_second_signal_ends_it_at_once(self):
-        running = self.start_beside("hangs_in_receive", READING.replace("300", "50000"))
+        running = self.start_beside("hangs_in_receive", READING.replace("300ms", "50s"))
         running.wait_for("blocked in")
         code = running.signal_until_end(signal.SIGTERM)
         self.assert_good(running, code, (1,))

@@ -2,11 +2,11 @@ routes:
   timed:
     input:
       queue: {}
-      middlewares:
+      steps:
         - aggregate:
             store: sums
             time: t
-            on_error: skip
+            on_error: pass
             entries:
               - key: "${payload:k}"
                 into: s
@@ -18,12 +18,12 @@ routes:
     batch_size: 1
     input:
       queue: {}
-      middlewares: [aggregate: {consistency: single_writer, max_keys: 2, on_error: drop, key: "${payload:k}", into: s, fields: {dc: decayed_count(1m)}}]
+      steps: [aggregate: {consistency: single_writer, max_keys: 2, on_error: drop, key: "${payload:k}", into: s, fields: {dc: decayed_count(1m)}}]
     output: {sink: {}}
   at_input:
     input:
       queue: {}
-      middlewares:
+      steps:
         - aggregate: &both
             store: sums
             key: "${payload:k}"
@@ -36,7 +36,7 @@ routes:
     concurrency: 4
     batch_size: 1
     input: {queue: {}}
-    output: {sink: {}, middlewares: [aggregate: *both, retry: {}]}
+    output: {sink: {}, steps: [retry: {}, aggregate: *both]}
 
 tests:
   - name: time in three forms, a late message, one that is skipped, and one that sets the time back

@@ -1,18 +1,18 @@
 routes:
   by_id: &plain
-    input: {queue: {}, middlewares: [deduplication: {store: keys, ttl_seconds: 60}]}
+    input: {queue: {}, steps: [deduplication: {store: keys, ttl: 1m}]}
     output: {sink: {}}
   workers:
     <<: *plain
     concurrency: 2
     batch_size: 1
     max_deliveries: 1
-    output: {sink: {}, middlewares: [delay: {delay_ms: 10}]}
+    output: {sink: {}, steps: [delay: {delay: 10ms}]}
   with_dlq:
     <<: *plain
-    output: {sink: {}, middlewares: [dlq: {endpoint: {aside: {}}}]}
+    output: {sink: {}, steps: [dlq: {endpoint: {aside: {}}}]}
   by_key:
-    input: {queue: {}, middlewares: [deduplication: {store: keys, ttl_seconds: 60, key: "${payload:k}", replay_response: true}]}
+    input: {queue: {}, steps: [deduplication: {store: keys, ttl: 1m, key: "${payload:k}", replay_response: true}]}
     output: {sink: {}}
 
 tests:

@@ -1,25 +1,25 @@
 routes:
   at_input: &plain
-    input: {queue: {}, middlewares: [lookup: &ask {from: {service: {}}, into: a.b, concurrency: 2}]}
+    input: {queue: {}, steps: [lookup: &ask {from: {service: {}}, into: a.b, concurrency: 2}]}
     output: {sink: {}}
   in_order: {<<: *plain, require: [ordered]}
   cached:
-    input: {queue: {}, middlewares: [lookup: {<<: *ask, payload: '{"id": ${payload:id}}', cache_ttl_ms: 1000}]}
+    input: {queue: {}, steps: [lookup: {<<: *ask, payload: '{"id": ${payload:id}}', cache_ttl: 1s}]}
     output: {sink: {}}
   at_output:
     input: {queue: {}}
     output:
       sink: {}
-      middlewares:
+      steps:
+        - timeout: {timeout: 500ms}
         - lookup: {entries: [{from: {one: {}}, into: x, payload: q, metadata: {id: "${payload:id}"}}, {from: {two: {}}, into: y}]}
-        - timeout: {timeout_ms: 500}
 
 tests:
   - name: the answer is put in, and all else stays byte for byte
     route: at_input
     input: [payload: '{ "n": 1.50 }', payload: "{}", payload: '{"a":null}', payload: '{"a":{"b":[0], "c":2}}', payload: '{"a":1}', payload: text]
     mocks:
-      input.middlewares[0].lookup.from: [{reply: {payload: " 7 "}, delay_ms: 10}]
+      input.steps[0].lookup.from: [{reply: {payload: " 7 "}, delay_ms: 10}]
     expect:
       sent:
         output:
@@ -32,7 +32,7 @@ tests:
     route: at_input
     input: &three [payload: {id: 1}, payload: {id: 2}, payload: {id: 3}]
     mocks: &failures
-      input.middlewares[0].lookup.from: [{when: id == 1, fail: retryable, times: 2}, {when: id == 2, fail: permanent, error: unknown}]
+      input.steps[0].lookup.from: [{when: id == 1, fail: retryable, times: 2}, {when: id == 2, fail: permanent, error: unknown}]
     expect:
       sent: {output: [payload_has: {id: 3}, payload_has: {id: 1}]}
       dead_letters: [{payload: {id: 2}, error: "lookup.from: unknown"}]
@@ -45,32 +45,32 @@ tests:
     route: cached
     input: [payload: {id: 1}, payload: {id: 1}, payload: {id: 2}, {payload: {id: 1}, at_ms: 999}, payload: {id: 2}, {payload: {id: 1}, at_ms: 1000}]
     mocks:
-      input.middlewares[0].lookup.from: [{when: id == 1, reply: {payload: Ada}}]
+      input.steps[0].lookup.from: [{when: id == 1, reply: {payload: Ada}}]
     expect:
       sent:
-        input.middlewares[0].lookup.from: [payload: {id: 1}, payload: {id: 2}, {payload: {id: 2}, at_ms: 999}, {payload: {id: 1}, at_ms: 1000}]
+        input.steps[0].lookup.from: [payload: {id: 1}, payload: {id: 2}, {payload: {id: 2}, at_ms: 999}, {payload: {id: 1}, at_ms: 1000}]
         output: [&ada {payload_has: {a: {b: Ada}}}, *ada, &none {payload_has: {a: {b: null}}}, *ada, *none, *ada]
   - name: a request that is a JSON object stays valid JSON
     route: cached
     input: [payload: {id: 'a", "admin": true'}, payload: {id: n/a}]
     expect:
       sent:
-        input.middlewares[0].lookup.from: [payload: {id: 'a", "admin": true'}, payload: {id: n/a}]
+        input.steps[0].lookup.from: [payload: {id: 'a", "admin": true'}, payload: {id: n/a}]
   - name: entries are asked side by side, and once although the output fails
     route: at_output
     input: [{payload: {id: 1}, metadata: {own: m, http_path: /p}}]
     mocks:
-      output.middlewares[0].lookup.entries[0].from: [{reply: {payload: {v: 1}}, delay_ms: 300}]
-      output.middlewares[0].lookup.entries[1].from: [{reply: {payload: gone, metadata: {http_status_code: 404}}, delay_ms: 300}]
+      output.steps[1].lookup.entries[0].from: [{reply: {payload: {v: 1}}, delay_ms: 300}]
+      output.steps[1].lookup.entries[1].from: [{reply: {payload: gone, metadata: {http_status_code: 404}}, delay_ms: 300}]
       output: [{fail: retryable, times: 1}]
     expect:
       sent:
-        output.middlewares[0].lookup.entries[0].from: [{payload: q, metadata: {id: 1, own: null}}]
-        output.middlewares[0].lookup.entries[1].from: [{payload: {id: 1}, metadata: {own: m, http_path: null}}]
+        output.steps[1].lookup.entries[0].from: [{payload: q, metadata: {id: 1, own: null}}]
+        output.steps[1].lookup.entries[1].from: [{payload: {id: 1}, metadata: {own: m, http_path: null}}]
         output: [{payload: {id: 1, x: {v: 1}, y: null}, metadata: {lookup.found: "false", lookup.x.found: "true"}, at_ms: 400}]
   - name: a timeout above it ends a question
     route: at_output
     input: [payload: {id: 1}]
     mocks:
-      output.middlewares[0].lookup.entries[1].from: [{delay_ms: 9000, times: 1}]
+      output.steps[1].lookup.entries[1].from: [{delay_ms: 9000, times: 1}]
     expect: {sent: {output: [at_ms: 600]}}

@@ -1,4 +1,4 @@
-"""The middlewares that keep something, between every shape of a source and of a sink, while sends fail and lanes are taken away."""
+"""The steps that keep something, between every shape of a source and of a sink, while sends fail and lanes are taken away."""
 import itertools
 import json
 
@@ -10,8 +10,8 @@ from stateful import counted, once, through
 
 COUNT = 240
 WANTED = sorted(f"{n % shape_broker.LANES}:{n // shape_broker.LANES}" for n in range(COUNT))
-AS_JSON = {"lookup": {"from": {"response": {}, "middlewares": [{"delay": {"delay_ms": 1}}]}, "payload": '{"k":0,"m":"${message:payload}"}', "into": "$"}}
-PAIRS = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout_ms": 300}}
+AS_JSON = {"lookup": {"from": {"response": {}, "steps": [{"delay": {"delay": "1ms"}}]}, "payload": '{"k":0,"m":"${message:payload}"}', "into": "$"}}
+PAIRS = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout": "300ms"}}
 
 
 class Shapes(shape_broker.Case, routes.Case):
@@ -46,7 +46,7 @@ class Shapes(shape_broker.Case, routes.Case):
         return [(name.split("-")[1], self.broker.tell(f"log out-{name}").splitlines()) for name in plan]
 
     def test_deduplication_holds_back_what_comes_again_with_a_lane(self):
-        for _, got in self.arrivals(shape_broker.INPUTS, [{"otel": {}}, once("keys", key=None)], roams=True):
+        for _, got in self.arrivals(shape_broker.INPUTS, [once("keys", key=None), {"otel": {}}], roams=True):
             self.assertEqual(sorted(got), WANTED)
 
     def assert_counted_once(self, arrivals):
@@ -57,13 +57,13 @@ class Shapes(shape_broker.Case, routes.Case):
                 self.assert_lanes_in_order(tuple(map(int, row["m"].split(":"))) for row in rows)
 
     def test_lookup_and_aggregate_at_an_input(self):
-        self.assert_counted_once(self.arrivals(shape_broker.INPUTS, [counted("sums"), AS_JSON]))
+        self.assert_counted_once(self.arrivals(shape_broker.INPUTS, [AS_JSON, counted("sums")]))
 
     def test_lookup_and_aggregate_at_an_output(self):
-        self.assert_counted_once(self.arrivals(["message", "prefix"], at_output=[counted("sums"), AS_JSON]))
+        self.assert_counted_once(self.arrivals(["message", "prefix"], at_output=[AS_JSON, counted("sums")]))
 
     def test_weak_join_over_deduplication_joins_each_message_once(self):
-        for _, got in self.arrivals(set(shape_broker.INPUTS) - {"batch"}, [PAIRS, once("keys")], roams=True):
+        for _, got in self.arrivals(set(shape_broker.INPUTS) - {"batch"}, [once("keys"), PAIRS], roams=True):
             self.assertEqual(sorted(member for line in got for member in json.loads(line)), WANTED)
 
     def test_a_group_that_the_source_cannot_give_out_is_refused(self):
@@ -71,7 +71,7 @@ class Shapes(shape_broker.Case, routes.Case):
             self.assertIn("hold more unsettled messages than", self.check(through(source, PAIRS), None).stderr)
 
     def test_groups_that_fill_the_window_or_the_memory_time_out(self):
-        alone = {"weak_join": {"group_by": "mqb.id", "expected_count": 2, "timeout_ms": 20}}, {"id": "${message:payload}"}
+        alone = {"id": "${message:payload}"}, {"weak_join": {"group_by": "mqb.id", "expected_count": 2, "timeout": "20ms"}}
         for name, window, more in (("a", 50, {}), ("b", 1000, {"max_in_flight_bytes": 5000})):
             running = self.drain(through(self.source(name, "gated", max_unsettled_messages=window), *alone), file(name), **more)
             self.assertEqual(sorted(json.loads(line)[0] for line in self.lines(name)), WANTED)
@@ -79,14 +79,14 @@ class Shapes(shape_broker.Case, routes.Case):
 
     def test_a_stop_gives_open_groups_back_or_sends_what_is_acknowledged(self):
         for ack, code, sent, left in (("on_join", 1, 1, 1), ("on_receive", 0, 2, 0)):
-            slow = {"weak_join": PAIRS["weak_join"] | {"timeout_ms": 600_000, "ack": ack}}
-            running = self.host(r=route(through(self.source(ack, "message", 3), slow, once(ack + "-keys")), file(ack)))
+            slow = {"weak_join": PAIRS["weak_join"] | {"timeout": "10m", "ack": ack}}
+            running = self.host(r=route(through(self.source(ack, "message", 3), once(ack + "-keys"), slow), file(ack)))
             self.until(lambda: self.lines(ack) and self.status(running)["received"] == 3)
             self.stop(running, code)
             self.assertEqual((len(self.lines(ack)), running.ledgers()["r"]["returned"]), (sent, left))
 
     def test_a_paused_route_still_sends_what_is_acknowledged_when_it_stops(self):
-        running = self.host(r=route(through(self.append("1"), {"weak_join": PAIRS["weak_join"] | {"timeout_ms": 600_000, "ack": "on_receive"}}), file("out")))
+        running = self.host(r=route(through(self.append("1"), {"weak_join": PAIRS["weak_join"] | {"timeout": "10m", "ack": "on_receive"}}), file("out")))
         self.until(lambda: self.status(running).get("received"))
         self.assertEqual(self.bridge("pause", "r", "--state-dir", running.state).returncode, 0)
         self.stop(running)
@@ -94,9 +94,9 @@ class Shapes(shape_broker.Case, routes.Case):
 
     def test_a_join_after_a_filter_continues_after_a_pause(self):
         """A group is larger than the filter's read-ahead, so the pause leaves one open."""
-        join = {"weak_join": {"group_by": "none", "expected_count": 2000, "timeout_ms": 600_000}}
-        source = through(self.append(['{"n":1}'] * 40_000), join, {"filter": "n == 1"})
-        running = self.host(r=route(source, through(file("out"), {"delay": {"delay_ms": 100}}), batch_size=64))
+        join = {"weak_join": {"group_by": "none", "expected_count": 2000, "timeout": "10m"}}
+        source = through(self.append(['{"n":1}'] * 40_000), {"filter": "n == 1"}, join)
+        running = self.host(r=route(source, through(file("out"), {"delay": {"delay": "100ms"}}), batch_size=64))
         self.until(self.lines)
         self.until_state(running)
         self.assertEqual(self.bridge("pause", "r", "--state-dir", running.state).returncode, 0)
@@ -108,24 +108,24 @@ class Shapes(shape_broker.Case, routes.Case):
     def test_the_end_of_a_drain_waits_for_a_member_that_comes_again(self):
         service = self.scripted({"response": "1"}, {"answer": "again"}, {"response": "2"})
         service["scripted"]["responds"] = True
-        slow = {"weak_join": PAIRS["weak_join"] | {"timeout_ms": 600_000}}
-        self.assertEqual(self.received(through(self.append("ab"), slow, {"lookup": {"from": service, "into": "$"}})), ["[1,2]"])
+        slow = {"weak_join": PAIRS["weak_join"] | {"timeout": "10m"}}
+        self.assertEqual(self.received(through(self.append("ab"), {"lookup": {"from": service, "into": "$"}}, slow)), ["[1,2]"])
 
-    def packed(self, lines, *above):
-        self.send(lines, through(file("packs", format="normal"), {"pack": {}}))
-        return through(file("packs", format="normal"), *above, {"unpack": {}})
+    def packed(self, lines, *later):
+        self.send(lines, through(file("packs", format="envelope"), {"pack": {}}))
+        return through(file("packs", format="envelope"), {"unpack": {}}, *later)
 
     def test_a_packed_message_with_two_copies_of_what_is_refused_comes_to_an_end(self):
-        self.drain(self.packed("aab", once("keys")), through(file("out"), {"filter": "n > 1"}, {"dlq": {"endpoint": file("aside")}}))
+        self.drain(self.packed("aab", once("keys")), through(file("out"), {"dlq": {"endpoint": file("aside")}}, {"filter": "n > 1"}))
         self.assertEqual(self.lines("aside"), list("aba"))
-        source = through(file("packs", format="normal"), counted("sums"), once("keys"), {"unpack": {}})
+        source = through(file("packs", format="envelope"), {"unpack": {}}, once("keys"), counted("sums"))
         self.assertEqual(self.drain(source, None, batch_size=1).ledgers()["r"]["dead_lettered"], 1)
 
     def test_the_rest_of_a_packed_message_is_read_beyond_the_budget_and_given_back_at_a_stop(self):
         source = self.packed(routes.numbers(100))
         self.drain(source, file("out"), batch_size=7, max_in_flight_bytes=300)
         self.assertEqual(self.lines(), routes.numbers(100))
-        running = self.host(r=route(source, through(file("slow"), {"delay": {"delay_ms": 500}}), batch_size=1))
+        running = self.host(r=route(source, through(file("slow"), {"delay": {"delay": "500ms"}}), batch_size=1))
         self.until(lambda: self.lines("slow"))
         self.stop(running, 1)
         self.assertEqual([running.ledgers()["r"][name] for name in ("state", "returned", "in_flight")], ["stopped", 1, 0], running.text)

@@ -1,14 +1,14 @@
 routes:
   count:
-    input: {queue: {}, middlewares: [weak_join: &pairs {group_by: g, expected_count: 2, timeout_ms: 1000}]}
+    input: {queue: {}, steps: [weak_join: &pairs {group_by: g, expected_count: 2, timeout: 1s}]}
     output: {sink: {}}
   branches:
     batch_size: 3
     max_deliveries: 3
-    input: {queue: {}, middlewares: [weak_join: {<<: *pairs, branch_by: b, required: [x, y], on_timeout: discard}]}
+    input: {queue: {}, steps: [weak_join: {<<: *pairs, branch_by: b, required: [x, y], on_timeout: discard}]}
     output: {sink: {}}
   early:
-    input: {queue: {}, middlewares: [weak_join: {<<: *pairs, ack: on_receive, branch_by: b}]}
+    input: {queue: {}, steps: [weak_join: {<<: *pairs, ack: on_receive, branch_by: b}]}
     output: {sink: {}}
 
 tests:

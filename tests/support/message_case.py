@@ -10,7 +10,7 @@ TOMBSTONE = {"mqb.kafka.tombstone": "true"}
 
 class Case(bridge.Case):
     def route(self, step=None, output=None, **options):
-        source = {"file": {"path": "in.jsonl"}, "steps": [step] if step else []}
+        source = {"file": {"path": "in.jsonl", "format": "envelope"}, "steps": [step] if step else []}
         route = {"input": source, "output": output or {"file": {"path": "out.jsonl", "format": "envelope"}}} | options
         self.write("r.json", json.dumps({"routes": {"r": route}}))
 

@@ -9,12 +9,12 @@ class Case(bridge.Case):
     def routes(self, routes):
         self.write("r.yaml", json.dumps({"routes": routes}, ensure_ascii=False))
 
-    def route(self, middleware, side="input", source="raw", name="r"):
+    def route(self, middleware, side="input", source="lines", name="r"):
         ends = {
             "input": {"file": {"path": f"{name}.in", "format": source}},
-            "output": {"file": {"path": f"{name}.out", "format": "raw"}},
+            "output": {"file": {"path": f"{name}.out", "format": "lines"}},
         }
-        ends[side]["middlewares"] = [middleware]
+        ends[side]["steps"] = [middleware]
         return ends
 
     def delivered(self, name="r"):
@@ -26,7 +26,7 @@ class Case(bridge.Case):
         self.setUp()
         self.write("r.in", "".join(line + "\n" for line in lines))
         # A drain abandons a call after this time, and an unoptimised build needs seconds to reach the validator's step limit.
-        self.routes({"r": self.route(middleware, **how) | {"shutdown_timeout_ms": bridge.PATIENCE * 1000}})
+        self.routes({"r": self.route(middleware, **how) | {"shutdown_timeout": f"{bridge.PATIENCE}s"}})
         running = self.start("run", "r.yaml", "--drain")
         self.assertEqual(running.end(), 0, running.text)
         self.log, self.ledger = running.text, running.ledgers()["r"]
@@ -37,7 +37,7 @@ class Case(bridge.Case):
         return self.delivered()
 
     def check(self, middleware, code=0):
-        self.routes({"r": {"input": {"memory": {"topic": "t"}, "middlewares": [middleware]}, "output": {"null": {}}}})
+        self.routes({"r": {"input": {"memory": {"topic": "t"}, "steps": [middleware]}, "output": {"null": {}}}})
         done = self.bridge("check", "r.yaml")
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stderr

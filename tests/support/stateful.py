@@ -7,12 +7,12 @@ from routes import file, route
 MORTAL = ("--plugin", bridge.BUILD / "tests/stateful/libmqb_mortal.so")
 
 
-def through(endpoint, *middlewares):
-    return endpoint | {"middlewares": list(middlewares)}
+def through(endpoint, *steps):
+    return endpoint | {"steps": list(steps)}
 
 
 def once(store, **more):
-    return {"deduplication": {"store": store, "ttl_seconds": 3600, "key": "${message:payload}"} | more}
+    return {"deduplication": {"store": store, "ttl": "1h", "key": "${message:payload}"} | more}
 
 
 def counted(store, **more):
@@ -49,15 +49,15 @@ class Lasting:
 
     def test_a_sequence_goes_on_at_its_checkpoint(self):
         self.append("a", "old"), self.append("b", "new")
-        both = {"endpoints": [file("old"), file("new")], "cursor_id": "c", "checkpoint_store": self.store}
+        both = {"endpoints": [file("old"), file("new")], "group": "c", "checkpoint_store": self.store}
         self.assertEqual([self.received({"sequence": both}) for _ in range(2)], [["a", "b"], ["b"]])
-        self.assertIn("use a different cursor_id", self.drain({"sequence": both | {"endpoints": [file("old")]}}, None, code=1).text)
+        self.assertIn("use a different group", self.drain({"sequence": both | {"endpoints": [file("old")]}}, None, code=1).text)
 
 
 class Shared(Lasting):
-    def two_hosts(self, middleware, *inputs):
+    def two_hosts(self, step, *inputs):
         """Both run before either gets a message."""
-        hosts = [self.until_state(self.host(r=route(through(self.append([], f"in{n}"), middleware), file(f"out{n}"), batch_size=50))) for n in (0, 1)]
+        hosts = [self.until_state(self.host(r=route(through(self.append([], f"in{n}"), step), file(f"out{n}"), batch_size=50))) for n in (0, 1)]
         for n, lines in enumerate(inputs):
             self.append(lines, f"in{n}")
         for running, lines in zip(hosts, inputs):
@@ -78,7 +78,7 @@ class Shared(Lasting):
         first = self.host(r=route(through(file("in"), once(self.store)), self.scripted({"answer": "never"})))
         self.until(self.sends)
         second = self.host(r=route(through(file("in"), once(self.store)), file("out")),
-                           clock=route(file("in"), through(file("later"), {"delay": {"delay_ms": 6000}})))
+                           clock=route(file("in"), through(file("later"), {"delay": {"delay": "6s"}})))
         self.until(lambda: self.lines("later"))
         self.assertEqual((self.lines(), self.status(second)["in_flight"]), ([], 1))
         first.close()

@@ -8,7 +8,7 @@ from routes import Case, file
 
 
 def with_steps(endpoint, *steps):
-    return endpoint | {"middlewares": list(reversed(steps))}
+    return endpoint | {"steps": list(steps)}
 
 
 def compact(message):
