@@ -38,7 +38,7 @@ public:
     virtual boost::asio::awaitable<result<std::unique_ptr<consumer>>> make_consumer(std::string where) = 0;
     // Stores are not among all().
     virtual boost::asio::awaitable<result<std::unique_ptr<store>>> make_store(std::string where) = 0;
-    // A hash of its whole configuration, wherever it stands in the route. 0: unknown.
+    // Identifies a branch of a fanout, wherever it stands in the route. 0: unknown.
     [[nodiscard]] virtual std::uint64_t fingerprint(std::string_view /*where*/) const { return 0; }
 };
 

@@ -1,12 +1,17 @@
 #include "core/ledger/branch_receipts.hpp"
 
+#include "core/masked_metadata.hpp"
 #include "core/metadata_entries.hpp"
-#include "core/route.hpp"
+#include "core/route/component_description.hpp"
 #include "core/sha256_sum.hpp"
 #include "core/step_builder.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
+#include <mqb/base/url.hpp>
+
+#include <boost/json/serialize.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -27,7 +32,7 @@ std::uint64_t leading_fingerprint(std::string_view text) {
 
 class fingerprint_writer {
 public:
-    void add_number(std::size_t number) {
+    void add_number(std::uint64_t number) {
         const std::string text = std::to_string(number) + ':';
         sum_.add(text.data(), text.size());
     }
@@ -59,6 +64,47 @@ private:
     sha256_sum sum_;
 };
 
+bool is_part_of_address(const boost::json::value& option_schema) {
+    const std::string uri_part = lenient::text(option_schema, "x-mqb-uri");
+    return lenient::member(option_schema, "x-mqb-address").is_string() || (!uri_part.empty() && uri_part != "query");
+}
+
+std::string address_part_text(const boost::json::value& option) {
+    if (!option.is_string()) return boost::json::serialize(option);
+    const std::string_view text = option.get_string();
+    return base::has_scheme(text) ? masked_value({}, base::without_user_info(text)) : std::string{text};
+}
+
+// Only the values, so that neither the names nor the order of options matter.
+std::multiset<std::string> address_parts(const endpoint_definition& endpoint, const CustomEndpointFactory& types) {
+    const boost::json::value options = lenient::parse(endpoint.config);
+    std::multiset<std::string> parts;
+    for (const boost::json::key_value_pair& declared : description_of(types.find(endpoint.type)).options()) {
+        const boost::json::value& option = lenient::member(options, declared.key());
+        if (!option.is_null() && is_part_of_address(declared.value())) parts.insert(address_part_text(option));
+    }
+    if (parts.empty()) parts.insert(endpoint.config);
+    return parts;
+}
+
+std::uint64_t address_fingerprint(const endpoint_definition& endpoint, const CustomEndpointFactory& types) {
+    fingerprint_writer writer;
+    writer.add_text("address");
+    writer.add_text(endpoint.type);
+    for (const std::string& part : address_parts(endpoint, types)) writer.add_text(part);
+    for (const nested_definition& part : endpoint.nested)
+        if (!part.store) writer.add_number(address_fingerprint(part.endpoint, types));
+    return writer.finish();
+}
+
+// The label keeps it from matching a receipt of release 0.5.0, so that all receipts of such a dead letter are treated alike.
+std::uint64_t options_fingerprint(const endpoint_definition& endpoint) {
+    fingerprint_writer writer;
+    writer.add_text("options");
+    writer.add_endpoint(endpoint);
+    return writer.finish();
+}
+
 bool differs_between_attempts(std::string_view key) {
     if (key.starts_with("mq_bridge.retry.") || key.starts_with("mq_bridge.dlq.")) return true;
     return key == "mqb.request.error" || key == "mqb.step_error" || key == "mqb.src.stamp" || key == "traceparent" || key == "tracestate";
@@ -66,10 +112,50 @@ bool differs_between_attempts(std::string_view key) {
 
 }  // namespace
 
-std::uint64_t branch_fingerprint(const endpoint_definition& branch) {
-    fingerprint_writer writer;
-    writer.add_endpoint(branch);
-    return writer.finish();
+branch_fingerprints::branch_fingerprints(const route_definition& route, const CustomEndpointFactory& types) : types_(types) {
+    add_branches(route.input.middlewares);  // a replay has these steps, but another input
+    add_branches(route.output);
+}
+
+void branch_fingerprints::add_branches(const endpoint_definition& endpoint) {
+    add_branches(endpoint.middlewares);
+    for (const nested_definition& part : endpoint.nested) {
+        if (endpoint.type == "fanout")
+            options_by_address_[address_fingerprint(part.endpoint, types_)].insert(options_fingerprint(part.endpoint));
+        add_branches(part.endpoint);
+    }
+}
+
+void branch_fingerprints::add_branches(const std::vector<middleware_definition>& steps) {
+    for (const middleware_definition& step : steps)
+        for (const nested_definition& part : step.nested) add_branches(part.endpoint);
+}
+
+std::uint64_t branch_fingerprints::of(const endpoint_definition& branch) const {
+    const std::uint64_t address = address_fingerprint(branch, types_);
+    const auto branches = options_by_address_.find(address);
+    const bool is_ambiguous = branches == options_by_address_.end() || branches->second.size() > 1;
+    return is_ambiguous ? options_fingerprint(branch) : address;
+}
+
+std::set<std::uint64_t> branch_fingerprints::all() const {
+    std::set<std::uint64_t> fingerprints;
+    for (const auto& [address, options] : options_by_address_) {
+        if (options.size() == 1)
+            fingerprints.insert(address);
+        else
+            fingerprints.insert(options.begin(), options.end());
+    }
+    return fingerprints;
+}
+
+std::vector<branch_receipt> parse_receipts(std::string_view text) {
+    std::vector<branch_receipt> receipts;
+    for (; text.size() >= 2 * fingerprint_digits; text.remove_prefix(2 * fingerprint_digits)) {
+        const branch_receipt receipt{leading_fingerprint(text), leading_fingerprint(text.substr(fingerprint_digits))};
+        if (receipt.branch != 0) receipts.push_back(receipt);
+    }
+    return receipts;
 }
 
 std::uint64_t content_fingerprint(const message& content) {
@@ -128,8 +214,7 @@ std::string branch_receipts::saved(const message_id& id) const {
 }
 
 void branch_receipts::restore(const message_id& id, std::string_view text) {
-    for (; text.size() >= 2 * fingerprint_digits; text.remove_prefix(2 * fingerprint_digits))
-        add(id, {leading_fingerprint(text), leading_fingerprint(text.substr(fingerprint_digits))});
+    for (const branch_receipt& receipt : parse_receipts(text)) add(id, receipt);
 }
 
 std::shared_ptr<branch_receipts> receipts_of(chain_links* links) {

@@ -126,7 +126,7 @@ public:
     }
     std::uint64_t fingerprint(std::string_view where) const override {
         const nested_definition* n = find(where);
-        return n ? branch_fingerprint(n->endpoint) : 0;
+        return n ? branch_fingerprints{parts_.definition, parts_.endpoints}.of(n->endpoint) : 0;
     }
     boost::asio::awaitable<result<std::unique_ptr<publisher>>> make_publisher(std::string where) override {
         const nested_definition* n = find(where);

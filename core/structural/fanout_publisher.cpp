@@ -72,6 +72,9 @@ void fanout_publisher::apply_receipts(const message& replayed, taken_by& taken) 
                 "or stored by an earlier release");
         return;
     }
+    const auto is_unknown = [&](const branch_receipt& receipt) { return !receipts_->route_branches.contains(receipt.branch); };
+    if (std::ranges::any_of(receipts, is_unknown) && !std::exchange(has_warned_of_unknown_branch_, true))
+        log_.warn("a replayed message has reached a branch that is no longer recognised; unless it was removed, it gets the message again");
     const std::uint64_t content = content_fingerprint(replayed);
     for (std::size_t number = 0; number < fingerprints_.size(); ++number) {
         if (std::ranges::count(receipts, branch_receipt{fingerprints_[number], content}) != 0) {

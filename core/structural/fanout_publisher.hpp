@@ -56,6 +56,7 @@ private:
     bool has_told_ = false;  // that there was more than one response
     bool has_warned_of_change_ = false;
     bool has_warned_of_no_receipt_ = false;
+    bool has_warned_of_unknown_branch_ = false;
     std::shared_ptr<branch_receipts> receipts_;
     std::vector<std::uint64_t> fingerprints_;
 };

@@ -84,7 +84,9 @@ void dead_letter_source::follow(replay_rules rules, std::shared_ptr<core::branch
     rules_ = std::move(rules);
     // Receipts are neither used nor stored across routes, because a destination can default to the name of its route.
     if (!rules_.is_redirected) receipts_ = std::move(receipts);
-    if (receipts_) receipts_->skips_branches = rules_.skips_delivered_branches;
+    if (!receipts_) return;
+    receipts_->skips_branches = rules_.skips_delivered_branches;
+    receipts_->route_branches = rules_.branches;
 }
 
 void dead_letter_source::prepare(const letter& head, letter_content& content) const {

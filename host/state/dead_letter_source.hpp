@@ -15,6 +15,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 
 namespace mqb::state {
 
@@ -32,6 +33,7 @@ struct replay_rules {
     std::shared_ptr<state_server> server = {};  // replaces the file
     bool is_redirected = false;                 // the dead letters are those of another route
     std::string fence_name = {};                // under which its stores write to `server`
+    std::set<std::uint64_t> branches = {};      // the fingerprints of its fanouts' branches
 };
 
 // Gives each letter that the filter names once, in the order of their ids, and ends; letters that are stored meanwhile wait for the

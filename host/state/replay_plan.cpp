@@ -1,6 +1,7 @@
 #include "host/state/replay_plan.hpp"
 
 #include "core/departed_senders.hpp"
+#include "core/ledger/branch_receipts.hpp"
 #include "core/released_texts.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/dead_letter_expiry.hpp"
@@ -38,9 +39,12 @@ void apply_replay_options(core::middleware_definition& middleware, const core::c
 
 }  // namespace
 
-replay_screen::replay_screen(const core::route_definition& route, const core::CustomMiddlewareFactory& middlewares, bool is_route_running)
+replay_screen::replay_screen(const core::route_definition& route, const core::CustomEndpointFactory& endpoints,
+                             const core::CustomMiddlewareFactory& middlewares, bool is_route_running)
     : route_(route.name), is_exactly_once_(route.requires_exactly_once),
-      has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })) {
+      has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })),
+      uses_receipts_(route.dead_letters.replays_to_failed_branches.value_or(true)),
+      branches_(core::branch_fingerprints{route, endpoints}.all()) {
     for (const core::middleware_definition& middleware : route.input.middlewares) {
         const core::component_traits traits = core::step_traits(middleware, middlewares);
         stages_.push_back({middleware.type + ": ", traits.counts, traits.splits});
@@ -70,6 +74,12 @@ replay_screen::summary replay_screen::summarize() const {
     return out;
 }
 
+bool replay_screen::has_only_unknown_receipts(const letter& record) const {
+    if (!uses_receipts_ || record.route != route_) return false;
+    const std::vector<core::branch_receipt> receipts = core::parse_receipts(stored_receipts(record));
+    return !receipts.empty() && std::ranges::none_of(receipts, [&](const auto& receipt) { return branches_.contains(receipt.branch); });
+}
+
 std::string_view replay_screen::why_skipped(const letter& record) const {
     if (record.endpoint == core::undeliverable_reply_path)
         return "it is a reply whose caller had gone, not a request (read it with `mqbridge dlq show`)";
@@ -95,6 +105,9 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     if (is_exactly_once_ && record.route != route_ && has_any_stamp(record))
         return "only its own route can tell whether it was already written (use --force to write it as a new message, or `mqbridge "
                "state move` if the route was renamed)";
+    if (has_only_unknown_receipts(record))
+        return "some branches of the fanout already have it, but their addresses have changed or an earlier release stored it, so they "
+               "would get it again (use --force to send it to all branches)";
     const auto passed = names_stage ? std::next(failed) : stages_.begin();
     if (has_position_stamp(record)) {
         if (error_means(meaning::part_failed) || std::any_of(passed, stages_.end(), [](const stage& s) { return s.splits; }))
@@ -124,6 +137,7 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
     rules.is_redirected = which.route != route.name;
     rules.expiry_keys = core::expiry_keys_within(route.output, endpoints, core::letter_path::replay);
     rules.skips_delivered_branches = route.dead_letters.replays_to_failed_branches.value_or(false);
+    rules.branches = core::branch_fingerprints{route, endpoints}.all();
     rules.fence_name = replay_name(route.name);
     if (rules.server) rules.server->adopt_fence({rules.fence_name, 0});  // forgets that of an earlier replay
     source->follow(std::move(rules));

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,8 @@ namespace mqb::state {
 // Decides which records can be replayed safely, and remembers why the others were skipped. Thread-safe.
 class replay_screen {
 public:
-    replay_screen(const core::route_definition& route, const core::CustomMiddlewareFactory& middlewares, bool is_route_running);
+    replay_screen(const core::route_definition& route, const core::CustomEndpointFactory& endpoints,
+                  const core::CustomMiddlewareFactory& middlewares, bool is_route_running);
 
     bool admits(const letter& record);
     // Empty if the record can be replayed. The text is a constant.
@@ -38,6 +40,8 @@ private:
         std::uint64_t count = 0;
     };
 
+    [[nodiscard]] bool has_only_unknown_receipts(const letter& record) const;
+
     std::vector<stage> stages_;  // from the last that a message passes to the first
     bool has_other_writer_ = false;
     bool has_running_windows_ = false;
@@ -45,6 +49,8 @@ private:
     const std::string route_;
     const bool is_exactly_once_;
     const bool has_handler_;
+    const bool uses_receipts_;
+    const std::set<std::uint64_t> branches_;  // the fingerprints
     mutable std::mutex mutex_;
     std::map<std::string_view, tally> skipped_;  // by reason
 };
