@@ -6,36 +6,10 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
-#include <array>
-#include <span>
 
 namespace mqb::core {
 
 namespace {
-
-struct released_traits {
-    std::string_view type;
-    std::string_view traits;
-};
-
-// The plugins that were released before the keyword existed. Their binaries keep working, so these tables never change.
-constexpr auto released_steps = std::to_array<released_traits>({
-    {"cache", R"({"enriches": "get"})"},
-    {"compression", R"({"sides_differ": "decompresses on an input and compresses on an output"})"},
-    {"connect", R"({"writes_metadata": true})"},
-    {"encryption", R"({"sides_differ": "decrypts on an input and encrypts on an output"})"},
-    {"json_schema", R"({"keeps_payload": true})"},
-    {"otel", R"({"keeps_payload": true})"},
-    {"schema_registry", R"({"sides_differ": "decodes on an input and encodes on an output"})"},
-    {"split", R"({"splits": true})"},
-    {"unique_id", R"({"id_option": "id"})"},
-    {"unpack", R"({"splits": true, "writes_metadata": true})"},
-    {"window", R"({"holds_windows": true, "in_memory": {"if": {"in_memory": true}}, "replay_options": {"on_drain": "keep"}})"},
-});
-constexpr std::string_view released_channel =
-    R"({"channel_option": "topic", "channel_scheme": "memory", "broadcasts": {"if": {"subscribe_mode": true}}})";
-constexpr auto released_endpoints = std::to_array<released_traits>({{"memory", released_channel}, {"stream_buffer", released_channel}});
-constexpr auto released_stores = std::to_array<released_traits>({{"memory", R"({"in_memory": true})"}});
 
 bool has_options(const boost::json::value& expected, std::string_view config) {
     const boost::json::value options = lenient::parse(config);
@@ -52,11 +26,8 @@ bool condition_holds(const boost::json::value& condition, std::string_view confi
     return (required == nullptr || has_options(*required, config)) && (excluded == nullptr || !has_options(*excluded, config));
 }
 
-component_traits traits_for(std::string_view type, const component_description& description, std::span<const released_traits> released,
-                            std::string_view config) {
-    if (description.written_traits) return read_traits(*description.written_traits, config);
-    const auto entry = std::ranges::find(released, type, &released_traits::type);
-    return entry == released.end() ? component_traits{} : read_traits(lenient::parse(entry->traits), config);
+component_traits traits_for(const component_description& description, std::string_view config) {
+    return description.written_traits ? read_traits(*description.written_traits, config) : component_traits{};
 }
 
 }  // namespace
@@ -101,20 +72,20 @@ component_traits read_traits(const boost::json::value& written, std::string_view
 }
 
 component_traits step_traits(std::string_view type, const CustomMiddlewareFactory& types) {
-    return traits_for(type, description_of(types.find(type)), released_steps, "{}");
+    return traits_for(description_of(types.find(type)), "{}");
 }
 
 component_traits step_traits(const middleware_definition& step, const CustomMiddlewareFactory& types) {
     const auto factory = step.made_by ? step.made_by : types.find(step.type);
-    return traits_for(step.type, description_of(factory), released_steps, step.config);
+    return traits_for(description_of(factory), step.config);
 }
 
 component_traits endpoint_traits(const endpoint_definition& endpoint, const CustomEndpointFactory& types) {
-    return traits_for(endpoint.type, description_of(types.find(endpoint.type)), released_endpoints, endpoint.config);
+    return traits_for(description_of(types.find(endpoint.type)), endpoint.config);
 }
 
 component_traits store_traits(const endpoint_definition& store, const store_factory& factory) {
-    return traits_for(store.type, description_of(factory.schema()), released_stores, store.config);
+    return traits_for(description_of(factory.schema()), store.config);
 }
 
 }  // namespace mqb::core

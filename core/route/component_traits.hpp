@@ -53,7 +53,7 @@ struct component_traits {
 // Evaluates the conditions in the value of the keyword for these options.
 [[nodiscard]] component_traits read_traits(const boost::json::value& written, std::string_view config);
 
-// A type that is not in the registry, or whose schema lacks the keyword, has the traits of the released plugin of that name, if any.
+// A type that is not in the registry, or whose schema lacks the keyword, has no traits.
 // Without a configuration, conditions see no options.
 [[nodiscard]] component_traits step_traits(std::string_view type, const CustomMiddlewareFactory& types);
 [[nodiscard]] component_traits step_traits(const middleware_definition& step, const CustomMiddlewareFactory& types);

@@ -16,6 +16,8 @@ namespace {
 struct route_with_step {
     route_with_step(const std::string& type, std::string schema, std::string config = "{}") {
         types.middlewares.add(type, std::make_shared<mqb::config::fakes::middleware>(std::move(schema), mqb::core::consumer_side));
+        types.middlewares.add("unique_id", std::make_shared<mqb::config::fakes::middleware>(R"({"x-mqb-traits":{"id_option":"id"}})",
+                                                                                            mqb::core::consumer_side));
         definition.input = {"queue", "{}", "input", {{type, std::move(config), "steps[0]", {}}}, {}};
     }
 
@@ -24,7 +26,7 @@ struct route_with_step {
         mqb::state::letter record;
         record.endpoint = "output";
         record.source = "{\"" + std::string{mqb::core::stamp_entry_key} + R"(":"position:00"})";
-        return std::string{mqb::state::replay_screen{definition, types.middlewares, false}.why_skipped(record)};
+        return std::string{mqb::state::replay_screen{definition, types.endpoints, types.middlewares, false}.why_skipped(record)};
     }
 
     [[nodiscard]] std::string obstacle_to_later_id() const {
@@ -39,18 +41,14 @@ struct route_with_step {
 
 }  // namespace
 
-TEST_CASE("a third-party splitter is handled like the released split") {
-    const route_with_step released{"split", "{}"};
-    const route_with_step third_party{"chunks", R"({"x-mqb-traits":{"splits":true}})"};
-    CHECK(released.replay_refusal().starts_with("other parts of the message may be committed"));
-    CHECK(third_party.replay_refusal() == released.replay_refusal());
-    const std::string obstacle = "steps[1].unique_id would give the same id to all parts of a message; run it before ";
-    CHECK(released.obstacle_to_later_id() == obstacle + "`split`");
-    CHECK(third_party.obstacle_to_later_id() == obstacle + "`chunks`");
+TEST_CASE("a step that declares that it splits holds back a replay and a later id") {
+    const route_with_step route{"chunks", R"({"x-mqb-traits":{"splits":true}})"};
+    CHECK(route.replay_refusal().starts_with("other parts of the message may be committed"));
+    CHECK(route.obstacle_to_later_id() == "steps[1].unique_id would give the same id to all parts of a message; run it before `chunks`");
 }
 
 TEST_CASE("a step does not split unless it declares that, whatever its name") {
-    for (const route_with_step& route : {route_with_step{"chunks", "{}"}, route_with_step{"split", R"({"x-mqb-traits":{}})"},
+    for (const route_with_step& route : {route_with_step{"chunks", "{}"}, route_with_step{"split", "{}"},
                                          route_with_step{"chunks", R"({"x-mqb-traits":{"splits":"yes"}})"}}) {
         CHECK(route.replay_refusal().empty());
         CHECK(route.obstacle_to_later_id().empty());
