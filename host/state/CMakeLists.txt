@@ -25,6 +25,7 @@ add_library(mqb_state STATIC
     replay_claim.cpp
     replay_plan.cpp
     route_file_copy.cpp
+    route_origins.cpp
     server_store.cpp
     server_letters.cpp
     sqlite_dead_letters.cpp

@@ -2,6 +2,7 @@
 
 #include "host/state/disk_reserve.hpp"
 #include "host/state/file_fault.hpp"
+#include "host/state/route_origins.hpp"
 
 #include <mqb/base/files.hpp>
 #include <mqb/base/hex.hpp>
@@ -190,6 +191,9 @@ fs::path state_directory::instance_path(std::string_view route, std::string_view
 
 result<fs::path> state_directory::instance_directory(std::string_view route, std::string_view endpoint) const {
     fs::path out = instance_path(route, endpoint);
+    std::error_code missing;
+    if (route_origins origins{*this}; !fs::exists(out.parent_path(), missing) && !origins.is_earlier(route))
+        (void)origins.mark({std::string{route}}, route_origin::this_release);  // whatever stops it also stops the next step
     if (make_private(out)) return out;
     static std::mutex one_loan;
     const std::lock_guard turn{one_loan};

@@ -19,6 +19,7 @@ namespace mqb::state {
 //   journal/     the optional journal of outcomes
 //   admin.sock   of the host that runs on it
 //   readers.json the names of the positions from which the routes have read
+//   route-origins/ a mark for each route: see route_origins.hpp
 //   instances/   a private folder for each endpoint or middleware
 inline constexpr unsigned state_format = 1;
 

@@ -1,6 +1,6 @@
 #include "host/server/logs/journal.hpp"
 
-#include "core/released_texts.hpp"
+#include "host/server/logs/warning_label.hpp"
 
 #include <fmt/format.h>
 
@@ -49,7 +49,7 @@ int journal_stderr::sync() {
 }
 
 void journal_stderr::write_message() {
-    const bool is_warning = core::released::means(view(), core::released::meaning::warning);
+    const bool is_warning = has_warning_label(view());
     const std::string_view prefix = journal_prefix(STDERR_FILENO, is_warning ? core::log_level::warning : core::log_level::error);
     std::istringstream lines{str()};
     std::ostream journal{original_};

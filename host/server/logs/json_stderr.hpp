@@ -1,8 +1,8 @@
 // json_stderr: turns what a command prints to std::cerr into JSON log lines.
 #pragma once
 
-#include "core/released_texts.hpp"
 #include "host/server/logs/line_logger.hpp"
+#include "host/server/logs/warning_label.hpp"
 
 #include <unistd.h>
 #include <iostream>
@@ -38,7 +38,7 @@ private:
     void write_message() {
         std::string_view text = view();
         if (text.ends_with('\n')) text.remove_suffix(1);
-        const bool is_warning = core::released::means(text, core::released::meaning::warning);
+        const bool is_warning = has_warning_label(text);
         if (!text.empty()) log_.write_uncollapsed(is_warning ? core::log_level::warning : core::log_level::error, {}, {}, text);
         str({});
     }

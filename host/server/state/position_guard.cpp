@@ -17,7 +17,7 @@ namespace {
 constexpr std::size_t source_digest_length = 16;
 constexpr const char* position_record_table = "host";
 constexpr const char* position_record_key = "readers.json";
-constexpr std::string_view upgrade_advice = R"(remove "edition: 2" and run `mqbridge upgrade`)";
+constexpr std::string_view upgrade_advice = "convert the former route file with `mqbridge upgrade --write` of release 0.5.0";
 
 bool will_run(const config::planned_route& route) { return route.is_enabled && route.broken.empty(); }
 
@@ -38,7 +38,6 @@ recorded_position record_of(const config::reader_position& reader, const config:
     return {.source = digest.finish().substr(0, source_digest_length),
             .name = reader.name,
             .file = file.lexically_normal(),
-            .edition = reader.edition,
             .is_default = reader.is_default,
             .is_local = config::is_local(reader)};
 }
@@ -97,11 +96,12 @@ public:
     }
 
     // The position that this reader had before, if it now gets another one that the file does not name.
-    [[nodiscard]] const route_position* abandoned_by(const route_position& reader) const {
+    [[nodiscard]] const route_position* abandoned_by(const route_position& reader, bool is_of_earlier_release) const {
         const auto own = recorded_.find(reader.route);
         if (own != recorded_.end() && includes(own->second, reader)) return nullptr;
         const auto [first, last] = orphans_.equal_range(reader.position.source);
-        const auto orphan = std::find_if(first, last, [&](const auto& old) { return is_successor(reader, old.second); });
+        const auto orphan =
+            std::find_if(first, last, [&](const auto& old) { return is_successor(reader, old.second, is_of_earlier_release); });
         return orphan == last ? nullptr : &orphan->second;
     }
 
@@ -120,17 +120,16 @@ private:
         }
     }
 
-    [[nodiscard]] bool is_successor(const route_position& reader, const route_position& old) const {
+    [[nodiscard]] bool is_successor(const route_position& reader, const route_position& old, bool is_of_earlier_release) const {
         const recorded_position& now = reader.position;
         const recorded_position& before = old.position;
         const bool is_chosen = !now.is_default && now.name != before.name;
         if (is_chosen) return false;
-        const bool is_file_renamed = now.edition >= 2 && !before.file.empty() && !is_existing_file(before.file);
+        const bool is_file_renamed = !before.file.empty() && !is_existing_file(before.file);
         if (reader.route != old.route) return (now.file == before.file || is_file_renamed) && !continuing_routes_.contains(old.route);
         if (now.file != before.file && is_existing_file(before.file)) return false;
-        if (now.edition != before.edition) return true;
-        // Within an edition, only an option moves a position. A default of edition 1 follows what the input selects.
-        return now.name != before.name && (now.edition >= 2 || !before.is_default);
+        // Earlier releases kept some positions under the same name in another place.
+        return now.name != before.name || is_of_earlier_release;
     }
 
     const position_record& recorded_;
@@ -139,15 +138,11 @@ private:
 };
 
 std::string way_back(const config::reader_position& reader, const std::string& route, const route_position& old) {
-    std::string pin = fmt::format("set \"{}: {}\"", reader.option, old.position.name);
-    const bool is_local = old.position.is_local || config::is_local(reader);
-    const bool has_new_edition = old.position.edition < reader.edition;
-    std::string undo;
-    if (route != old.route) undo = fmt::format("name the route \"{}\" again", old.route);
-    if (has_new_edition) undo.append(undo.empty() ? "" : ", ").append(upgrade_advice);
-    if (old.position.edition > reader.edition) undo.append(undo.empty() ? "" : " and ").append(R"(restore "edition: 2")");
-    if (undo.empty()) return pin;
-    return is_local ? undo : pin + ", or " + undo;
+    const std::string pin = fmt::format("set \"{}: {}\"", reader.option, old.position.name);
+    const bool is_local = config::is_local(reader);
+    if (route == old.route) return is_local == old.position.is_local ? pin : std::string{upgrade_advice};
+    const std::string undo = fmt::format("name the route \"{}\" again", old.route);
+    return is_local || old.position.is_local ? undo : pin + ", or " + undo;
 }
 
 std::string way_forward(const config::reader_position& reader, const std::string& old_name) {
@@ -156,14 +151,13 @@ std::string way_forward(const config::reader_position& reader, const std::string
 }
 
 void report_abandoned(const config::reader_position& reader, const std::string& route, const route_position& old, config::findings& found) {
-    const std::string text = fmt::format(R"(the position "{}" of the route "{}", and may skip or repeat messages. To continue from it, {})",
-                                         old.position.name, old.route, way_back(reader, route, old));
-    if (reader.edition == 1) return found.warning(reader.at, reader.path, "abandons " + text);
     found.error(reader.at, reader.path,
-                fmt::format("would abandon {}. To start with a new position, {}", text, way_forward(reader, old.position.name)));
+                fmt::format(R"(would abandon the position "{}" of the route "{}", and may skip or repeat messages. To continue from it, )"
+                            "{}. To start with a new position, {}",
+                            old.position.name, old.route, way_back(reader, route, old), way_forward(reader, old.position.name)));
 }
 
-// The loader passes a default of edition 2 as an option, while a plugin derives that of edition 1 by itself.
+// The loader passes a default name as an option, while a plugin derives the former one by itself.
 bool has_option_value(const core::endpoint_definition& input, const std::string& json) {
     return input.config.find(':' + json) != std::string::npos ||
            std::ranges::any_of(input.nested,
@@ -171,6 +165,12 @@ bool has_option_value(const core::endpoint_definition& input, const std::string&
 }
 
 }  // namespace
+
+std::string earlier_release_refusal(const config::planned_route& route, const state::route_origins& origins) {
+    if (route.states_edition || !route.feeder.empty() || !origins.is_earlier(route.definition.name)) return {};
+    return R"(an earlier release has run this route, and its defaults may have been different. If the file followed the manual, add )"
+           R"("edition: 2" to it for one run. Otherwise convert it with `mqbridge upgrade --write` of release 0.5.0)";
+}
 
 position_guard::position_guard(const state::state_directory& directory, core::logger& log) : directory_(directory), log_(log) {
     auto record = read_record();
@@ -185,6 +185,7 @@ core::result<position_record> position_guard::read_record() {
     if (const auto server = state::process_server()) {
         const auto saved = server->get(position_record_table, position_record_key);
         if (!saved) return saved.error();
+        if (const auto read = origins_.read_server(server); !read) return read.error();
         server_ = server;
         if (saved->has_value()) return parse_position_record((*saved)->value, "the state server's record of positions");
         is_missing_on_server_ = true;
@@ -196,30 +197,38 @@ std::vector<config::finding> position_guard::check(const loaded_routes& loaded) 
     config::findings found;
     const position_record current = record_of(loaded);
     const position_changes changes{recorded_, current};
+    config::findings places = loaded.found;  // to look up the numbers of files
+    starting_routes_.clear();
     for (const config::planned_route& route : loaded.routes) {
         if (!will_run(route)) continue;
         const std::string& name = route.definition.name;
-        if (!recorded_.contains(name) && !is_record_lost_) check_unrecorded(route, found);
+        if (std::string refusal = earlier_release_refusal(route, origins_); !refusal.empty()) {
+            found.error({.source = places.source(loaded.file_of_route.at(name))}, name, std::move(refusal));
+            continue;
+        }
+        starting_routes_.push_back(name);
+        const bool is_of_earlier_release = origins_.is_earlier(name);
+        if (is_of_earlier_release && !recorded_.contains(name) && !is_record_lost_) check_unrecorded(route, found);
         for (const config::reader_position& reader : route.positions) {
             if (reader.name.empty()) continue;
-            const route_position* const old = changes.abandoned_by({name, record_of(reader, loaded.found)});
+            const route_position* const old = changes.abandoned_by({name, record_of(reader, loaded.found)}, is_of_earlier_release);
             if (old != nullptr) report_abandoned(reader, name, *old, found);
         }
     }
     watch_.check(loaded, found);
     proposed_ = updated_record(recorded_, current, loaded);
     std::vector<config::finding> result = found.sorted();
-    for (config::finding& finding : result) finding.file = file_at(finding.at, loaded.found);
+    for (config::finding& finding : result) finding.file = file_at(finding.at, places);
     return result;
 }
 
-// A route with a directory but no record last ran under a release that had only edition 1. If its input left a file, it had a position.
+// The first releases kept no record, and gave positions other names. If its input left a file, it had a position.
 void position_guard::check_unrecorded(const config::planned_route& route, config::findings& found) const {
     std::error_code missing;
     const bool has_state = !std::filesystem::is_empty(directory_.instance_path(route.definition.name, "input"), missing);
     if (missing) return;
     for (const config::reader_position& reader : route.positions) {
-        if (reader.edition == 1 || reader.name.empty()) continue;
+        if (reader.name.empty()) continue;
         const bool is_local = config::is_local(reader);
         const bool is_renamed =
             !is_local && reader.is_default && has_option_value(route.definition.input, config::json_string(reader.name));
@@ -231,13 +240,17 @@ void position_guard::check_unrecorded(const config::planned_route& route, config
                                     upgrade_advice, way_forward(reader, {})));
         else if (is_renamed || is_moved)
             found.warning(reader.at, reader.path,
-                          fmt::format("uses the position \"{}\" of edition 2. If this route had a position under an earlier release, {}",
-                                      reader.name, upgrade_advice));
+                          fmt::format("uses the position \"{}\". If this route had a position under an earlier release, {}", reader.name,
+                                      upgrade_advice));
     }
 }
 
 void position_guard::commit() {
     watch_.commit();
+    // Without its mark, a recorded route would count as one of an earlier release.
+    if (const auto marked = origins_.mark(starting_routes_, state::route_origin::this_release); !marked)
+        return log_.write(core::log_level::warning, "", "",
+                          marked.error().text + "; a position that the next start abandons is not noticed");
     if (proposed_ == recorded_ && !is_missing_on_server_) return;
     is_missing_on_server_ = false;
     recorded_ = proposed_;

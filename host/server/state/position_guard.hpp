@@ -1,21 +1,25 @@
-// Notices when a change to the route files would abandon a saved position (docs/checkpoints.md).
+// Notices when a change to the route files, or a new release, would abandon a saved position (docs/checkpoints.md).
 #pragma once
 
 #include "core/route.hpp"
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/server/state/position_record.hpp"
 #include "host/server/state/state_watch.hpp"
+#include "host/state/route_origins.hpp"
 #include "host/state/state_directory.hpp"
 #include "host/state/state_server.hpp"
 
 namespace mqb::host {
+
+// Why the route must not start, to follow its name. Empty if it may: see docs/state.md#routes-of-earlier-releases.
+[[nodiscard]] std::string earlier_release_refusal(const config::planned_route& route, const state::route_origins& origins);
 
 // Used by one thread at a time. All functions may block on I/O. A record that cannot be read or written stops no route.
 class position_guard {
 public:
     position_guard(const state::state_directory& directory, core::logger& log);
 
-    // Returns an error for each position that edition 2 would abandon, and a warning for edition 1.
+    // Returns an error for each position that a route would abandon, and for each earlier_release_refusal.
     [[nodiscard]] std::vector<config::finding> check(const loaded_routes& loaded);
     // Records the positions of the last check, whose routes now run.
     void commit();
@@ -29,6 +33,8 @@ private:
     const state::state_directory& directory_;
     core::logger& log_;
     state_watch watch_{directory_, log_};
+    state::route_origins origins_{directory_};
+    std::vector<std::string> starting_routes_;  // of the last check
     position_record recorded_;
     position_record proposed_;
     bool is_record_lost_ = false;

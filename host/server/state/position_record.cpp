@@ -20,7 +20,6 @@ recorded_position position_of_json(const boost::json::value& fields) {
     return {.source = std::string{fields.at("source").as_string()},
             .name = std::string{fields.at("name").as_string()},
             .file = base::percent_decoded(fields.at("file").as_string()),
-            .edition = fields.at("edition").to_number<int>(),
             .is_default = fields.at("default").as_bool(),
             .is_local = fields.at("local").as_bool()};
 }
@@ -30,7 +29,7 @@ boost::json::object json_of_position(const recorded_position& position) {
     fields["source"] = position.source;
     fields["name"] = position.name;
     fields["file"] = base::percent_encoded(position.file, "/");  // a path need not be UTF-8
-    fields["edition"] = position.edition;
+    fields["edition"] = 2;                                       // release 0.5.0 requires it
     fields["default"] = position.is_default;
     fields["local"] = position.is_local;
     return fields;

@@ -14,7 +14,6 @@ struct recorded_position {
     std::string source;  // a digest, taken without the credentials
     std::string name;
     std::string file;  // the route file; empty once the route has left it
-    int edition = 1;
     bool is_default = false;
     bool is_local = false;
 

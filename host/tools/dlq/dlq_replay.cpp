@@ -8,6 +8,7 @@
 #include "host/server/plans/state_option.hpp"
 #include "host/server/routes/replay.hpp"
 #include "host/server/state/letter_hint.hpp"
+#include "host/server/state/position_guard.hpp"
 #include "host/server/supervisor/run_plan.hpp"
 #include "host/tools/dlq/dlq.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
@@ -132,6 +133,18 @@ std::vector<config::planned_route> plan_of(loaded_routes& loaded, const replay_o
     return out;
 }
 
+core::result<void> check_origins(const loaded_routes& loaded, const host_state& kept, const std::vector<share>& all) {
+    state::route_origins origins{kept.directory};
+    if (const auto read = origins.read_server(kept.server); !read) return read;
+    for (const config::planned_route& route : loaded.routes) {
+        const std::string& name = route.definition.name;
+        if (std::ranges::count(all, name, &share::target) == 0) continue;
+        if (const std::string refusal = earlier_release_refusal(route, origins); !refusal.empty())
+            return failed_with(name + ": " + refusal);
+    }
+    return {};
+}
+
 int replay_here(const dlq_replay_options& options, const std::filesystem::path& path, const replay_options& how, std::vector<share>& all) {
     loaded_routes loaded = load_routes(options.place.files, options.plugins);
     if (!tell_findings(loaded)) return exit_bad_input;
@@ -139,6 +152,8 @@ int replay_here(const dlq_replay_options& options, const std::filesystem::path& 
     state::set_process_server(loaded.helpers.server);
     const auto kept = open_host_state(path, clean);
     if (!kept) return std::cerr << "mqbridge dlq: " << clean.clean(kept.error().text) << '\n', exit_bad_input;
+    if (const auto checked = check_origins(loaded, *kept, all); !checked)
+        return std::cerr << "mqbridge dlq: " << clean.clean(checked.error().text) << '\n', exit_bad_input;
     line_logger log{STDERR_FILENO, core::log_level::warning};
     log.set_scrubber(clean);
     const auto take = [&](const std::vector<route_report>& routes) {

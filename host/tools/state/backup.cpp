@@ -38,6 +38,7 @@ std::string section_root(const workspace& site, const std::string& path) { retur
 std::vector<std::filesystem::path> section_files(const workspace& site, const std::string& path) {
     if (!path.empty()) return files_of_option(path);
     std::vector<std::filesystem::path> files = files_below(site.local.directory / "instances");
+    std::ranges::copy(files_below(site.local.directory / state::route_origins_folder), std::back_inserter(files));
     for (const char* const name : {"letters.db", "letters.db-wal", "letters.last", "readers.json", state_record_note})
         if (std::filesystem::exists(site.local.directory / name)) files.push_back(site.local.directory / name);
     return files;
@@ -70,6 +71,8 @@ void back_up_server(backup_writer& backup, state::state_server& server) {
 
 // With a server, what is missing here may be on another host's disk, so it gets no section that a restore would empty.
 void back_up_disk(backup_writer& backup, workspace& site) {
+    if (const auto marked = site.origins().mark_earlier_routes(); !marked)
+        site.warn(marked.error().text + "; the backup may not show which routes an earlier release has run");
     const auto add_block = [&](const std::string& suffix, std::string_view block) { backup.add(record_kind::block, suffix, block); };
     for (const std::string& path : section_paths(site)) {
         const std::vector<std::filesystem::path> files = section_files(site, path);
@@ -169,6 +172,8 @@ std::optional<backup_record> restore_blocks(backup_reader& backup, const std::st
 std::optional<backup_record> restore_section(backup_reader& backup, const backup_record& section, workspace& site) {
     if (section.kind == record_kind::path) {
         for (const std::filesystem::path& file : section_files(site, section.key)) std::filesystem::remove(file);
+        // A route whose folder remained without its mark would count as one of an earlier release.
+        if (section.key.empty()) std::filesystem::remove_all(site.local.directory / "instances");
         return restore_blocks(backup, section_root(site, section.key));
     }
     if (section.kind == record_kind::table) {

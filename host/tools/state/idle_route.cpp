@@ -122,7 +122,6 @@ std::optional<std::string> idle_route::control(core::endpoint_factory& factory, 
         if (definition.store) nested->stores[definition.where] = connect_store(definition);
     core::instance_context context = context_of(input);
     context.nested = nested;
-    context.edition = input.edition;
     const std::unique_ptr<core::consumer> consumer = create(factory.make_consumer(std::move(context), input.config));
     awaited_call<core::control_call> call;
     call.id = std::move(id);

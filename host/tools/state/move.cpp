@@ -85,6 +85,7 @@ public:
         readers.merge(readers_in(site_.local));
 
         move_tables();
+        site_.origins().copy_to_server(!is_working_copy()).value();
         for (const auto& [route, folder] : folders) {
             state::route_file_copy(server, folder, route).upload().value();
             report("the files of " + route);
@@ -116,6 +117,8 @@ public:
         readers.merge(readers_in(site_.local));
 
         move_tables();
+        state::route_origins origins = site_.origins();
+        origins.copy_to_directory().value();
         for (const state::server_table& table : tables) {
             const std::string route = table.name.substr(prefix.size());
             state::route_file_copy(server, site_.folder_of(route), route).download().value();
@@ -128,6 +131,7 @@ public:
         purge_letters({site_.letters_file(), site_.server}, letters);
         site_.local.write(readers_note, position_record_text(readers));
         site_.active.write(readers_note, "");
+        origins.remove_from_server().value();
         record_move_to_directory();
         finish();
     }
@@ -151,6 +155,7 @@ public:
 
         move_tables();
         for (const auto& [old_name, new_name] : new_names) {
+            rename_origin(old_name, new_name);
             rename_rest(old_name, new_name);
             rename_key(readers, old_name, new_name);
             rename_key(record_.paths, old_name, new_name);
@@ -291,6 +296,16 @@ private:
             report(fmt::format("{} (entries: {})", table.name, count));
         }
         tables_.clear();
+    }
+
+    void rename_origin(const std::string& old_name, const std::string& new_name) {
+        state::route_origins origins = site_.origins();
+        if (origins.is_earlier(old_name)) {
+            origins.mark({new_name}, state::route_origin::earlier_release).value();
+            origins.mark({old_name}, state::route_origin::this_release).value();
+        } else if (!origins.is_earlier(new_name)) {
+            origins.mark({new_name}, state::route_origin::this_release).value();
+        }
     }
 
     void rename_rest(const std::string& old_name, const std::string& new_name) {

@@ -40,7 +40,7 @@ void check_recorded_position(const workspace& site, const config::planned_route&
 // Older releases kept no record, so the former name of the position is unknown.
 void check_unrecorded_position(const workspace& site, const config::reader_position& reader, const std::string& route) {
     if (reader.name.empty()) return;
-    if (reader.is_default && (reader.edition >= 2 || reader.name.ends_with(route)))
+    if (reader.is_default)
         throw checkpoint_error(fmt::format(R"({}: the position would be "{}", and the former one is not recorded; set {} to its name, )"
                                            "or correct --from-route",
                                            reader.path, reader.name, reader.option),

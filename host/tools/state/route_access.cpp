@@ -2,7 +2,9 @@
 
 #include "host/server/admin/client.hpp"
 #include "host/server/admin/host_requests.hpp"
+#include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
+#include "host/server/state/position_guard.hpp"
 #include "host/state/state_server.hpp"
 #include "host/tools/state/checkpoint_request.hpp"
 
@@ -66,10 +68,19 @@ void route_access::require_stopped(const config::planned_route& route, const std
         directory_ = std::move(*locked);
     else
         require_stopped_in_host(route.definition.name, locked.error().text);
+    require_known_defaults(route);
     if (route.is_exclusive && leases)
         acquire_lease(route.definition.name, leases);
     else if (route.is_enabled)
         require_no_other_hosts(route.definition.name, locked ? 0U : 1U);
+}
+
+// Other defaults can name another position.
+void route_access::require_known_defaults(const config::planned_route& route) const {
+    state::route_origins origins{*directory_};
+    if (const auto read = origins.read_server(state::process_server()); !read) throw checkpoint_error(read.error().text);
+    if (const std::string refusal = earlier_release_refusal(route, origins); !refusal.empty())
+        throw checkpoint_error(refusal, exit_bad_input);
 }
 
 void route_access::require_stopped_in_host(const std::string& route, const std::string& lock_error) const {

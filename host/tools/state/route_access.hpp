@@ -20,6 +20,7 @@ public:
     [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view endpoint) const;
 
 private:
+    void require_known_defaults(const config::planned_route& route) const;
     void require_stopped_in_host(const std::string& route, const std::string& lock_error) const;
     void acquire_lease(const std::string& route, const std::shared_ptr<coordinator>& leases);
 

@@ -99,6 +99,12 @@ std::map<std::string, const config::state_item*> workspace::stores() const {
     return items;
 }
 
+state::route_origins workspace::origins() const {
+    state::route_origins origins{*directory_};
+    origins.read_server(server).value();
+    return origins;
+}
+
 std::filesystem::path workspace::folder_of(const std::string& route) const { return directory_->instance_path(route, "").parent_path(); }
 
 std::map<std::string, std::filesystem::path> workspace::route_folders() const {

@@ -4,6 +4,7 @@
 #include "host/runtime/scrubber.hpp"
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/server/state/state_record.hpp"
+#include "host/state/route_origins.hpp"
 #include "host/state/state_directory.hpp"
 #include "host/tools/state/command.hpp"
 #include "host/tools/state/idle_route.hpp"
@@ -36,7 +37,8 @@ public:
     [[nodiscard]] const config::planned_route* find_route(const std::string& name) const;
     // The embedded stores, by their table on the server.
     [[nodiscard]] std::map<std::string, const config::state_item*> stores() const;
-    // The directory must exist.
+    // For these two, the directory must exist.
+    [[nodiscard]] state::route_origins origins() const;
     [[nodiscard]] std::filesystem::path folder_of(const std::string& route) const;
     // Routes that have files in the directory, whether they are loaded or not.
     [[nodiscard]] std::map<std::string, std::filesystem::path> route_folders() const;
