@@ -99,11 +99,11 @@ super.users=User:ANONYMOUS;User:ada
             self.assert_connects("input", "libsasl2-modules-gssapi-mit", **kerberos)
         with mock.patch.dict(os.environ, PATH=str(self.folder), KRB5CCNAME=f"{self.folder}/no-tickets"):
             self.assert_connects("input", "needs kinit .Debian: krb5-user", **kerberos)
-        bob = login("SCRAM-SHA-512") | {"username": "bob", "password": "sesame", "group_id": "of-bob"}
+        bob = login("SCRAM-SHA-512") | {"username": "bob", "password": "sesame", "group": "of-bob"}
         self.assert_connects("input", "Authentication failed", **bob | {"password": "wrong"})
         self.assert_connects("input", "Topic authorization failed", **bob)
         allow("--operation", "Describe", "--topic", self.name, "--group", "of-bob")
-        self.assert_connects("input", "Group authorization failed", **bob | {"group_id": "other"})
+        self.assert_connects("input", "Group authorization failed", **bob | {"group": "other"})
         self.assert_connects("input", "Topic authorization failed", **bob)
         allow("--operation", "Read", "--topic", self.name, "--group", "of-bob")
         self.assert_connects("input", **bob)
@@ -128,7 +128,7 @@ super.users=User:ANONYMOUS;User:ada
         operator, account, user, stranger = map(NKey, "OAUU")
         with servers.Nats(f'authorization {{users: [{{nkey: {user.public}, permissions: {{subscribe: {{deny: secret}}}}}}]}}') as self.server:
             for key, subject, error in ((user, "a", None), (user, "secret", "Permissions Violation"), (stranger, "a", "(?i)authorization")):
-                self.assert_connects("input", error, no_jetstream=True, subject=subject, nkey=user.public, nkey_seed_file=str(self.write("seed", key.seed)))
+                self.assert_connects("input", error, jetstream=False, subject=subject, nkey=user.public, nkey_seed_file=str(self.write("seed", key.seed)))
         limits, system = {"subs": -1, "data": -1, "payload": -1}, NKey("A")
         accounts = {one.public: operator.token_for(one, type="account", limits=limits | {"conn": -1}) for one in (account, system)}
         with servers.Nats(f'operator: "{operator.token_for(operator, type="operator")}"\nsystem_account: {system.public}\n'
@@ -136,7 +136,7 @@ super.users=User:ANONYMOUS;User:ada
             for key, error in ((user, None), (stranger, "(?i)authorization")):
                 parts = {"NATS USER JWT": account.token_for(user, type="user", **limits), "USER NKEY SEED": key.seed}
                 creds = self.write("creds", "".join(f"-----BEGIN {name}-----\n{text}\n------END {name}------\n\n" for name, text in parts.items()))
-                self.assert_connects("input", error, no_jetstream=True, credentials_file=str(creds))
+                self.assert_connects("input", error, jetstream=False, credentials_file=str(creds))
 
 
 if __name__ == "__main__":

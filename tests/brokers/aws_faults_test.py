@@ -111,7 +111,7 @@ class Sqs(ReplacedKeys, Case):
         target = self.endpoint(script, queue="q.fifo")
         target["aws"]["message_group_id"] = "${payload:g}"
         lines = [json.dumps({"n": n, "g": n % groups}) for n in range(count)]
-        self.running = self.send(lines, target, require=["ordered"], reconnect_interval_ms=20, **options)
+        self.running = self.send(lines, target, require=["ordered"], reconnect_interval="20ms", **options)
         return stored
 
     def test_an_ordered_route_batches_across_groups(self):
@@ -150,17 +150,17 @@ class Sqs(ReplacedKeys, Case):
         def script(call):
             return self.refuse(call, "InternalFailure", 500) if len(self.stub.seen) < 30 else call.accept_all()
 
-        running = self.send(numbers(3), self.endpoint(script), max_deliveries=1, reconnect_interval_ms=20)
+        running = self.send(numbers(3), self.endpoint(script), max_deliveries=1, reconnect_interval="20ms")
         self.assertEqual((running.ledgers()["r"]["delivered"], self.dead_letters(running)), (3, []))
 
     def test_only_a_fifo_queue_is_ordered(self):
         for queue, verdict in (("q", ", not ordered"), ("q.fifo", ", ordered")):
             routes = {"r": route(self.endpoint(None, queue=queue), file("out"), require=["ordered"])}
-            done = self.bridge("check", self.write("r.json", json.dumps(routes)))
+            done = self.bridge("check", self.write("r.json", json.dumps({"routes": routes})))
             self.assertEqual((done.returncode, verdict in done.stdout), (0, True), done.stdout + done.stderr)
 
     def test_a_recreated_queue_is_one_gap(self):
-        routes = self.write("r.json", json.dumps({"r": route(self.endpoint(lambda call: call.reply({})), None)}))
+        routes = self.write("r.json", json.dumps({"routes": {"r": route(self.endpoint(lambda call: call.reply({})), None)}}))
         for created, counts in (("1", {}), ("2", {"source_gaps": 1}), ("2", {})):
             self.created = created
             running = self.start("run", "--drain", routes)
@@ -170,7 +170,7 @@ class Sqs(ReplacedKeys, Case):
 class S3(ReplacedKeys, Case):
     def endpoint(self, script, login=databases.Aws.login):
         self.stub = self.enterContext(Stub(lambda call: script(call) if call.command == "PUT" else call.reply("<ListBucketResult/>")))
-        return {"object_store": {"url": "s3://bucket/p", "format": "raw", "endpoint_url": self.stub.url} | login}
+        return {"object_store": {"url": "s3://bucket/p", "format": "lines", "endpoint_url": self.stub.url} | login}
 
     def accept(self, call):
         call.reply()

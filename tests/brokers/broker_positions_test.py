@@ -1,11 +1,10 @@
-"""The names of positions on brokers: who shares them, and what an upgrade, a new edition or a new route name does to them."""
+"""The names of positions on brokers: who shares them, and what a restart or a new route name does to them."""
 
 import json
 import re
 
 import bridge
 import databases
-import editions
 import routes
 import servers
 from routes import file, numbers
@@ -21,27 +20,25 @@ class Positions:
     def publish(self, lines):
         self.send(lines, self.server.output(self.name))
 
-    def define(self, edition, *names, **options):
+    def define(self, *names, **options):
         defined = {name: {"input": self.source(**options), "output": file(name)} for name in names}
-        return self.write("routes.yaml", json.dumps(({"edition": 2} if edition == 2 else {}) | {"routes": defined}, indent=2) + "\n")
+        return self.write("routes.yaml", json.dumps({"routes": defined}, indent=2) + "\n")
 
     def run_routes(self, code=0):
         done = self.bridge("run", "routes.yaml", "--drain")
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stderr
 
-    def read_three_of_five(self, edition):
-        self.define(edition, self.name)
+    def read_three_of_five(self, **options):
+        self.define(self.name, **options)
         self.run_routes()
         self.publish(numbers(3))
         self.run_routes()
         self.publish(numbers(2, 3))
 
-    def test_an_upgraded_route_misses_and_repeats_nothing(self):
-        self.read_three_of_five(1)
-        editions.upgrade(self, self.folder / "routes.yaml")
-        (self.folder / "state/readers.json").unlink()  # as an earlier release leaves the directory
-        self.assertNotIn("earlier release", self.run_routes())
+    def test_a_restarted_route_misses_and_repeats_nothing(self):
+        self.read_three_of_five()
+        self.run_routes()
         self.assertEqual(self.lines(self.name), numbers(5))
 
 
@@ -50,57 +47,50 @@ class NamedByRoute(Positions):
         return dict(re.findall(r'To continue from it, set "(\w+): ([^"]+)"', text))
 
     def test_a_renamed_route_is_refused_until_it_names_its_position(self):
-        self.read_three_of_five(2)
-        self.define(2, "renamed")
-        self.define(2, "renamed", **self.advised_option(self.run_routes(code=2)))
+        self.read_three_of_five()
+        self.define("renamed")
+        self.define("renamed", **self.advised_option(self.run_routes(code=2)))
         self.run_routes()
         self.assertEqual(self.lines(self.name, "renamed"), numbers(5))
 
-    def test_edition_2_needs_a_name_for_the_route(self):
-        done = self.bridge("check", self.write("lone.json", json.dumps({"edition": 2, "input": self.source(), "output": file("out")})))
+    def test_the_default_position_needs_a_name_for_the_route(self):
+        done = self.bridge("check", self.write("lone.json", json.dumps({"input": self.source(), "output": file("out")})))
         self.assertEqual(done.returncode, 2)
         self.assertIn("this route has no name", done.stderr)
 
 
 class Streams(NamedByRoute):
-    def test_routes_share_a_default_position_only_in_edition_1(self):
-        self.assertRegex(self.bridge("check", self.define(1, "a", "b")).stderr, "warning: .*shares the position .* with the route a")
-        self.assertEqual(self.bridge("check", self.define(1, "a", "b", group="both")).stderr, "")
+    def test_routes_share_a_position_only_if_they_ask_for_it(self):
+        self.assertRegex(self.bridge("check", self.define("a", "b", group=None)).stderr, "warning: .*shares the position .* with the route a")
+        self.assertEqual(self.bridge("check", self.define("a", "b", group="both")).stderr, "")
         self.publish(numbers(1000))
-        self.define(2, "a.b", "a_b")
+        self.define("a.b", "a_b")
         self.run_routes()
         self.assertEqual((self.lines("a.b"), self.lines("a_b")), (numbers(1000), numbers(1000)))
 
-    def test_copy_warns_of_the_default_position_and_moves_none_in_edition_2(self):
+    def test_transfer_moves_no_position(self):
         self.publish(numbers(3))
         for _ in range(2):
-            done = self.bridge("copy", self.uri(), "-", "--drain", "--edition", "2")
+            done = self.bridge("transfer", self.uri(), "-", "--drain")
             self.assertEqual(done.stdout.split(), numbers(3), done.stderr)
             self.assertNotIn("warning", done.stderr)
-        self.assertIn("so copy uses the default", self.bridge("copy", self.uri(), "-", "--drain").stderr)
 
-    def test_adding_the_edition_by_hand_is_refused_and_both_ways_continue(self):
-        self.read_three_of_five(1)
-        self.define(2, self.name)
+    def test_removing_a_null_group_is_refused_and_both_ways_continue(self):
+        self.read_three_of_five(group=None)
+        self.define(self.name)
         refusal = self.run_routes(code=2)
-        self.define(2, self.name, **self.advised_option(refusal))
+        self.define(self.name, **self.advised_option(refusal))
         self.run_routes()
         self.assertEqual(self.lines(self.name), numbers(5))
-        self.define(2, self.name, **dict(re.findall(r'To start with a new position, set "(\w+): ([^"]+)"', refusal)))
+        self.define(self.name, **dict(re.findall(r'To start with a new position, set "(\w+): ([^"]+)"', refusal)))
         self.run_routes()
         self.assertEqual(self.lines(self.name), numbers(5) * 2)
 
-    def test_the_position_of_an_earlier_release_is_not_abandoned(self):
-        self.read_three_of_five(1)
-        (self.folder / "state/readers.json").unlink()
-        self.define(2, self.name)
-        self.assertIn("under an earlier release", self.run_routes(code=2))
-
     def test_the_log_says_where_the_input_starts_and_why(self):
         self.publish(["old"])
-        self.define(1, "r", start="latest")
+        self.define("r", start="latest")
         self.assertRegex(self.run_routes(), r"starts after the existing \w+ \(start: latest\), because the .* is new")
-        self.define(1, "r", start="earliest")
+        self.define("r", start="earliest")
         self.assertRegex(self.run_routes(), "continues after .* the saved position .*; start: earliest applies only to a new")
 
 
@@ -114,7 +104,7 @@ class Nats(Streams, routes.Case):
         return f"{self.server.url()}/{self.name}.all?stream={self.name}"
 
     def test_the_record_has_the_name_that_the_plugin_derives(self):
-        self.define(1, "r", subject=f'{self.name}.größe/"\\.{"x" * 90}.>')
+        self.define("r", group=None, subject=f'{self.name}.größe/"\\.{"x" * 90}.>')
         log = self.run_routes()
         (position,) = json.loads((self.folder / "state/readers.json").read_text())["routes"]["r"]
         self.assertIn(f'the consumer "{position["name"]}" is new', log)
@@ -122,7 +112,7 @@ class Nats(Streams, routes.Case):
     def test_credentials_are_no_part_of_the_record(self):
         records = []
         for password in ("first-secret", "second-secret"):
-            self.define(2, "r", url=f"nats://ada:{password}@127.0.0.1:{self.server.port}")
+            self.define("r", url=f"nats://ada:{password}@127.0.0.1:{self.server.port}")
             self.run_routes()
             records.append((self.folder / "state/readers.json").read_text())
         self.assertEqual(records[0], records[1])
@@ -144,12 +134,6 @@ class Mqtt(NamedByRoute, routes.Case):
     def source(self, **options):
         return {"mqtt": {"url": self.server.url(), "topic": self.name} | options}
 
-    def test_edition_1_warns_of_a_renamed_route(self):
-        for name in ("before", "after"):
-            self.define(1, self.name + name)
-            log = self.run_routes()
-        self.assertRegex(log, f'warning: .*abandons the position "mq-bridge-{self.name}before"')
-
     def test_a_message_outside_the_filters_is_delivered_and_reported(self):
         shared = self.source(topic=f"$share/g/{self.name}", client_id=self.name)
         self.drain(shared, file("out"))
@@ -160,19 +144,18 @@ class Mqtt(NamedByRoute, routes.Case):
         self.assertRegex(running.text, f"{self.name}.*outside its filters")
         self.assertEqual((self.lines(), self.counts(running)), (["inside", "outside"], {"messages_outside_filters": 1}))
 
-    def test_copy_keeps_no_session_in_edition_2(self):
-        command = ("copy", f"{self.server.url()}/{self.name}", "-", "--drain")
-        self.assertIn("so copy uses the default session", self.bridge(*command).stderr)
-        self.publish(["queued"])
-        done = self.bridge(*command, "--edition", "2")
-        self.assertEqual((done.returncode, done.stdout), (0, ""), done.stderr)
-        self.assertIn("queued", self.bridge(*command).stdout)
+    def test_transfer_keeps_a_session_only_for_a_group(self):
+        uri = f"{self.server.url()}/{self.name}"
+        for expected in ("", "queued\n"):
+            for query, wanted in (("", ""), (f"?group={self.name}", expected)):
+                done = self.bridge("transfer", uri + query, "-", "--drain")
+                self.assertEqual((done.returncode, done.stdout), (0, wanted), done.stderr)
+            self.publish(["queued"])
 
     def test_a_route_reads_the_topic(self):
         steps = [{"transform": '{topic: meta["mqb.src.mqtt_topic"]}'}]
         content = {"routes": {self.name: {"input": self.source(), "steps": steps, "output": file("out")}}}
-        self.assertIn("source_metadata: is not set", self.bridge("check", self.write("routes.yaml", json.dumps(content))).stderr)
-        self.write("routes.yaml", json.dumps({"edition": 2} | content))
+        self.write("routes.yaml", json.dumps(content))
         self.run_routes()
         self.publish(["{}"])
         self.run_routes()
@@ -183,20 +166,19 @@ class IbmMq(Positions, routes.Case):
     server_type = servers.QueueManager
 
     def source(self):
-        return self.server.input(self.name, queue=None, topic=self.name, subscription="kept")
+        return self.server.input(self.name, queue=None, topic=self.name)
 
     def publish(self, lines):
         self.send(lines, self.server.output(self.name, queue=None, topic=self.name))
 
 
 class Grpc(routes.Case):
-    def test_an_upgraded_route_misses_and_repeats_nothing(self):
+    def test_a_restarted_route_misses_and_repeats_nothing(self):
         address = f"127.0.0.1:{servers.free_port()}"
-        self.until_state(self.host(r=routes.route(self.append([]), {"grpc": {"listen": address, "subscribers": ["kept"]}})))
-        reader = routes.route({"grpc": {"url": f"http://{address}", "consumer_id": "kept"}}, file("out"))
+        self.until_state(self.host(r=routes.route(self.append([]), {"grpc": {"listen": address, "subscribers": ["r"]}})))
+        reader = routes.route({"grpc": {"url": f"http://{address}"}}, file("out"))
         path = self.write("routes.yaml", json.dumps({"routes": {"r": reader}}, indent=2))
         self.pass_through(path, numbers(3))
-        editions.upgrade(self, path)
         self.pass_through(path, numbers(2, 3))
         self.assertEqual(self.lines(), numbers(5))
 

@@ -1,18 +1,18 @@
-"""The common names and the defaults of edition 2 of the smaller broker plugins. Nothing here connects."""
+"""The names and the defaults of the options of the smaller broker plugins. Nothing here connects."""
 
 import json
 
 import bridge
-import editions
+import resolving
 
 
 class Surfaces(bridge.Case):
     def route_file(self, kind, side, options):
         ends = {"input": {"static": "x"}, "output": {"null": {}}, "require": ["at_most_once"]} | {side: {kind: options}}
-        return self.write("routes.json", json.dumps({"edition": 2, "routes": {"a.b": ends}}))
+        return self.write("routes.json", json.dumps({"routes": {"a.b": ends}}))
 
     def assert_rows(self, kind, base, *rows):
-        """A row has a side, the written options, and either the own options that they give or a part of the error."""
+        """A row has a side, the written options, and either the options that they give or a part of the error."""
         for side, written, wanted in rows:
             with self.subTest(side=side, written=written):
                 path = self.route_file(kind, side, base | written)
@@ -22,7 +22,7 @@ class Surfaces(bridge.Case):
                     self.assertIn(wanted, done.stderr)
                     continue
                 self.assertEqual(done.returncode, 0, done.stderr)
-                options = editions.resolved(self, path)["routes"]["a.b"][side]["options"]
+                options = resolving.resolved(self, path)["routes"]["a.b"][side]["options"]
                 self.assertEqual({name: options.get(name) for name in wanted}, wanted)
 
     def test_nats(self):
@@ -30,10 +30,10 @@ class Surfaces(bridge.Case):
         self.assert_rows(
             "nats",
             {"url": ["localhost:1", "localhost:2"]},
-            ("input", stream, {"url": "localhost:1,localhost:2", "durable": "a~2Eb", "stream_timestamp": True}),
-            ("input", stream | {"group": "g"}, {"durable": "g"}),
-            ("input", stream | {"resume": False}, {"durable": None, "subscriber_mode": True}),
-            ("input", {"subject": "x", "jetstream": False}, {"durable": None, "stream": "a~2Eb", "stream_timestamp": False}),
+            ("input", stream, {"url": "localhost:1,localhost:2", "group": "a~2Eb"}),
+            ("input", stream | {"durable": "g"}, {"group": "g"}),
+            ("input", stream | {"resume": False}, {"group": None, "resume": False}),
+            ("input", {"subject": "x", "jetstream": False}, {"group": None, "stream": "a~2Eb"}),
             ("output", stream, {"stream_retention": "limits"}),
             ("output", stream | {"subject": "shop.${payload:a.b}"}, {"stream_subjects": ["shop.>"]}),
             ("output", stream | {"subject": "shop.eu.x-${payload:a}.new"}, {"stream_subjects": ["shop.eu.>"]}),
@@ -42,7 +42,7 @@ class Surfaces(bridge.Case):
             ("output", stream | {"subject": "${payload:a}.new"}, {"stream_subjects": None}),
             ("output", stream | {"subject": "$KV.s.${payload:a}"}, {"stream_subjects": None}),
             ("output", {"subject": "shop.${payload:a}"}, {"stream_subjects": None}),
-            ("output", {}, "name the subject"),
+            ("output", {}, "subject"),
         )
 
     def test_redis_streams(self):
@@ -51,7 +51,7 @@ class Surfaces(bridge.Case):
             {"url": "redis://localhost"},
             ("input", {"stream": "s"}, {"group": "a.b", "start": "earliest"}),
             ("input", {"stream": "s", "read_from_start": True}, {"start": None}),
-            ("input", {"stream": "s", "resume": False}, {"group": None, "subscriber_mode": True}),
+            ("input", {"stream": "s", "resume": False}, {"group": None, "resume": False}),
             ("output", {}, "name the stream"),
         )
 
@@ -59,10 +59,11 @@ class Surfaces(bridge.Case):
         self.assert_rows(
             "mqtt",
             {"url": "mqtt://localhost"},
-            ("input", {"topic": "t", "group": "g", "session_expiry": "2h"}, {"client_id": "g", "session_expiry_interval": 7200}),
-            ("input", {"topic": "t", "resume": False}, {"clean_session": True}),
+            ("input", {"topic": "t", "group": "g", "session_expiry": "2h"}, {"client_id": "g", "session_expiry": 7_200_000}),
+            ("input", {"topic": "t", "resume": False}, {"resume": False}),
             ("output", {"topic": "t", "protocol": "v3"}, {"envelope": False}),
-            ("output", {}, "name the topic"),
+            ("output", {"topic": "t", "protocol": "v3", "message_id_header": "always"}, {"envelope": True}),
+            ("output", {}, "topic"),
         )
 
     def test_aws(self):
@@ -78,6 +79,7 @@ class Surfaces(bridge.Case):
             "zeromq",
             {"listen": "tcp://127.0.0.1:5555"},
             ("input", {}, {"url": "tcp://127.0.0.1:5555", "bind": True}),
+            ("input", {"bind": False}, "cannot be combined"),
             ("input", {"username": None, "password": None}, "has no credentials"),
         )
 
@@ -112,26 +114,16 @@ class Surfaces(bridge.Case):
             "ibmmq_rpc",
             server | {"output_queue": "Q"},
             ("output", {"fields": [{"name": "a", "length": 4}]}, {"length_unit": "bytes"}),
-            ("output", {"request_timeout": "2s"}, {"length_unit": None, "call_timeout_ms": 2000}),
-            ("output", {}, {"queue_manager_ccsid": True}),
-            ("output", {"ccsid": 1208}, {"queue_manager_ccsid": False}),
-            ("output", {"payload": "xml"}, {"queue_manager_ccsid": False}),
-            ("output", {"ccsid": 500, "queue_manager_ccsid": True}, "remove one of them"),
+            ("output", {"request_timeout": "2s"}, {"length_unit": None, "request_timeout": 2000}),
         )
 
     def test_messageq(self):
-        self.assert_rows("messageq", {"queue": "Q"}, ("output", {"request_timeout": "2s"}, {"timeout_ms": 2000}))
-
-    def test_edition_1_takes_enable_nack_silently_and_upgrade_removes_it(self):
-        path = self.write("old.yaml", "r:\n  input: {memory: {topic: t, enable_nack: false}}\n  output: {file: {path: out, format: raw}}\n")
-        self.assertNotIn("has no effect", self.bridge("check", path).stderr)
-        self.assertNotIn("enable_nack:", editions.upgrade(self, path))
+        self.assert_rows("messageq", {"queue": "Q"}, ("output", {"request_timeout": "2s"}, {"request_timeout": 2000}))
 
     def test_memory(self):
         self.assert_rows("memory", {"topic": "t"}, ("output", {}, {"ack": True}), ("output", {"request_reply": True}, {"ack": False}))
-        self.assert_rows("memory", {"topic": "t"}, ("input", {"enable_nack": False}, "has no effect"))
         loop = {"input": {"memory": {"topic": "t"}}, "output": {"memory": {"topic": "t"}}}
-        (self.folder / "loop.json").write_text(json.dumps({"edition": 2, "routes": {"loop": loop}}))
+        (self.folder / "loop.json").write_text(json.dumps({"routes": {"loop": loop}}))
         self.assertIn('each route would wait for the next; set "ack: false"', self.bridge("check", "loop.json").stderr)
 
 

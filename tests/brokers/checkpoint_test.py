@@ -67,7 +67,7 @@ class File(Commands):
         (self.folder / "d").mkdir()
         self.append("ab", "d/1")
         self.append("cd", "d/2")
-        self.use(file("d/*", mode="group_subscribe", group_id="g"))
+        self.use(file("d/*", group="g", position_in_state_dir=False))
         self.assertEqual((self.read(), self.positions()), (list("abcd"), ["4", "4"]))
         self.assert_command_fails(2, "--name", "set", "--to", "2")
         self.checkpoints("set", "--name", "d/2", "--to", "2")
@@ -94,8 +94,8 @@ class File(Commands):
 
     def test_a_sequence_and_its_endpoints(self):
         for store in (f"file://{self.folder}/phases.json", HOST_STORES[0]):
-            endpoints = [file(self.write("first", "a\n")), file(self.write("second", "b\n"), mode="group_subscribe", group_id="g")]
-            self.use({"sequence": {"endpoints": endpoints, "cursor_id": "c", "checkpoint_store": store}})
+            endpoints = [file(self.write("first", "a\n"), resume=False), file(self.write("second", "b\n"))]
+            self.use({"sequence": {"endpoints": endpoints, "group": "c", "checkpoint_store": store}})
             self.assertEqual((self.read(), self.positions()), (["a", "b"], ["1", "2"]))
             self.assert_command_fails(2, "--endpoint", "set", "--to", "0")
             self.assert_command_fails(2, "from 0 to 1", "set", "--endpoint", "input", "--to", "2")
@@ -114,7 +114,7 @@ class File(Commands):
         self.write("in.g.offset", "x")
         self.assertIn("damaged", self.checkpoints("show", code=1)[0]["problem"])
         self.assertEqual(self.checkpoints("set", "--to", "end")[0]["position"], "4")
-        for source in (file("in"), {"static": "x"}):
+        for source in (file("in", resume=False), {"static": "x"}):
             self.use(source)
             self.assertEqual(self.positions(), [])
             self.assert_command_fails(2, "keeps no position", "reset")
@@ -129,7 +129,7 @@ class Sqlx(Commands):
         self.server.sql("CREATE TABLE t (id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1), (2)")
 
     def cursor(self, store, **more):
-        return self.server.table("t", **{"cursor_column": "id", "cursor_id": "c", "checkpoint_store": store} | more)
+        return self.server.table("t", **{"cursor_column": "id", "group": "c", "checkpoint_store": store} | more)
 
     def test_every_kind_of_store(self):
         for store in (None, "saved.json", *HOST_STORES):
@@ -149,8 +149,8 @@ class Sqlx(Commands):
 
     def test_resetting_a_damaged_file_does_not_restart_the_other_routes_in_it(self):
         self.write("saved.json", '{"t:c": "int:1", "t:d": "in')
-        for cursor_id in "cd":
-            self.use(self.cursor("saved.json", cursor_id=cursor_id))
+        for group in "cd":
+            self.use(self.cursor("saved.json", group=group))
             self.assert_stops("is damaged")
             self.checkpoints("reset")
             self.assertEqual(self.read(), list(self.rows))
@@ -162,7 +162,7 @@ class Sqlx(Commands):
         self.use({"postgres_cdc": {"url": server.url(), "publication": "p", "slot_name": "s", "checkpoint_store": server.url()}})
         self.read()
         self.until(lambda: server.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active"))
-        self.assertIn("on_slot_lost", self.bridge("run", "--drain", "r.json", "--state-dir", "another-host").stderr)
+        self.assertIn("on_gap", self.bridge("run", "--drain", "r.json", "--state-dir", "another-host").stderr)
         self.assert_command_fails(2, "slot", "set", "--to", "0/1")
         self.checkpoints("reset")
         self.read()
@@ -175,7 +175,7 @@ class ObjectStore(Commands):
         (self.folder / "objects").mkdir(exist_ok=True)
         for key in "ab":
             self.write(f"objects/{key}", key + "\n")
-        return {"object_store": {"url": f"file://{self.folder}/objects", "format": "raw", "cursor_id": "c", "checkpoint_store": store}}
+        return {"object_store": {"url": f"file://{self.folder}/objects", "format": "lines", "checkpoint_store": store}}
 
     def test_every_kind_of_store(self):
         for store in (None, f"local-store://{self.folder}/saved", HOST_STORES[0]):
@@ -199,16 +199,19 @@ class MongoDb(Commands):
         cls.server = cls.enterClassContext(servers.MongoDb())
         cls.database = cls.enterClassContext(pymongo.MongoClient(cls.server.url(), w="majority")).d
 
+    def capture(self, **more):
+        return {"mongodb": {"url": self.server.url(), "database": "d", "collection": self.name, "start": "latest"} | more}
+
     def test_every_kind_of_store(self):
         self.database[self.name].insert_many([{"_id": 1}, {"_id": 2}])
         for store in (None, HOST_STORES[0]):
-            source = self.server.input(self.name, consume="snapshot", cursor_id="c", checkpoint_store=store)
+            source = self.server.input(self.name, consume="snapshot", checkpoint_store=store)
             self.assert_round_trip(source, ['{"_id":1}', '{"_id":2}'], '{"index":1,"after":1}')
 
     def test_a_restore_behind_an_idle_position_is_one_gap(self):
         collection, data = self.database[self.name], self.server.folder / "data"
         collection.insert_one({"_id": 1})
-        self.use(self.server.input(self.name, consume="capture_new", cursor_id="c", checkpoint_store=f"file://{self.folder}/position.json"))
+        self.use(self.capture(checkpoint_store=f"file://{self.folder}/position.json"))
         self.read()
         with self.server.down("kill"):
             subprocess.run(["cp", "-a", "--sparse=always", data, self.folder / "backup"], check=True)
@@ -226,7 +229,7 @@ class MongoDb(Commands):
     def test_a_position_that_goes_back_or_vanishes_with_its_database_is_one_gap(self):
         collection, cursors = self.database[self.name], self.database["mqb_cursors_" + self.name]
         collection.insert_one({})
-        self.use(self.server.input(self.name, consume="capture_new", cursor_id="c"))
+        self.use(self.capture())
         self.read()
         backup = cursors.find_one()
         collection.insert_one({})
@@ -246,7 +249,7 @@ class MongoDb(Commands):
     def test_a_damaged_or_foreign_position_stops_the_route(self):
         collection = self.database[self.name]
         collection.insert_one({})
-        self.use(self.server.input(self.name, consume="capture_new", cursor_id="c"))
+        self.use(self.capture())
         self.read()
         for number, (change, problem) in enumerate((({"position": 7}, "is damaged"), ({"identity": "replica set x"}, "another source"))):
             self.database["mqb_cursors_" + self.name].update_one({}, {"$set": change})

@@ -15,10 +15,10 @@ OUTPUTS = {
     "clickhouse": lambda address: {"url": f"http://{address}", "table": "t"},
     "grpc": lambda address: {"url": f"http://{address}"},
     "http": lambda address: {"url": f"http://{address}/"},
-    "kafka": lambda address: {"url": address, "topic": "t", "connect_timeout_ms": 500},
-    "mongodb": lambda address: {"url": f"mongodb://{address}", "database": "d", "connect_timeout_ms": 500},
+    "kafka": lambda address: {"url": address, "topic": "t", "connect_timeout": "500ms"},
+    "mongodb": lambda address: {"url": f"mongodb://{address}", "database": "d", "collection": "c", "connect_timeout": "500ms"},
     "mqtt": lambda address: {"url": f"mqtt://{address}", "topic": "t"},
-    "nats": lambda address: {"url": f"nats://{address}", "subject": "s", "no_jetstream": True},
+    "nats": lambda address: {"url": f"nats://{address}", "subject": "s", "jetstream": False},
     "object_store": lambda address: {"url": "s3://bucket/a/", "endpoint_url": f"http://{address}"} | AWS_LOGIN,
     "redis_streams": lambda address: {"url": f"redis://{address}", "stream": "s"},
     "socket": lambda address: {"url": f"tcp://{address}"},
@@ -38,7 +38,7 @@ class Connections(bridge.Case):
 
     def run_output(self, name, options):
         route = {"input": {"static": "{}"}, "output": {name: options}}
-        return self.start("run", self.write(f"{name}.json", json.dumps({"r": route})), "--state-dir", name)
+        return self.start("run", self.write(f"{name}.json", json.dumps({"routes": {"r": route}})), "--state-dir", name)
 
     def assert_logged(self, name, options, pattern):
         with self.subTest(name):

@@ -36,7 +36,7 @@ class Redis(Distant):
             for payload in payloads:
                 pipeline.xadd(self.name, {"payload": payload})
             pipeline.execute()
-        return self.server.input(self.name, url=self.distant_url(), group="g", redelivery_timeout_ms=600_000, **options)
+        return self.server.input(self.name, url=self.distant_url(), group="g", redelivery_timeout="10m", **options)
 
     def pending(self):
         return self.client.xpending(self.name, "g")["pending"]
@@ -58,7 +58,7 @@ class Redis(Distant):
         self.assertEqual(self.lines() + self.drain_again(source)[0], numbers(20_000))
 
     def test_lost_acknowledgements_stay_within_the_bound_on_duplicates(self):
-        running = self.with_grown_window(self.source(numbers(20_000), command_timeout_ms=2000))
+        running = self.with_grown_window(self.source(numbers(20_000), request_timeout="2s"))
         self.proxy.rewrite = lambda _: b""
         self.assertTrue(running.wait_for("did not respond"))
         running.close()
@@ -67,7 +67,7 @@ class Redis(Distant):
         self.assertLessEqual(len(self.lines()) - acknowledged, BOUND)
 
     def test_an_unconfirmed_acknowledgement_fails_the_stop(self):
-        running = self.resume(self.source(["first"], command_timeout_ms=1000))
+        running = self.resume(self.source(["first"], request_timeout="1s"))
         self.until(lambda: self.lines() and self.pending() == 0)
         self.proxy.rewrite = lambda data: data[:-4] if b"XACK" in data else data
         self.client.xadd(self.name, {"payload": "second"})
@@ -98,7 +98,7 @@ class PostgreSql(Distant):
 
     def target(self):
         self.server.sql(f"CREATE TABLE {self.name} (place serial, id int UNIQUE CHECK (id >= 0))")
-        target = self.server.table(self.name, columns="auto")
+        target = self.server.table(self.name)
         target["sqlx"]["url"] = self.distant_url()
         return target
 
@@ -124,7 +124,7 @@ class PostgreSql(Distant):
 
     def test_a_cursor_is_saved_for_several_batches_at_once_within_the_bound_on_duplicates(self):
         self.server.sql("CREATE TABLE t (id serial PRIMARY KEY)", "INSERT INTO t SELECT generate_series(1, 5000)")
-        source = self.server.table("t", cursor_column="id", cursor_id="c")
+        source = self.server.table("t", cursor_column="id")
         source["sqlx"]["url"] = self.distant_url()
         before = self.server.sql("SELECT txid_current()")[0][0]
         rows, _ = self.drain_again(source, batch_size=BATCH, send_window=SEND_WINDOW)
@@ -135,9 +135,9 @@ class PostgreSql(Distant):
 
     def test_a_refused_cursor_save_fails_the_stop(self):
         self.server.sql("CREATE TABLE refused (id serial PRIMARY KEY)", "INSERT INTO refused SELECT generate_series(1, 50000)")
-        source = self.server.table("refused", cursor_column="id", cursor_id="c")
+        source = self.server.table("refused", cursor_column="id")
         source["sqlx"]["url"] = self.distant_url()
-        running = self.resume(source, file("out") | {"middlewares": [{"delay": {"delay_ms": 300}}]}, batch_size=BATCH)
+        running = self.resume(source, file("out") | {"steps": [{"delay": {"delay": "300ms"}}]}, batch_size=BATCH)
         self.until(lambda: len(self.lines()) > 2 * BATCH)
         self.server.sql("ALTER TABLE mqb_cursors_refused ADD CONSTRAINT no_saves CHECK (false) NOT VALID")
         self.stop(running, code=1)

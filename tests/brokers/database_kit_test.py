@@ -35,7 +35,7 @@ class Kit(bridge.Case):
         for kind in (databases.Postgres, databases.MariaDb, databases.Sqlite):
             with self.subTest(kind.__name__), kind() as server:
                 subject = self.endpoint(server, PAYLOAD_ONLY)
-                subject["consumer"] |= {"polling_interval_ms": 10}
+                subject["consumer"] |= {"poll_interval": "10ms"}
                 self.run_kit("sqlx", [subject] + [self.store(server)] * server.has_socket, 30)
 
     def test_postgres_cdc(self):
@@ -71,7 +71,7 @@ class Kit(bridge.Case):
         queue = {"url": server.url(), "list": "${TOPIC}"}
         channel = {"url": server.url(), "channel": "${TOPIC}"}
         subjects = [
-            {"endpoint": "redis_list", "consumer": queue | {"redelivery_timeout_ms": 5000}, "publisher": queue, "quirks": quirks},
+            {"endpoint": "redis_list", "consumer": queue | {"redelivery_timeout": "5s"}, "publisher": queue, "quirks": quirks},
             {"endpoint": "redis_pubsub", "config": channel, "quirks": quirks | {"consumer_first": True}},
         ]
         self.run_kit("redis_streams", subjects, 44)

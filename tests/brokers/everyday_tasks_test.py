@@ -1,4 +1,4 @@
-"""Twelve everyday tasks in edition 2. Each route has only the options that its task names, so these tests measure the defaults."""
+"""Twelve everyday tasks. Each route has only the options that its task names, so these tests measure the defaults."""
 
 import base64
 import contextlib
@@ -37,7 +37,7 @@ def parsed(texts):
 class EverydayTasks(web.Case):
     def define(self, source, target, *steps, **settings):
         route = {"input": source, "output": target} | ({"steps": steps} if steps else {})
-        self.write("routes.json", json.dumps({"edition": 2, "routes": {self.name: route}} | settings))
+        self.write("routes.json", json.dumps({"routes": {self.name: route}} | settings))
         self.command("check", "--strict")
 
     def command(self, *words):

@@ -48,7 +48,7 @@ class Gallery(web.Case):
         return [list(map(json.loads, self.lines(name))) for name in names]
 
     def service(self, source):
-        self.until_state(self.host(r=route(source, {"static": {"body": "done ${gen:counter}", "raw": True}})))
+        self.until_state(self.host(r=route(source, {"static": {"body": "done ${gen:counter}"}})))
 
     def test_none_is_left_out(self):
         names = [one.name for one in GALLERY.iterdir() if (one / "README.md").exists()]
@@ -76,8 +76,8 @@ class Gallery(web.Case):
         self.assertEqual(self.received(rabbit.input("billing")) + self.received(nats.input("search", subject="search.orders")), ["1", "1"])
 
     def test_request_gateway(self):
-        self.service(self.up(servers.Rabbit).input("charges"))
-        caller = self.up(servers.Nats).output("gateway", subject="payments.charge", no_jetstream=True, request_reply=True)
+        self.service(self.up(servers.Rabbit).input("charges", create=True))
+        caller = self.up(servers.Nats).output("gateway", subject="payments.charge", jetstream=False, request_reply=True)
         self.until_state(self.example(), name="payments")
         for payment in "aab":
             self.send([json.dumps({"payment_id": payment})], {"request": {"to": caller, "forward_to": file("out")}})
@@ -88,7 +88,7 @@ class Gallery(web.Case):
         self.until_state(self.example(LISTEN=f"127.0.0.1:{self.port}"), name="webhooks")
         headers = {"x-github-event": "push", "x-hub-signature-256": "sha256=" + hmac.digest(b"example-secret", body, "sha256").hex()}
         self.assertEqual([self.post(one, headers, "/github").status for one in (body, body + b" ")], [202, 401])
-        self.assertEqual([one["metadata"]["key"] for one in self.received(kafka.input("github-events"), "json")], ["acme/shop"])
+        self.assertEqual([one["metadata"]["key"] for one in self.received(kafka.input("github-events"), "envelope_json")], ["acme/shop"])
 
     def test_rabbitmq_to_rest(self):
         answers = {"/orders/1": [503, 200], "/orders/2": [400]}
@@ -102,7 +102,7 @@ class Gallery(web.Case):
         nats = self.up(servers.Nats)
         self.until_state(self.example(LISTEN=f"127.0.0.1:{self.port}"), name="quotes")
         self.assertEqual(self.post(b"{}", {}, "/quote").status, 500)
-        self.service(nats.input("prices", subject="prices.quote", no_jetstream=True))
+        self.service(nats.input("prices", subject="prices.quote", jetstream=False))
         self.assertEqual(self.post(b"{}", {}, "/quote").body, b"done 0")
 
     def test_idempotent_load(self):
@@ -168,7 +168,7 @@ class Gallery(web.Case):
         self.create_table(postgres)
         postgres.sql("INSERT INTO outbox (topic, order_id, event) VALUES ('paid', '17', '{\"total\": 20}')")
         self.drained()
-        self.assertEqual([(one["payload"], one["metadata"]["key"]) for one in self.received(kafka.input("shop-paid"), "json")], [({"total": 20}, "17")])
+        self.assertEqual([(one["payload"], one["metadata"]["key"]) for one in self.received(kafka.input("shop-paid"), "envelope_json")], [({"total": 20}, "17")])
         self.assertEqual(postgres.sql("SELECT * FROM outbox"), [])
 
     def test_mirror_table(self):
@@ -212,7 +212,7 @@ class Gallery(web.Case):
         self.send(["1", "2"], self.up(servers.Kafka).output("clicks"))
         running = self.example("--drain", BUCKET="bucket")
         self.assertEqual(running.end(), 0, running.text)
-        self.assert_all(self.received(minio.input("clicks", format="json", compression="zstd")), ["1", "2"])
+        self.assert_all(self.received(minio.input("clicks", format="envelope_json", compression="zstd")), ["1", "2"])
 
     def test_kafka_to_parquet(self):
         from parquet_oracles import pa, pq

@@ -89,7 +89,7 @@ class Nats(Heartbeats, broker_faults.Case):
 
     def test_an_idle_pull_ends_within_half_of_the_shutdown_timeout(self):
         source, traffic = self.observed_input()
-        self.resume(source, shutdown_timeout_ms=6000)
+        self.resume(source, shutdown_timeout="6s")
         self.until(lambda: b'"expires":3000000000}' in traffic)
 
     def test_a_blocked_route_reads_ahead_within_its_share_and_larger_messages_pass(self):
@@ -107,7 +107,7 @@ class Mqtt(Heartbeats, broker_faults.Case):
     server_class = servers.Mosquitto
 
     def behind(self, link):
-        return super().behind(link) | {"keep_alive_seconds": 5}
+        return super().behind(link) | {"keep_alive": "5s"}
 
 
 class Rabbit(Heartbeats, broker_faults.Case):
@@ -115,6 +115,10 @@ class Rabbit(Heartbeats, broker_faults.Case):
 
     def behind(self, link):
         return {"url": self.server.url(port=link.port) + "?heartbeat=3"}
+
+    def setUp(self):
+        super().setUp()
+        self.prepare()
 
     def test_an_idle_route_holds_no_large_buffers(self):
         def memory_with(count):
@@ -139,7 +143,7 @@ class Artemis(Heartbeats, broker_faults.Case):
         super().setUpClass()
 
     def behind(self, link):
-        return super().behind(link) | {"idle_timeout_ms": 5000}
+        return super().behind(link) | {"idle_timeout": "5s"}
 
 
 class ZeroMq(Sleeps, broker_faults.Case):

@@ -39,7 +39,7 @@ class Links(bridge.Case):
             name: {"input": {kind: source}, "steps": steps, "output": {kind: target | output}}
             for name, source, target in (("up", first, second), ("down", second, first))
         }
-        done = self.bridge("check", self.write("routes.json", json.dumps({"edition": 2, "routes": routes})))
+        done = self.bridge("check", self.write("routes.json", json.dumps({"routes": routes})))
         self.assertEqual(done.returncode, 0, done.stderr)
         return str(done.stderr)
 

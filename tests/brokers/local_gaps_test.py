@@ -25,7 +25,7 @@ class File(Gaps):
 
     def test_a_file_that_is_replaced_between_runs(self):
         for text, counts in (("a\nb\n", {}), ("c\n", {"source_gaps": 1}), ("c\nd\n", {})):
-            source = file(self.write("in", text), mode="group_subscribe", group_id="g")
+            source = file(self.write("in", text), group="g", position_in_state_dir=False)
             self.assertEqual(self.counts(self.drain(source, file("out"))), counts)
         self.assertEqual(self.lines(), list("abcd"))
 

@@ -1,4 +1,4 @@
-"""`mqbridge copy` from each broker to each: payloads, ids and canonical keys arrive as they were."""
+"""`mqbridge transfer` from each broker to each: payloads, ids and canonical keys arrive as they were."""
 import contextlib
 import datetime
 import json
@@ -63,7 +63,7 @@ class Pairs(routes.Case):
             writer.linger = 0
             writer.connect(url := f"ipc://{self.folder}/socket")
             writer.send_multipart([b"topic", b"", b"\0\xff", b"body"])
-            self.assertEqual(self.headers_in_kafka({"zeromq": {"url": url, "bind": True, "format": "multipart"}}),
+            self.assertEqual(self.headers_in_kafka({"zeromq": {"listen": url, "format": "multipart"}}),
                              [("zeromq.parts", b"4"), ("zeromq.part.0", b"topic"), ("zeromq.part.1", b""), ("zeromq.part.2.base64", b"AP8=")])
 
     def test_all_sixteen(self):
@@ -73,10 +73,10 @@ class Pairs(routes.Case):
         for source, before in firsts:
             for behind, target in seconds:
                 with self.subTest(f"{uri(source)} {uri(target)}"):
-                    self.drain(routes.file("in", format="normal"), before)
-                    done = self.bridge("copy", uri(source), uri(target), "--drain")
+                    self.drain(routes.file("in", format="envelope"), before)
+                    done = self.bridge("transfer", uri(source), uri(target), "--drain")
                     self.assertEqual(done.returncode, 0, done.stderr)
-                    got = self.received(behind, "normal")
+                    got = self.received(behind, "envelope")
                     for row in got:
                         row["metadata"] = {key: value for key, value in row["metadata"].items() if key not in ("amqp_message_id", "persistent")}
                     self.assertEqual(got, ROWS)

@@ -158,7 +158,7 @@ class Nats(Case):
         return f"{self.server.url()}/{stream}.all?stream={stream}"
 
     def test_the_route_still_gets_every_message(self):
-        source = self.server.input("ev", durable="billing")
+        source = self.server.input("ev", group="billing")
         self.received(source)
         self.send(numbers(30), self.server.output("ev"))
         self.assertEqual(self.peek(self.uri("ev") + "&group=billing"), numbers(10))
@@ -166,7 +166,6 @@ class Nats(Case):
         consumers = self.api("CONSUMER.LIST.ev")["consumers"]
         self.assertEqual([(one["name"], one["delivered"]["consumer_seq"]) for one in consumers], [("billing", 0)])
         self.assertEqual(self.received(source), numbers(30))
-        self.assertIn("mqbridge peek", self.bridge("copy", self.uri("ev"), "-", "--drain").stderr)
 
     def test_no_stream_is_created_or_emptied(self):
         self.assert_no_peek('the stream "typo" does not exist, and browsing creates none; correct stream', self.uri("typo"), code=1)

@@ -1,4 +1,4 @@
-"""The schema_registry middleware against Apicurio Registry, with fastavro and Python's protobuf as the other side."""
+"""The schema_registry step against Apicurio Registry, with fastavro and Python's protobuf as the other side."""
 
 import base64
 import datetime as dt
@@ -168,22 +168,22 @@ class RegistryCase(routes.Case):
         self.addCleanup(gateway.shutdown)
         return gateway
 
-    def middleware(self, **options):
-        return {"middlewares": [{"schema_registry": {"url": self.server.url()} | options}]}
+    def registry_step(self, **options):
+        return {"steps": [{"schema_registry": {"url": self.server.url()} | options}]}
 
     def records_file(self, payloads):
         lines = (json.dumps({"message_id": str(uuid.uuid4()), "payload": list(one), "metadata": {}}) + "\n" for one in payloads)
-        return file(self.write("records", "".join(lines)), format="normal")
+        return file(self.write("records", "".join(lines)), format="envelope")
 
     def decode(self, payloads, **options):
         self.write("out", "")
-        self.last = self.drain(self.records_file(payloads) | self.middleware(**options), file("out"))
+        self.last = self.drain(self.records_file(payloads) | self.registry_step(**options), file("out"))
         return self.lines()
 
     def encode(self, lines, **options):
         self.write("encoded", "")
         self.write("json", "".join(line + "\n" for line in lines))
-        self.last = self.drain(file("json"), file("encoded", format="normal") | self.middleware(**options))
+        self.last = self.drain(file("json"), file("encoded", format="envelope") | self.registry_step(**options))
         return self.encoded()
 
     def encoded(self):
@@ -210,7 +210,7 @@ class SchemaRegistry(RegistryCase):
     def test_values_are_encoded_and_a_tombstone_passes_with_its_key(self):
         schema_id, value = self.server.register(self.name + "-value", SIMPLE), {"n": 1, "text": "a"}
         step = {"transform": {"tombstone": "deleted == true", "metadata": {"key": "n"}}}
-        target = file("encoded", format="normal") | self.middleware(topic=self.name)
+        target = file("encoded", format="envelope") | self.registry_step(topic=self.name)
         self.send([json.dumps(value), '{"n":1,"deleted":true}'], target, steps=[step])
         self.assertEqual(self.encoded(), [framed(schema_id, avro(SIMPLE, value)), b""])
         metadata = json.loads(self.lines("encoded")[1])["metadata"]
@@ -239,10 +239,10 @@ class SchemaRegistry(RegistryCase):
         lines = ['{"n":9223372036854775807}', '{"n":0.123456789012}', '{"n":"NaN"}']
         self.assertEqual(self.decode(self.encode(lines, subject=self.name)), lines)
 
-    def convert(self, records, *middlewares):
+    def convert(self, records, *steps):
         self.write("encoded", "")
-        source = self.records_file(records) | {"middlewares": [*middlewares, *self.middleware()["middlewares"]]}
-        self.drain(source, file("encoded", format="normal") | self.middleware(subject=self.name))
+        source = self.records_file(records) | {"steps": [*self.registry_step()["steps"], *steps]}
+        self.drain(source, file("encoded", format="envelope") | self.registry_step(subject=self.name))
         return self.encoded()
 
     def test_avro_unions_keep_their_branch(self):
@@ -255,8 +255,8 @@ class SchemaRegistry(RegistryCase):
         self.assertNotIn("schema_", (self.folder / "encoded").read_text())
         self.assertEqual(self.convert(records, {"filter": 'contains(meta["schema_registry.types"], "Cancelled")'}), records[1:])
         self.write("encoded", "")
-        self.drain(self.records_file(records) | self.middleware(), file("between", format="normal"))
-        self.drain(file("between", format="normal"), file("encoded", format="normal") | self.middleware(subject=self.name))
+        self.drain(self.records_file(records) | self.registry_step(), file("between", format="envelope"))
+        self.drain(file("between", format="envelope"), file("encoded", format="envelope") | self.registry_step(subject=self.name))
         self.assertEqual(self.encoded(), records)
         lines = self.decode(records)
         self.assertEqual(lines, ['{"e":{"id":"1"},"v":"/wA="}', '{"e":{"id":"1"},"v":2}'])
@@ -268,11 +268,11 @@ class SchemaRegistry(RegistryCase):
         text = 'syntax = "proto3"; message Item { uint64 item_id = 1; int32 stock = 2; }'
         body = wrappers_pb2.UInt64Value(value=2**64 - 1).SerializeToString()
         records = [framed(self.server.register(self.name, text, "PROTOBUF"), b"\0" + body)]
-        lines = self.decode(records, int64_numbers=True, default_values=False, proto_names=False)
+        lines = self.decode(records, default_values=False, proto_names=False)
         self.assertEqual(lines, ['{"itemId":18446744073709551615}'])
         self.assertEqual(self.encode(lines, subject=self.name), records)
         steps = [{"transform": {"expression": "parseJson(meta['mqb.types'])"}}]
-        self.drain(self.records_file(records) | self.middleware(source_types=True), file("types"), steps=steps)
+        self.drain(self.records_file(records) | self.registry_step(source_types=True), file("types"), steps=steps)
         self.assertEqual(self.lines("types"), ['{"item_id":"uint64","stock":"int32"}'])
 
     def test_protobuf_records_keep_their_type_and_absent_fields(self):
@@ -289,8 +289,8 @@ class SchemaRegistry(RegistryCase):
         gateway = self.gateway("Bearer new-token")
         token = f"${{file:{self.write('token', 'old-token')}}}"
         source = self.records_file([framed(self.server.register(self.name, SIMPLE), b"\2\0")])
-        definition = route(source | self.middleware(url=gateway.url, bearer_token=token), file("out"))
-        running = self.start("run", self.write("routes.json", json.dumps({"r": definition})), "--drain")
+        definition = route(source | self.registry_step(url=gateway.url, token=token), file("out"))
+        running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": definition}})), "--drain")
         self.assertTrue(running.wait_for("status 401"))
         self.write("token", "new-token")
         self.assertEqual((running.end(), self.lines()), (0, ['{"n":1,"text":""}']))
@@ -312,7 +312,7 @@ class SchemaRegistry(RegistryCase):
             pool.Add(one)
         self.server.register(self.name + "-money", MONEY, "PROTOBUF")
         schema_id = self.server.register(self.name, PROTO, "PROTOBUF", [("money.proto", self.name + "-money")])
-        line = {"line_id": str(-(2**63)), "price": {"cents": -5}, "tags": ["é", ""], "raw": "AP8=", "at": "2026-01-02T03:04:05.000006Z"}
+        line = {"line_id": -(2**63), "price": {"cents": -5}, "tags": ["é", ""], "raw": "AP8=", "at": "2026-01-02T03:04:05.000006Z"}
         for name, indexes, fields in (
             ("First", b"\0", {"a": ""}),
             ("Order", b"\2\2", {"counts": {"x": 1}, "lines": [line]}),
@@ -398,7 +398,7 @@ class SchemaRegistry(RegistryCase):
         self.assert_errors('subject "unknown-value": the registry does not have it')
 
     def test_an_output_waits_for_its_subject_and_follows_the_latest_version(self):
-        target = file("out") | self.middleware(subject=self.name, refresh_seconds=1)
+        target = file("out") | self.registry_step(subject=self.name, refresh="1s")
         running = self.host(r=route(self.append(["{}"]), target))
         self.assertTrue(running.wait_for("the registry does not have it"))
         for field in ("first", "second"):
@@ -411,7 +411,7 @@ class SchemaRegistry(RegistryCase):
         gateway = self.gateway()
         first = framed(self.server.register(self.name, record("R", id="int")), b"\2\n")
         self.write("out", "")
-        running = self.host(r=route(self.append(['{"id":1}']), file("out") | self.middleware(url=gateway.url, subject=self.name)))
+        running = self.host(r=route(self.append(['{"id":1}']), file("out") | self.registry_step(url=gateway.url, subject=self.name)))
         self.until(lambda: (self.folder / "out").read_bytes() == first)
         second = framed(self.server.register(self.name, record("R", id="int", note=["null", "string"])), b"\4\2\2x\n")
         gateway.is_down = True
@@ -428,7 +428,7 @@ class SchemaRegistry(RegistryCase):
 
     def test_an_unusable_schema_stops_the_route_without_a_dead_letter(self):
         schema_id = self.server.register(self.name, 'syntax = "proto3"; enum OnlyAnEnum { A = 0; }', "PROTOBUF")
-        running = self.drain(self.records_file([framed(schema_id, b"\0")]) | self.middleware(), file("out"), code=1)
+        running = self.drain(self.records_file([framed(schema_id, b"\0")]) | self.registry_step(), file("out"), code=1)
         self.assertIn(f"schema id {schema_id} cannot be used: it declares no message", running.text)
         self.assertEqual(self.dead_letters(running), [])
 
@@ -436,8 +436,8 @@ class SchemaRegistry(RegistryCase):
         gateway = self.gateway()
         payloads = [framed(self.server.register(self.name, SIMPLE), b"\2\0")] * 3
         gateway.is_down = True
-        source = self.records_file(payloads) | self.middleware(url=gateway.url)
-        running = self.host("--drain", r=route(source, file("out") | self.middleware(url=gateway.url, subject=self.name)))
+        source = self.records_file(payloads) | self.registry_step(url=gateway.url)
+        running = self.host("--drain", r=route(source, file("out") | self.registry_step(url=gateway.url, subject=self.name)))
         self.assertTrue(running.wait_for("status 503"))
         gateway.is_down = False
         self.assertEqual(running.end(), 0, running.text)
@@ -446,11 +446,11 @@ class SchemaRegistry(RegistryCase):
     def test_wrong_credentials_or_a_wrong_url_lose_nothing(self):
         source = self.records_file([framed(self.server.register(self.name, SIMPLE), b"\2\0")])
         for url, text in (
-            (self.gateway("Bearer right").url, "check username, password or bearer_token"),
+            (self.gateway("Bearer right").url, "check username, password or token"),
             (f"http://127.0.0.1:{self.server.port}/wrong", "check url"),
             (f"http://127.0.0.1:{servers.free_port()}", "schema id"),
         ):
-            running = self.host(r=route(source | self.middleware(url=url, bearer_token="s3cr3t-token"), file("out")))
+            running = self.host(r=route(source | self.registry_step(url=url, token="s3cr3t-token"), file("out")))
             self.assertTrue(running.wait_for(text))
             running.process.terminate()
             running.end()
@@ -460,7 +460,7 @@ class SchemaRegistry(RegistryCase):
     def test_authentication_and_the_bounded_cache(self):
         a, b = (framed(self.server.register(self.name + name, record(name, n="int")), b"\2") for name in "AB")
         for authorization, options, requests in (
-            ("Bearer t0ken", {"bearer_token": "t0ken"}, 2),
+            ("Bearer t0ken", {"token": "t0ken"}, 2),
             ("Basic YWRhOnB3", {"username": "ada", "password": "pw", "cache_size": 1}, 3),
         ):
             gateway = self.gateway(authorization)
@@ -476,7 +476,7 @@ class SchemaRegistry(RegistryCase):
     def derived(self, source):
         """For each record that the output derives a schema for: the id, the types without null, and the value."""
         self.write("encoded", "")
-        self.last = self.drain(source, file("encoded", format="normal") | self.middleware(topic=self.name, auto_register=True))
+        self.last = self.drain(source, file("encoded", format="envelope") | self.registry_step(topic=self.name, auto_register=True))
         for data in self.encoded():
             schema_id = int.from_bytes(data[1:5])
             with DIRECT.open(f"{self.server.url()}/schemas/ids/{schema_id}") as response:
@@ -491,7 +491,7 @@ class SchemaRegistry(RegistryCase):
         first = framed(self.server.register(self.name + "-avro", schema), avro(schema, row | {"day": 0}))
         json_schema = {"type": "object", "properties": {"ratio": {"type": ["number", "null"]}}}
         second = framed(self.server.register(self.name + "-json", json_schema, "JSON"), b'{"ratio":1}')
-        results = list(self.derived(self.records_file([first, second, first]) | self.middleware(source_types=True)))
+        results = list(self.derived(self.records_file([first, second, first]) | self.registry_step(source_types=True)))
         self.assertEqual([result[1:] for result in results[:2]], [(types, row), ({"ratio": "double"}, {"ratio": 1})])
         self.assertEqual(results[0], results[2])
         self.assertNotIn("mqb.types", "".join(self.lines("encoded")))
@@ -510,7 +510,7 @@ class SchemaRegistry(RegistryCase):
         # The last message is inferred as long, and must adopt the double that was registered after the subject was cached.
         messages = [(2, ""), (0.5, '{"n":"double"}'), (True, '{"n":"boolean"}'), (3, '{"note":"string"}')]
         lines = (json.dumps({"message_id": 1, "payload": json.dumps({"n": n}), "metadata": {"mqb.types": types}}) for n, types in messages)
-        results = self.derived(file(self.write("in", "\n".join(lines) + "\n"), format="normal"))
+        results = self.derived(file(self.write("in", "\n".join(lines) + "\n"), format="envelope"))
         self.assertEqual([row["n"] for _, _, row in results], [2, 0.5, 3])
         self.assert_errors("the registry refuses it")
 
@@ -525,7 +525,7 @@ class SchemaRegistry(RegistryCase):
             ({"subject": "s", "parts": "both"}, "describe one part"),
             ({"topic": "t", "connect_schema": True, "version": 1}, "derives the schema"),
         ):
-            done = self.check(file("in"), file("out") | self.middleware(**options))
+            done = self.check(file("in"), file("out") | self.registry_step(**options))
             self.assertEqual((done.returncode, text in done.stderr), (2, True), done.stderr)
 
 

@@ -28,14 +28,14 @@ class Faults:
         return self.sql("SELECT * FROM {t} ORDER BY 1")
 
     def table(self, **options):
-        return self.server.table(self.name, columns="auto", **options)
+        return self.server.table(self.name, **options)
 
     def delivered(self, field="id"):
         return [json.loads(line)[field] for line in self.lines()]
 
     def resume(self, source, code=0):
         """Drains into the file out, always with the same state directory."""
-        routes = self.write("kept.json", json.dumps({"r": route(source, file("out"))}))
+        routes = self.write("kept.json", json.dumps({"routes": {"r": route(source, file("out"))}}))
         running = self.start("run", routes, "--drain", "--state-dir", "kept")
         self.assertEqual(running.end(), code, running.text)
         return running
@@ -75,7 +75,7 @@ class Tables(Faults):
         self.assertIn("give it a numeric type", self.errors(running)[0])
 
     def test_an_ordered_queue_delivers_leased_rows_first(self):
-        source = self.server.input(self.name, lease_seconds=2)
+        source = self.server.input(self.name, lease="2s")
         self.send(numbers(5), self.server.output(self.name))
         running = self.host(r=route(source, self.scripted(*[{"answer": "again"}] * 1000)))
         self.until(self.sends)
@@ -103,14 +103,14 @@ class Tables(Faults):
         self.assertIn("another input reads", running.text)
 
     def test_check_connect_names_the_tables_that_it_creates(self):
-        cursor = self.server.table(self.name, cursor_column="id", cursor_id="c")
+        cursor = self.server.table(self.name, cursor_column="id")
         for ends, table in ((({"static": "x"}, self.server.output(self.name)), self.name), ((cursor, None), "mqb_cursors_" + self.name)):
             self.assertIn(f"the table '{table}'", self.check(*ends, "--connect").stdout)
             self.assertNotIn("the table '", self.check(*ends, "--connect").stdout)
 
     def test_a_recreated_table_is_one_gap_and_a_new_column_is_none(self):
         create = "CREATE TABLE {t} (id INT PRIMARY KEY, v TEXT)"
-        source = self.server.table(self.name, cursor_column="id", cursor_id="c", single_writer=True)
+        source = self.server.table(self.name, cursor_column="id", single_writer=True)
         self.sql(create, "INSERT INTO {t} VALUES (1, 'a'), (2, 'b'), (3, 'c')")
         self.resume(source)
         self.sql("ALTER TABLE {t} ADD w INT")
@@ -121,7 +121,7 @@ class Tables(Faults):
         self.assertEqual((self.gaps(self.resume(source)), self.delivered("v")), (0, list("abcnd")))
 
     def read_three_rows(self):
-        source = self.server.table(self.name, cursor_column="id", cursor_id="c", single_writer=True)
+        source = self.server.table(self.name, cursor_column="id", single_writer=True)
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, v TEXT)", "INSERT INTO {t} VALUES (1, 'a'), (2, 'b'), (3, 'c')")
         self.resume(source)
         return source
@@ -163,13 +163,13 @@ class Tables(Faults):
 class Servers(Tables):
     def assert_slow_rows_are_written_once(self, **options):
         self.sql("CREATE TABLE {t} (id INT)", *self.slow_trigger)
-        running = self.send((json.dumps({"id": n}) for n in range(128)), self.table(**options), reconnect_interval_ms=50, max_deliveries=1)
+        running = self.send((json.dumps({"id": n}) for n in range(128)), self.table(**options), reconnect_interval="50ms", max_deliveries=1)
         self.assertEqual((self.rows(), self.errors(running)), ([(n,) for n in range(128)], []))
 
     def test_a_cursor_that_does_not_fit_its_column_is_refused(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, at TIMESTAMP)")
         for column, valid, invalid in (("id", "7", "text:abc"), ("at", "text:2026-01-31", "1500")):
-            source = self.server.table(self.name, cursor_column=column, cursor_id=column, checkpoint_store=column + ".json")
+            source = self.server.table(self.name, cursor_column=column, group=column, checkpoint_store=column + ".json")
             self.resume(source)
             for position, code in ((invalid, 2), (valid, 0)):
                 done = self.bridge("checkpoint", "set", "r", "kept.json", "--to", position, "--state-dir", "kept")
@@ -178,14 +178,14 @@ class Servers(Tables):
         self.assertRegex(self.resume(source, code=1).text, "does not fit.*mqbridge checkpoint reset r")
 
     def test_a_slow_batch_is_retried_in_parts(self):
-        self.assert_slow_rows_are_written_once(query_timeout_ms=1000)
+        self.assert_slow_rows_are_written_once(request_timeout="1s")
 
     def test_a_session_that_times_out_on_a_lock_is_ended(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)")
         with contextlib.closing(self.server.session()) as link:
             link.cursor().execute("BEGIN")
             link.cursor().execute(f"INSERT INTO {self.name} VALUES (1)")
-            running = self.host("--drain", r=route(self.append(['{"id":1}']), self.table(query_timeout_ms=1000), reconnect_interval_ms=50))
+            running = self.host("--drain", r=route(self.append(['{"id":1}']), self.table(request_timeout="1s"), reconnect_interval="50ms"))
             seen = []
             self.until(lambda: seen.extend(self.sql(self.inserting)) or len(set(seen)) > 1)
             self.until(lambda: seen.extend(self.sql(self.inserting)) or seen[0] not in self.sql(self.inserting) or len(set(seen)) > 4)
@@ -223,7 +223,7 @@ class PostgreSql(Servers, Case):
 
     def test_an_exhausted_sequence_blames_no_message(self):
         self.sql("CREATE TABLE {t} (id INT GENERATED ALWAYS AS IDENTITY (MAXVALUE 2), v INT)")
-        running = self.host("--drain", r=route(self.append(['{"v":1}'] * 3), self.table(), reconnect_interval_ms=50, max_deliveries=1))
+        running = self.host("--drain", r=route(self.append(['{"v":1}'] * 3), self.table(), reconnect_interval="50ms", max_deliveries=1))
         self.assertTrue(running.wait_for("reached maximum value"))
         self.sql("ALTER TABLE {t} ALTER id SET MAXVALUE 1000")
         self.assertEqual((running.end(), len(self.rows()), self.errors(running)), (0, 3, []))
@@ -231,17 +231,17 @@ class PostgreSql(Servers, Case):
     def test_a_schema_from_a_message_is_reported_or_refused(self):
         self.sql("CREATE SCHEMA hr", "CREATE TABLE hr.pay (t TEXT)", "CREATE TABLE {t} (t TEXT)")
         lines = [json.dumps({"t": name}) for name in ("hr.pay", "public." + self.name, self.name, "information_schema.sql_parts")]
-        running = self.send(lines, self.server.table("${payload:t}", columns="auto"))
+        running = self.send(lines, self.server.table("${payload:t}", schemas=None))
         self.assertIn('"hr.pay", which names a schema', running.text)
         self.assertEqual(["system schema" in error for error in self.errors(running)], [True])
-        running = self.send(lines, self.server.table("${payload:t}", columns="auto", schemas=["public"]))
+        running = self.send(lines, self.server.table("${payload:t}", schemas=["public"]))
         self.assertEqual((len(self.errors(running)), len(self.rows()), self.sql("SELECT count(*) FROM hr.pay")), (2, 4, [(1,)]))
 
     def test_after_a_failover_a_cursor_misses_nothing_or_reports_a_gap(self):
         self.server = primary = self.enterContext(databases.Postgres())
         insert = "INSERT INTO {t} (v) SELECT generate_series(%d, %d)"
         self.sql("CREATE TABLE {t} (id SERIAL PRIMARY KEY, v INT)", insert % (0, 99))
-        cursor = {"cursor_column": "id", "cursor_id": "c"}
+        cursor = {"cursor_column": "id", "group": "c"}
         self.drain(primary.table(self.name, **cursor), file("out"))
         standby = databases.standby_of(primary)
         (standby.folder / "private/data/postgresql.auto.conf").write_text("")  # it receives no further rows
@@ -265,8 +265,8 @@ class PostgreSql(Servers, Case):
     def test_a_store_waits_for_its_replaced_password(self):
         self.sql("CREATE USER bob SUPERUSER PASSWORD 'old-secret'")
         secret = self.write("password", "old-secret")
-        store = {"store": self.server.url(user="bob:SECRET"), "key": "${message:payload}", "ttl_seconds": 600}
-        routes = json.dumps({"r": route(self.append(["a"]) | {"middlewares": [{"deduplication": store}]}, file("out"))})
+        store = {"store": self.server.url(user="bob:SECRET"), "key": "${message:payload}", "ttl": "10m"}
+        routes = json.dumps({"routes": {"r": route(self.append(["a"]) | {"steps": [{"deduplication": store}]}, file("out"))}})
         running = self.start("run", self.write("routes.json", routes.replace("$", "$$").replace("SECRET", f"${{file:{secret}}}")))
         self.until(self.lines)
         self.sql(
@@ -292,7 +292,7 @@ class MariaDb(Servers, Case):
             "CREATE TABLE {t} (id INT)", f"CREATE TRIGGER {{t}} BEFORE INSERT ON {{t}} FOR EACH ROW IF NEW.id {op} 2 THEN {signal}; END IF"
         )
         return self.host(
-            "--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval_ms=50, max_deliveries=1)
+            "--drain", r=route(self.append(['{"id":1}', '{"id":2}', '{"id":3}']), self.table(), reconnect_interval="50ms", max_deliveries=1)
         )
 
     def test_an_emoji_in_a_three_byte_column_fails_alone(self):
@@ -344,13 +344,13 @@ class Sqlite(Tables, Case):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1)")
         delete = {"metadata": {"mongodb.operation": "delete"}, "payload": '{"id":1}'}
         self.assertIn("its row stays", self.send_envelopes([delete], self.table(key="id")).text)
-        remedy = {"middlewares": [{"metadata": {"set": {"postgres.operation": "${metadata:mongodb.operation}"}}}]}
+        remedy = {"steps": [{"metadata": {"set": {"postgres.operation": "${metadata:mongodb.operation}"}}}]}
         self.send_envelopes([delete], self.table(key="id") | remedy)
         self.assertEqual(self.rows(), [])
 
     def test_a_replaced_file_is_reopened(self):
         self.sql("CREATE TABLE {t} (id INTEGER PRIMARY KEY)")
-        running = self.host(r=route(self.server.table(self.name, cursor_column="id"), file("out"), reconnect_interval_ms=50))
+        running = self.host(r=route(self.server.table(self.name, cursor_column="id"), file("out"), reconnect_interval="50ms"))
         self.sql("INSERT INTO {t} VALUES (1)", f"VACUUM INTO '{self.server.folder}/copy.db'")
         self.until(self.lines)
         (self.server.folder / "copy.db").rename(self.server.folder / "data.db")
@@ -364,11 +364,12 @@ class ThroughKafka(Case):
     def test_check_warns_of_changes_that_span_partitions(self):
         topic = {"url": "127.0.0.1:1", "topic": "t"}
         capture = {"url": "postgres://127.0.0.1:1/d", "publication": "p"}
-        for source, target in (({}, {}), ({"split_key_change": True}, {}), ({}, {"partition_key": "postgres.table"})):
+        whole = {"split_key_change": False}
+        for source, target in ((whole, {}), ({}, {}), (whole, {"key_metadata": "postgres.table"})):
             done = self.check({"postgres_cdc": capture | source}, {"kafka": topic | target})
-            self.assertEqual((done.returncode, "set split_key_change" in done.stderr), (0, not (source or target)), done.stderr)
-        mirror = {"sqlx": {"url": capture["url"], "table": "t", "columns": "auto", "key": "id", "on_truncate": "delete"}}
-        self.assertIn("in one partition", self.check({"kafka": topic | {"group_id": "g"}}, mirror).stderr)
+            self.assertEqual((done.returncode, "set split_key_change" in done.stderr), (0, bool(source) and not target), done.stderr)
+        mirror = {"sqlx": {"url": capture["url"], "table": "t", "key": "id", "on_truncate": "delete"}}
+        self.assertIn("in one partition", self.check({"kafka": topic}, mirror).stderr)
         self.assertNotIn("in one partition", self.check({"postgres_cdc": capture}, mirror).stderr)
 
 
@@ -376,7 +377,7 @@ class Sled(Faults, Case):
     kind = databases.Sled
 
     def test_an_output_does_not_confirm_into_a_removed_file(self):
-        running = self.host(r=route(self.append(["a"]), self.server.output(self.name), reconnect_interval_ms=50))
+        running = self.host(r=route(self.append(["a"]), self.server.output(self.name), reconnect_interval="50ms"))
         self.until(lambda: self.status(running).get("delivered") == 1)
         shutil.rmtree(self.server.folder / "queues")
         self.append(["b"])
@@ -385,7 +386,7 @@ class Sled(Faults, Case):
 
     def test_an_input_reads_a_recreated_file_from_its_start(self):
         self.send(["a", "b"], self.server.output(self.name))
-        running = self.host(r=route(self.server.input(self.name), file("out"), reconnect_interval_ms=50))
+        running = self.host(r=route(self.server.input(self.name), file("out"), reconnect_interval="50ms"))
         self.until(lambda: self.status(running).get("delivered") == 2)
         self.command("pause", running)
         self.until_state(running, "paused")

@@ -22,7 +22,6 @@ class Tables:
     serial = "BIGSERIAL PRIMARY KEY"
     timestamp = "TIMESTAMP(6)"
     typed_columns = None
-    timeout_option = "query_timeout_ms"
     forbidden_values = ("a.b", 'a"b', "a b", "a;DROP TABLE x")
 
     @classmethod
@@ -39,13 +38,13 @@ class Tables:
         return self.send(map(json.dumps, rows), self.server.table(self.name, **options))
 
     def cursor(self, column="id", **more):
-        return self.server.table(self.name, **{"cursor_column": column, "cursor_id": "c", "cursor_delay_ms": 0} | more)
+        return self.server.table(self.name, **{"cursor_column": column, "cursor_delay": "0s"} | more)
 
     def read(self, column="id", **more):
         return [exact(line) for line in self.received(self.cursor(column, **more))]
 
     def ways_to_insert(self):
-        return [{"columns": "auto"}, {"insert_query": "INSERT INTO {table} (id, v) VALUES (${payload:id}, ${payload:v})"}]
+        return [{}, {"insert_query": "INSERT INTO {table} (id, v) VALUES (${payload:id}, ${payload:v})"}]
 
     def test_one_bad_row_fails_alone(self):
         self.create("id INTEGER PRIMARY KEY, v INTEGER, CONSTRAINT small CHECK (v < 1000)")
@@ -69,14 +68,14 @@ class Tables:
         if self.kind is databases.Sqlite:  # it has no decimal type, so the column is text
             wanted[1]["amount"] = str(wanted[1]["amount"])
         for options in self.ways_to_insert():
-            if "columns" not in options:
+            if "insert_query" in options:
                 continue
             with self.subTest(options):
                 self.server.sql(f"DELETE FROM {self.name}", f"DELETE FROM {self.name}_copy")
                 self.assertEqual(self.errors(self.send([line, json.dumps(empty)], self.server.table(self.name, **options))), [])
-                self.assertEqual(self.read(cursor_id=None, timestamps="rfc3339"), wanted)
+                self.assertEqual(self.read(resume=False), wanted)
                 self.assertEqual(bytes(self.rows("id, bytes")[1][1]), b"\0\xff\\\n\\x")
-                self.drain(self.cursor(cursor_id=None), self.server.table(self.name + "_copy", **options))
+                self.drain(self.cursor(resume=False), self.server.table(self.name + "_copy", **options))
                 self.assertEqual(
                     self.server.sql(f"SELECT count(*) FROM {self.name} a JOIN {self.name}_copy b USING (id, amount, at, bytes, words)"),
                     [(1,)],
@@ -85,7 +84,7 @@ class Tables:
     def test_csv_cells_are_converted_and_empty_ones_are_null(self):
         self.create("id INTEGER PRIMARY KEY, n INTEGER, day DATE, flag BOOLEAN, t TEXT")
         self.write("in.csv", "ID,n,day,flag,t\n1,,,,\n2,5,2026-01-31,true,x\n")
-        self.drain(file("in.csv", format="csv"), self.server.table(self.name, columns="auto"))
+        self.drain(file("in.csv", format="csv"), self.server.table(self.name))
         self.assertEqual([list(row.values()) for row in self.read()], [[1, None, None, None, ""], [2, 5, "2026-01-31", True, "x"]])
 
     def test_long_values_are_read_whole_in_any_column(self):
@@ -94,41 +93,42 @@ class Tables:
             {"id": n, "a": "a" * size, "b": None if n == 1 else "b" * 2 * size, "c": "c"}
             for n, size in enumerate((511, 512, 513, 30000, 1))
         ]
-        self.write_rows(rows, columns="auto")
+        self.write_rows(rows)
         self.assertTrue(self.read() == rows)
 
     def test_names_and_values_are_never_spliced_into_sql(self):
         self.create("id INTEGER PRIMARY KEY, name TEXT, rest TEXT")
         attack = "x'); DROP TABLE t; -- \\"
-        self.write_rows([{"id": 1, "NAME": attack, attack: 2}], columns="auto", extra_column="rest")
+        self.write_rows([{"id": 1, "NAME": attack, attack: 2}], extra_column="rest")
         query = "INSERT INTO {table} (id, name, rest) VALUES (${payload:a.1.id}, ${payload:name}, ${metadata:none}) /* '${x' */"
         self.write_rows([{"a": [0, {"id": 2}], "name": attack}], insert_query=query)
         self.assertEqual(self.rows(), [(1, attack, json.dumps({attack: 2}, separators=",:")), (2, attack, None)])
 
     def test_a_field_without_a_column_is_counted_or_rejected_and_a_new_column_is_used(self):
         self.create("id INTEGER PRIMARY KEY, v INTEGER DEFAULT 7")
-        running = self.host(r=route(self.append(['{"id":1,"w":1}', "[1]", "no", '{"x":1}']), self.server.table(self.name, columns="auto")))
+        lenient = self.server.table(self.name, on_unknown_field="warn")
+        running = self.host(r=route(self.append(['{"id":1,"w":1}', "[1]", "no", '{"x":1}']), lenient))
         self.until(lambda: self.status(running).get("dead_lettered") == 3 and self.rows())
         self.server.sql(f"ALTER TABLE {self.name} ADD COLUMN u INTEGER")
         self.append(['{"id":2,"u":5,"v":null}'])
         self.until(lambda: self.rows() == [(1, 7, None), (2, None, 5)])
         self.stop(running)
         self.assertEqual((self.counts(running), '"w" is dropped' in running.text), ({"rows_with_lost_cells": 2}, True))
-        strict = self.write_rows([{"id": 3, "w": 1}], columns="auto", on_unknown_field="reject")
+        strict = self.write_rows([{"id": 3, "w": 1}])
         self.assertRegex(self.errors(strict)[0], 'no column for the field "w"')
 
     def test_an_upsert_keeps_the_last_value_of_each_key(self):
         self.create("a INTEGER, b VARCHAR(9), v INTEGER, PRIMARY KEY (a, b)")
-        running = self.write_rows([{"a": n % 7, "b": "k", "v": n} for n in range(3000)] + [{"a": 1}], columns="auto", key="b, a")
+        running = self.write_rows([{"a": n % 7, "b": "k", "v": n} for n in range(3000)] + [{"a": 1}], key="b, a")
         self.assertEqual(self.rows(), sorted((n % 7, "k", n) for n in range(2993, 3000)))
         self.assertRegex(self.errors(running)[0], 'no value for the key column "b"')
-        self.assert_fails(self.append([]), self.server.table(self.name, columns="auto", key="v"), "no primary key or unique index")
+        self.assert_fails(self.append([]), self.server.table(self.name, key="v"), "no primary key or unique index")
 
     def test_a_lookup_responds_with_the_first_row(self):
         self.create("id INTEGER PRIMARY KEY, name TEXT")
         self.server.sql(f"INSERT INTO {self.name} VALUES (1, 'Ada')")
         asked = self.server.table(self.name, lookup_query="SELECT name FROM {table} WHERE id IN (${payload:id})")
-        self.send(['{"id":1}', '{"id":2}'], file("out") | {"middlewares": [{"lookup": {"into": "who", "from": asked}}]})
+        self.send(['{"id":1}', '{"id":2}'], file("out") | {"steps": [{"lookup": {"into": "who", "from": asked}}]})
         self.assertEqual(self.lines(), ['{"id":1,"who":{"name":"Ada"}}', '{"id":2,"who":null}'])
 
     def test_a_lookup_without_any_value_is_reported(self):
@@ -138,11 +138,11 @@ class Tables:
 
     def test_a_missing_table_fails_the_route(self):
         self.server.sql("CREATE TABLE IF NOT EXISTS other (n INTEGER)")
-        self.assert_fails(self.append(["x"]), self.server.table(self.name),
-                          r"does not exist; create it, or set auto_create_table: true")
+        self.assert_fails(self.append(["x"]), self.server.table(self.name, columns=None),
+                          r"does not exist; create it, or set create: true")
         self.assert_fails(self.cursor(), None, "does not exist")
-        self.assert_fails(self.append(["x"]), self.server.table("other"), "columns: auto")
-        running = self.host(r=route(self.append(['{"n":1}']), self.server.table(self.name + "_${payload:n}", columns="auto")))
+        self.assert_fails(self.append(["x"]), self.server.table("other", columns=None), "columns: auto")
+        running = self.host(r=route(self.append(['{"n":1}']), self.server.table(self.name + "_${payload:n}")))
         self.until(lambda: self.status(running).get("dead_lettered") == 3)
 
     def test_a_cursor_resumes_inside_a_tie_and_counts_null_rows(self):
@@ -172,7 +172,7 @@ class Tables:
     def test_a_cursor_waits_out_the_second_of_a_coarse_timestamp(self):
         self.create("id INTEGER PRIMARY KEY, at TIMESTAMP(0) DEFAULT CURRENT_TIMESTAMP")
         self.until_state(
-            self.host(r=route(self.cursor("at", cursor_delay_ms=None, single_writer=True, polling_interval_ms=5), file("out")))
+            self.host(r=route(self.cursor("at", cursor_delay=None, single_writer=True, poll_interval="5ms"), file("out")))
         )
         for n in range(8, 0, -1):
             self.server.sql(f"INSERT INTO {self.name} (id) VALUES ({n})")
@@ -189,27 +189,27 @@ class Tables:
 
     def test_an_upsert_does_not_overwrite_a_row_with_another_key(self):
         self.create("id INTEGER PRIMARY KEY, mail VARCHAR(9) UNIQUE, v INTEGER")
-        running = self.write_rows([{"id": n, "mail": "a", "v": v} for v, n in enumerate((1, 1, 2))], columns="auto", key="id")
+        running = self.write_rows([{"id": n, "mail": "a", "v": v} for v, n in enumerate((1, 1, 2))], key="id")
         self.assertEqual((self.rows(), len(self.errors(running))), ([(1, "a", 1)], 1))
 
     def test_a_cursor_pages_through_many_equal_values(self):
         self.create("n INTEGER, v INTEGER")
-        self.write_rows([{"n": n, "v": n // 700} for n in range(3000)], columns="auto")
+        self.write_rows([{"n": n, "v": n // 700} for n in range(3000)])
         self.assertEqual(sorted(row["n"] for row in self.read("v")), list(range(3000)))
 
     def test_each_place_for_a_cursor_keeps_it(self):
         self.create(f"id {self.serial}, v INTEGER")
         places = ["marks", f"file://{self.folder}/a/marks.json"] + [self.server.url() + "/far"] * self.server.has_socket
         for count in (2, 3):
-            self.write_rows([{"v": count}] * count, columns="auto")
+            self.write_rows([{"v": count}] * count)
             for place in places:
                 self.assertEqual([row["v"] for row in self.read(checkpoint_store=place)], [count] * count)
         self.assert_fails(self.cursor("v", checkpoint_store="marks"), None, "belongs to another source")
-        self.assertEqual(self.lag_while_stalled(self.cursor(cursor_id=None, single_writer=True))["messages"], 4)
+        self.assertEqual(self.lag_while_stalled(self.cursor(resume=False, single_writer=True))["messages"], 4)
 
     def test_an_outbox_without_leases_delivers_whole_rows_once(self):
         self.create(f"id {self.serial}, v INTEGER")
-        self.write_rows([{"v": n} for n in range(2000)], columns="auto")
+        self.write_rows([{"v": n} for n in range(2000)])
         odd = self.server.table(
             self.name, delete_after_read=True, select_query="SELECT * FROM {table} WHERE v % 2 = 1 ORDER BY id LIMIT $1"
         )
@@ -220,23 +220,24 @@ class Tables:
     def test_two_inputs_share_a_queue_and_a_lease_outlasts_a_slow_output(self):
         source, target = self.prepare()
         self.send(numbers(20), target)
-        slow = file("slow") | {"middlewares": [{"delay": {"delay_ms": 4500}}]}
+        slow = file("slow") | {"steps": [{"delay": {"delay": "4500ms"}}]}
         first = self.host(r=route(source, slow, batch_size=5, send_window=1, max_in_flight_bytes=1))
         self.until(lambda: self.status(first).get("in_flight"))
         self.drain(source, file("out"))
         self.assert_all(self.lines("slow", "out"), numbers(20))
 
     def test_a_created_table_is_logged_once(self):
-        source = self.server.table(self.name + "_in", auto_create_table=True, delete_after_read=True)
-        target = self.server.table(self.name + "_out", auto_create_table=True)
+        source = self.server.table(self.name + "_in", create=True, delete_after_read=True)
+        target = self.server.table(self.name + "_out", columns=None, create=True)
         for count in (1, 0):
             log = self.drain(source, target).text
             self.assertEqual([log.count(f"created the table '{self.name}_{side}'") for side in ("in", "out")], [count, count], log)
 
-    def test_copy_takes_a_uri(self):
-        self.write("in", "a\nb\n")
-        self.copy("file://in?format=raw", f"{self.server.url()}?table={self.name}&auto_create_table=true")
-        self.assertEqual(self.copy(f"{self.server.url()}?table={self.name}&delete_after_read=true", "-?format=raw"), ["a", "b"])
+    def test_transfer_takes_a_uri(self):
+        self.create("id INTEGER PRIMARY KEY")
+        self.write("in.jsonl", '{"id":1}\n{"id":2}\n')
+        self.transfer("in.jsonl", f"{self.server.url()}?table={self.name}")
+        self.assertEqual(self.transfer(f"{self.server.url()}?table={self.name}&delete_after_read=true", "-"), ['{"id":1}', '{"id":2}'])
 
 
 class Servers(Tables, durable.Database):
@@ -247,7 +248,7 @@ class Servers(Tables, durable.Database):
             other = link.cursor()
             for statement in ("BEGIN", *self.survives_deadlocks, f"UPDATE {self.name} SET v = 9 WHERE id >= 2"):
                 other.execute(statement)
-            target = self.server.table(self.name, columns="auto", key="id")
+            target = self.server.table(self.name, key="id")
             running = self.host("--drain", r=route(self.append(['{"id":1,"v":1}', '{"id":2,"v":1}']), target))
             self.until(lambda: self.server.sql(self.lock_waits)[0][0])
             other.execute(f"UPDATE {self.name} SET v = 9 WHERE id = 1")
@@ -258,12 +259,12 @@ class Servers(Tables, durable.Database):
         self.create("id INTEGER PRIMARY KEY, v INTEGER NOT NULL, t VARCHAR(3), b " + self.binary)
         bad = [{"v": "x"}, {"v": 2**40}, {"v": None}, {}, {"v": 1, "t": "long"}, {"v": 1, "b": "?"}, {"v": 1, "id": 0}]
         rows = [{"id": n} | row for n, row in enumerate([{"v": 1}, *bad, {"v": 2}])]
-        running = self.write_rows(rows, columns="auto")
+        running = self.write_rows(rows)
         self.assertEqual((self.rows("v"), len(self.errors(running))), ([(1,), (2,)], len(bad)))
 
     def test_a_widened_column_rejects_nothing(self):
         self.create("id INTEGER PRIMARY KEY, v INTEGER")
-        running = self.host(r=route(self.append(['{"id":1,"v":1}']), self.server.table(self.name, columns="auto")))
+        running = self.host(r=route(self.append(['{"id":1,"v":1}']), self.server.table(self.name)))
         self.until(self.rows)
         self.server.sql(f"ALTER TABLE {self.name} {self.widens}")
         self.append([json.dumps({"id": 2, "v": 2**40})])
@@ -277,7 +278,7 @@ class PostgreSql(Servers, Case):
     lock_waits = "SELECT count(*) FROM pg_locks WHERE NOT granted"
 
     def ways_to_insert(self):
-        return [*super().ways_to_insert(), {"columns": "auto", "bulk_copy": True}]
+        return [*super().ways_to_insert(), {"bulk_copy": True}]
 
     def test_a_deadlock_is_retried(self):
         """PostgreSQL looks for a deadlock only once, so the test has to complete it within the bridge's deadlock_timeout."""
@@ -297,7 +298,7 @@ class PostgreSql(Servers, Case):
         for options in ({}, {"bulk_copy": True}):
             self.server.sql(f"DELETE FROM {self.name}")
             source = self.append(map(json.dumps, rows), f"in{len(options)}")
-            running = self.host(r=route(source, self.server.table(self.name, columns="auto", **options)))
+            running = self.host(r=route(source, self.server.table(self.name, **options)))
             self.until(
                 lambda host=running: host.wait_a_moment()
                 and [self.status(host).get(name) for name in ("delivered", "dead_lettered")] == [2, 3]
@@ -319,7 +320,7 @@ class PostgreSql(Servers, Case):
                 for statement in ("BEGIN", *before):
                     link.cursor().execute(statement)
                 self.server.sql(f"INSERT INTO {self.name} (v) VALUES ('early')")
-                running = self.host("--drain", r=route(self.cursor(column, cursor_id=None), file("out")))
+                running = self.host("--drain", r=route(self.cursor(column, resume=False), file("out")))
                 waiting = "SELECT pid FROM pg_stat_activity WHERE application_name = 'mqbridge' AND query LIKE '%pg_locks%'"
                 self.until(lambda query=waiting: self.lines() or self.server.sql(query))
                 for statement in after:
@@ -348,7 +349,7 @@ class PostgreSql(Servers, Case):
 
     def test_a_password_parameter_is_redacted(self):
         source = self.cursor(url="postgres://h/d?password=S3cr3t1&sslpassword=S3cr3t2")
-        shown = self.bridge("explain", self.write("routes.json", json.dumps({"r": route(source, None)}))).stdout
+        shown = self.bridge("explain", self.write("routes.json", json.dumps({"routes": {"r": route(source, None)}}))).stdout
         self.assertEqual(("password=" in shown, "S3cr3t" in shown), (True, False))
 
     def test_check_names_mistakes(self):
@@ -363,7 +364,7 @@ class PostgreSql(Servers, Case):
                 ("output", {"insert_query": "INSERT INTO t VALUES (${gen:uuid})"}, "${gen:uuid} is not"),
                 ("output", {"url": "sqlite://f", "bulk_copy": True}, "requires PostgreSQL"),
                 ("input", {"publication": "p", "cursor_column": "id"}, "cannot be combined"),
-                ("input", {"cursor_id": "c", "checkpoint_store": "postgres://h/d"}, "checkpoint_store: must be"),
+                ("input", {"group": "c", "checkpoint_store": "postgres://h/d"}, "checkpoint_store: must be"),
             ]
         )
 
@@ -384,7 +385,7 @@ class MariaDb(Servers, Case):
     def test_a_day_that_does_not_exist_is_a_dead_letter(self):
         self.create("id INTEGER PRIMARY KEY, at DATETIME")
         rows = [{"id": day, "at": f"2024-02-{day}T23:30:00-01:00"} for day in (29, 30)]
-        running = self.send(map(json.dumps, rows), self.server.table(self.name, columns="auto"))
+        running = self.send(map(json.dumps, rows), self.server.table(self.name))
         self.assertEqual(self.rows("id, MONTH(at), DAY(at)"), [(29, 3, 1)])
         self.assertIn("2024-02-30", self.errors(running)[0])
 
@@ -425,13 +426,11 @@ class Sled(durable.FastQueue, Case):
 
     def test_only_delete_after_read_removes_messages(self):
         self.send(numbers(3), self.server.output(self.name))
-        self.assertEqual(self.received(self.server.output(self.name)), [])
+        self.assertEqual(self.received(self.server.output(self.name, start="latest")), [])
         for _ in range(2):
-            self.assertEqual(self.received(self.server.output(self.name, read_from_start=True)), numbers(3))
-        self.assertEqual(self.lag_while_stalled(self.server.output(self.name, read_from_start=True))["messages"], 2)
-        self.assertEqual(
-            self.copy(f"sled://{self.server.folder}/queues?tree={self.name}&delete_after_read=true", "-?format=raw"), numbers(3)
-        )
+            self.assertEqual(self.received(self.server.output(self.name)), numbers(3))
+        self.assertEqual(self.lag_while_stalled(self.server.output(self.name))["messages"], 2)
+        self.assertEqual(self.transfer(f"sled://{self.server.folder}/queues?tree={self.name}&delete_after_read=true", "-"), numbers(3))
         self.assertEqual(self.received(self.server.input(self.name)), [])
 
 

@@ -42,7 +42,7 @@ class Objects:
     names_automatically = False
 
     def outputs(self):
-        options = {"ranges": BY_POSITION | {"position_index": False}, "index": BY_POSITION | {"position_index": True}}
+        options = {"ranges": BY_POSITION | {"position_index": False}, "index": BY_POSITION}
         if self.names_automatically:
             options["auto"] = {}
         common = {"format": "jsonl", "fsync": "off"}
@@ -50,11 +50,9 @@ class Objects:
 
 
 class Routes(Case):
-    edition = 1
-
     def configure(self, source, **more):
         routes = {name: {"input": source(name), "output": output} | more for name, output in self.outputs().items()}
-        return self.write("routes.json", json.dumps({"edition": self.edition, "routes": routes}))
+        return self.write("routes.json", json.dumps({"routes": routes}))
 
     def run_routes(self, source, **more):
         done = self.bridge("run", self.configure(source, **more), "--drain")
@@ -92,7 +90,7 @@ class RecordTimes:
 
     def copy_records(self, records, **more):
         self.write("in", "".join(records))
-        return self.run_routes(lambda _: file("in") | {"middlewares": [{"metadata": {"set": AS_KAFKA}}]}, **more)
+        return self.run_routes(lambda _: file("in") | {"steps": [{"metadata": {"set": AS_KAFKA}}]}, **more)
 
     def test_a_redelivery_is_not_written_whatever_its_batches(self):
         self.copy_records(self.records(values("a", 5), LONG_AGO_MS), batch_size=2)
@@ -123,7 +121,7 @@ class RecordTimes:
 
 class ReplacedFiles:
     def source(self, _):
-        return file("in", source_metadata=True)
+        return file("in")
 
     def fill(self, names, name="in"):
         return self.write(name, "".join(json.dumps({"value": value}) + "\n" for value in names))
@@ -153,13 +151,13 @@ class ReplacedFiles:
     def test_a_json_array_that_grows_is_the_same_source(self):
         for names in (values("a", 2), values("a", 4), values("b", 3)):
             self.write("in", json.dumps([{"value": name} for name in names]))
-            self.run_routes(lambda _: file("in", format="json_array", source_metadata=True))
+            self.run_routes(lambda _: file("in", format="json_array"))
         self.assert_written(values("a", 4) + values("b", 3))
 
     def test_a_compressed_file_of_a_pattern_is_replaced(self):
         for names in (values("a", 3), values("a", 3), values("b", 3)):
             subprocess.run(["gzip", "--force", "--no-name", self.fill(names)], check=True)
-            self.run_routes(lambda _: file("*.gz", compression="gzip", source_metadata=True))
+            self.run_routes(lambda _: file("*.gz"))
         self.assert_written(values("a", 3) + values("b", 3))
 
     def test_a_file_that_was_replaced_during_a_run_continues_after_a_restart(self):
@@ -176,7 +174,7 @@ class ReplacedFiles:
         for names in (values("a", 2), values("a", 2), values("b", 2)):
             self.fill(names)
             self.append(["{"])
-            self.run_routes(lambda _: file("in", format="jsonl", source_metadata=True), batch_size=1)
+            self.run_routes(lambda _: file("in", format="jsonl"), batch_size=1)
         self.assert_written(values("a", 2) + values("b", 2))
 
     def test_a_damaged_checksum_repeats_the_file_once(self):
@@ -198,7 +196,7 @@ class ReplacedFiles:
 
     def test_standard_input_is_a_new_source_in_each_run(self):
         for name, output in self.outputs().items():
-            self.write("routes.json", json.dumps({name: {"input": file("-", source_metadata=True), "output": output}}))
+            self.write("routes.json", json.dumps({"routes": {name: {"input": file("-"), "output": output}}}))
             for letter in "ab":
                 lines = self.fill(values(letter, 3)).read_bytes()
                 command = [bridge.BINARY, "run", "routes.json", "--drain"]
@@ -210,7 +208,6 @@ class ReplacedFiles:
 
 
 class RecreatedTopics:
-    edition = 2
     names_automatically = True
 
     def setUp(self):
@@ -225,7 +222,7 @@ class RecreatedTopics:
 
     def source(self, route):
         options = self.options or {"group": f"{self.name}-{route}"}
-        return {"kafka": {"url": self.server.url(), "topic": self.name, "source_metadata": True} | options}
+        return {"kafka": {"url": self.server.url(), "topic": self.name} | options}
 
     def has_topic(self):
         return self.name in self.admin.list_topics(timeout=bridge.PATIENCE).topics
@@ -298,8 +295,8 @@ class LocalToFiles(RecordTimes, ReplacedFiles, Files, Routes):
         self.assert_written(values("a", 3) + values("b", 5))
 
     def test_deleted_files_are_forgotten_and_their_paths_count_as_new(self):
-        route = {"input": file("*.in", source_metadata=True), "output": self.outputs()["jsonl"]}
-        self.write("routes.json", json.dumps({"r": route}))
+        route = {"input": file("*.in"), "output": self.outputs()["jsonl"]}
+        self.write("routes.json", json.dumps({"routes": {"r": route}}))
 
         def pass_through(names):
             paths = [self.fill([name], f"{name[:4]}.in") for name in names]

@@ -124,7 +124,7 @@ class Chaos(routes.Case):
         lines = self.add_messages(MESSAGES // 2)
         if "file" in self.route["output"]:
             self.write("more", "\n".join(lines))
-            self.drain(file("more", format="text"), self.broker_output)
+            self.drain(file("more", format="envelope_text"), self.broker_output)
         self.running = self.host(r=self.route)
         self.until_moved(MESSAGES // 400)
 
@@ -132,7 +132,7 @@ class Chaos(routes.Case):
         """Runs the route through all faults, at a pace that leaves work for each, then to its end. The longest wait for it to go on."""
         faults = [name for name, count in FAULTS.items() for _ in range(count) if self.server.has_socket or name.startswith(("kill", "restart"))]
         self.random.shuffle(faults)
-        self.route = route(source | {"middlewares": [{"limiter": {"messages_per_second": MESSAGES // 50}}]}, target, batch_size=100)
+        self.route = route(source | {"steps": [{"limiter": {"messages_per_second": MESSAGES // 50}}]}, target, batch_size=100)
         self.running, longest = self.host(r=self.route), 0
         self.written, self.counted, self.faults, self.forgotten = set(), 0, len(faults), 0
         self.past_faults = []
@@ -182,13 +182,13 @@ class Chaos(routes.Case):
         self.total = 0
         self.add_messages(MESSAGES)
         source, target = self.prepare()
-        recovery = self.suffer(file("in", format="text", mode="group_subscribe", group_id="g"), target)
+        recovery = self.suffer(file("in", format="envelope_text", group="g", position_in_state_dir=False), target)
         self.drain(source, file("out"))
         self.count(f"file -> {kind.type}", recovery)
         self.write("out", "")
         self.name += "2"
         _, self.broker_output = self.prepare()
-        self.drain(file("in", format="text"), self.broker_output)
+        self.drain(file("in", format="envelope_text"), self.broker_output)
         self.count(f"{kind.type} -> file", self.suffer(self.server.input(self.name, **INPUT_FIELDS.get(kind.type, {})), file("out")))
 
 

@@ -40,7 +40,7 @@ class Failover(Case):
         return longest
 
     def survive(self, what, source, target, progress):
-        running = self.host(r=route(source | {"middlewares": [{"limiter": {"messages_per_second": 5000}}]}, target, batch_size=100))
+        running = self.host(r=route(source | {"steps": [{"limiter": {"messages_per_second": 5000}}]}, target, batch_size=100))
         longest = 0
         for kill in range(KILLS):
             leader = self.leader()

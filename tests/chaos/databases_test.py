@@ -40,7 +40,7 @@ class Chaos(routes.Case):
         faults = [None] * KILLS + [["kill"] * (n % 2 == 0) for n in range(RESTARTS * self.server.has_socket)]
         self.random.shuffle(faults)
         paced = route(
-            source | {"middlewares": [{"limiter": {"messages_per_second": self.messages // (30 if LONG else 3)}}]}, target, batch_size=BATCH
+            source | {"steps": [{"limiter": {"messages_per_second": self.messages // (30 if LONG else 3)}}]}, target, batch_size=BATCH
         )
         running = self.host(r=paced)
         for fault in faults:
@@ -98,7 +98,7 @@ class Sqlx(Chaos):
     def test_postgres_copy_and_cursor(self):
         def ends(server, name):
             server.sql(f"CREATE TABLE {name} (id BIGSERIAL PRIMARY KEY, n INT, text TEXT)")
-            return server.table(name, cursor_column="id", cursor_id="c"), server.table(name, columns="auto", bulk_copy=True)
+            return server.table(name, cursor_column="id"), server.table(name, bulk_copy=True)
 
         self.both_ways(databases.Postgres, ends)
 
@@ -113,8 +113,8 @@ class Capture(Chaos):
             "CREATE TABLE source (id INT PRIMARY KEY, n INT, large TEXT); CREATE TABLE mirror (LIKE source INCLUDING ALL)",
             f"INSERT INTO source SELECT n, n, {large} FROM generate_series(0, {existing - 1}) n; CREATE PUBLICATION p FOR TABLE source",
         )
-        source = {"postgres_cdc": {"url": server.url(), "publication": "p", "consume": "capture_all"}}
-        target = {"fanout": [server.table("mirror", columns="auto", key="id"), file("out")]}
+        source = {"postgres_cdc": {"url": server.url(), "publication": "p"}}
+        target = {"fanout": [server.table("mirror", key="id"), file("out")]}
         self.finish(source, target)
         server.sql(
             f"""DO $$ DECLARE k INT; BEGIN
@@ -149,7 +149,7 @@ class Sqs(Chaos):
     def test_aws(self):
         """moto slows down with the depth of a queue, so the sink and the source run side by side. It keeps nothing over a restart."""
         self.server = self.enterContext(databases.Moto())
-        queue, fed = self.server.output(self.name, max_requests=2), []
+        queue, fed = self.server.output(self.name, concurrency=2), []
         both = [route(self.append([]), queue), route(queue, file("out"))]
         hosts = [self.host(r=one) for one in both]
 

@@ -8,7 +8,8 @@ class InjectedLoss(bridge.Case):
     def run_with(self, program):
         self.write("in.txt", "".join(f"{i}\n" for i in range(1000)))
         self.write("routes.yaml", """
-honest: {exit_on_empty: true, input: {file: {path: in.txt, format: raw}}, output: {file: {path: out.txt, format: raw}}}
+routes:
+  honest: {exit_on_empty: true, input: {file: {path: in.txt}}, output: {file: {path: out.txt}}}
 """)
         bridge.BINARY, before = program, bridge.BINARY
         try:

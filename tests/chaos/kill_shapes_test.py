@@ -39,7 +39,7 @@ class KillShapes(shape_broker.Case):
         for number in numbers:
             self.broker.tell(f"fill in-{number} {count} {shape_broker.LANES}")
             self.broker.tell(f"delay out-{number} 2")
-        self.write("routes.yaml", "".join(self.route(*pair, number, 20) for number, pair in enumerate(pairs)))
+        self.write_routes("".join(self.route(*pair, number, 20) for number, pair in enumerate(pairs)))
         for _ in range(KILLS):
             done = sum(self.acknowledged(numbers))
             self.kill_at(self.start("run", "routes.yaml"), numbers, done + chance.randrange(len(pairs) * PER_KILL))

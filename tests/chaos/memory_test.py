@@ -10,7 +10,7 @@ import shape_broker
 LONG = bool(os.environ.get("MQB_LONG"))
 LIMIT_MIB = 64
 REST_MIB = 20
-IDLE = "idle: {input: {file: {path: empty, format: raw}}, output: null}\n"
+IDLE = "idle: {input: {file: {path: empty, format: lines}}, output: {null: {}}}\n"
 
 
 class Memory(shape_broker.Case):
@@ -38,7 +38,7 @@ class Memory(shape_broker.Case):
         return before
 
     def peak(self, more):
-        self.write("routes.yaml", IDLE + more)
+        self.write_routes(IDLE + more)
         running = self.start("run", "routes.yaml")
         self.assertTrue(running.wait_for("idle: .*at "))
         read = self.wait_until_it_reads_no_more(running)
@@ -58,7 +58,7 @@ class Memory(shape_broker.Case):
 held:
   max_in_flight_bytes: {LIMIT_MIB} MiB
   batch_size: {batch_size}
-  input: {{file: {{path: in.txt, format: raw}}}}
+  input: {{file: {{path: in.txt}}}}
   output: {output}
 """)
         held, read = (both - alone) / 1024, all_read - own
@@ -96,7 +96,7 @@ held:
         self.assertGreater(read // 21 * (20 + 128), (LIMIT_MIB << 20) // 2)
 
     def test_a_hundred_idle_routes(self):
-        self.write("routes.yaml", "".join(f"r{i}: {{input: {{memory: {{topic: t{i}}}}}, output: null}}\n" for i in range(100)))
+        self.write_routes("".join(f"r{i}: {{input: {{memory: {{topic: t{i}}}}}, output: {{null: {{}}}}}}\n" for i in range(100)))
         running = self.start("run", "routes.yaml")
         self.assertTrue(running.wait_for("r99: memory to null: "))
 

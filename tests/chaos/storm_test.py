@@ -24,8 +24,8 @@ class Storm(shape_broker.Case):
         options = f"  concurrency: {concurrency}\n" + ("  require: [ordered]\n" if ordered else "")
         text = self.route(source, sink, number, 50).replace("  exit_on_empty", options + "  exit_on_empty", 1)
         dead = (f"{{shape: {{socket: {self.broker.path}, queue: dead-{number}, shape: pipelined, lanes: {shape_broker.LANES}}}}}" if number % 2
-                else f"{{file: {{path: dead-{number}.jsonl, format: normal}}}}")
-        chain = f"middlewares: [retry: {{max_attempts: 3, initial_interval_ms: 1, max_interval_ms: 4}}, dlq: {{endpoint: {dead}}}]"
+                else f"{{file: {{path: dead-{number}.jsonl}}}}")
+        chain = f"steps: [dlq: {{endpoint: {dead}}}, retry: {{max_attempts: 3, initial_interval: 1ms, max_interval: 4ms}}]"
         head, output = text.rsplit("  output: {", 1)
         return f"{head}  output: {{{chain}, {output}"
 
@@ -56,7 +56,7 @@ class Storm(shape_broker.Case):
                 self.broker.tell(f"seed {side}-{number} {number + 1}")
                 for fault in faults:
                     self.broker.tell(f"chance {side}-{number} {operation} {fault} {CHANCE}")
-        self.write("routes.yaml", "".join(self.storm_route(*pair, number, concurrency, ordered) for number, pair in enumerate(pairs)))
+        self.write_routes("".join(self.storm_route(*pair, number, concurrency, ordered) for number, pair in enumerate(pairs)))
         running = self.start("run", "routes.yaml")
         self.assertIn(running.end(), (0, 1), running.text)  # 1 where something was left to be delivered again
         totals = {"faults": 0, "dead": 0, "repeated": 0}
