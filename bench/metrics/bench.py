@@ -75,7 +75,7 @@ def main() -> None:
     mqbridge, rows = os.path.abspath(sys.argv[1]), sys.argv[2] if len(sys.argv) > 2 else "3000000"
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
         subprocess.run([sys.executable, GENERATOR, rows, "rows.csv"], check=True)
-        route = {"input": {"file": {"path": "rows.csv", "format": "csv"}}, "output": {"file": {"path": "out", "format": "raw"}}}
+        route = {"input": {"file": {"path": "rows.csv", "resume": False}}, "output": {"file": {"path": "out", "format": "lines"}}}
         pathlib.Path("csv.json").write_text(json.dumps(route))
         ratios = [cost_ratio(mqbridge) for _ in range(ROUNDS)]
         print(f"CSV, CPU time with metrics against without: {statistics.median(ratios):.3f} ({min(ratios):.3f} to {max(ratios):.3f})")

@@ -3,8 +3,7 @@
 usage: bench.py MQBRIDGE [elasticsearch] [http_bulk] [clickhouse] [grpc] [grpc_call]
 MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento. MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size.
 
-Each program runs to the end of the file, and the target must then hold every document. mqbridge and mq-bridge run the same `copy` command.
-The search outputs of mqbridge also get `concurrency=4`, their default in edition 2.
+Each program runs to the end of the file, and the target must then hold every document. mqbridge runs `transfer`, and mq-bridge `copy`.
 """
 
 import contextlib
@@ -72,7 +71,7 @@ def uri(scheme: str, port: int, **options: object) -> str:
 
 
 @contextlib.contextmanager
-def search_work(scheme: str, **options: object) -> Iterator[Work]:
+def search_work(scheme: str, own_options: str = "", **options: object) -> Iterator[Work]:
     with importlib.import_module("search_servers").OpenSearch() as server:
 
         def clear() -> None:
@@ -84,7 +83,7 @@ def search_work(scheme: str, **options: object) -> Iterator[Work]:
             return int(server.call("GET", "/orders/_count")["count"])
 
         bento = {"urls": [server.url()], "index": "orders", "action": "index", "id": '${! json("id") }'} | BENTO_BATCHES
-        yield Work(uri(scheme, server.port, **options), {"opensearch": bento}, clear, count, own_options="&concurrency=4")
+        yield Work(uri(scheme, server.port, **options), {"opensearch": bento}, clear, count, own_options=own_options)
 
 
 @contextlib.contextmanager
@@ -109,8 +108,8 @@ def grpc_work(is_dynamic: bool) -> Iterator[Work]:
         port = listener.getsockname()[1]
     received = pathlib.Path("received")
     received.touch()
-    program = SETTING.mq_bridge if PEERS else SETTING.mqbridge
-    command = program("copy", uri("grpc", port, url=f"127.0.0.1:{port}", server_mode=True, topic="t"), f"file://{received}?format=raw")
+    program, verb = (SETTING.mq_bridge, "copy") if PEERS else (SETTING.mqbridge, "transfer")
+    command = program(verb, uri("grpc", port, url=f"127.0.0.1:{port}", server_mode=True, topic="t"), f"file://{received}?format=raw")
     work = Work(uri("grpc", port, topic="t"), None, lambda: os.truncate(received, 0), lambda: received.read_bytes().count(b"\n"))
     if is_dynamic:
         definition = ROOT / "plugins/grpc/bridge.proto"
@@ -137,10 +136,10 @@ def measure(work: Work, command: list[str]) -> Figures:
 
 
 def compare(work: Work) -> dict[str, list[Figures]]:
-    copy = ["copy", f"file://{work.source}?format=raw"]
+    source = f"file://{work.source}?format=raw"
     commands = {
-        measuring.OURS: SETTING.mqbridge(*copy, work.uri + work.own_options, "--drain"),
-        "mq-bridge": SETTING.mq_bridge(*copy, work.uri, "--drain"),
+        measuring.OURS: SETTING.mqbridge("transfer", source, work.uri + work.own_options, "--drain"),
+        "mq-bridge": SETTING.mq_bridge("copy", source, work.uri, "--drain"),
     }
     if work.bento:
         commands["Bento"] = SETTING.bento({"input": {"file": {"paths": [work.source]}}, "output": work.bento})
@@ -152,7 +151,7 @@ def main() -> None:
     result = {"items": {"path": "/items", "error": "/index/error/reason"}}
     upsert = {"path": "/orders/_bulk", "format": "ndjson", "action": '{"index":{"_id":"${payload:id}"}}', "result": result}
     works = {
-        "elasticsearch": search_work("elasticsearch", index="orders"),
+        "elasticsearch": search_work("elasticsearch", "&key=id", index="orders"),
         "http_bulk": search_work("http-bulk", config={"upsert": upsert}),
         "clickhouse": clickhouse_work(),
         "grpc": grpc_work(is_dynamic=False),

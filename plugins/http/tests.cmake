@@ -25,7 +25,7 @@ mqb_add_python_test(e2e.http_sink_faults web/sink_faults_test.py Http PLUGINS ht
 mqb_add_python_test(e2e.http_formats http_formats_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_parquet http_parquet_test.py PLUGINS http parquet)
 mqb_add_python_test(e2e.http_rolling http_rolling_test.py PLUGINS http object_store)
-mqb_add_python_test(e2e.http_edition http_edition_test.py PLUGINS http)
+mqb_add_python_test(e2e.http_options http_options_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_tls http_tls_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_idle http_idle_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_links http_links_test.py PLUGINS http)

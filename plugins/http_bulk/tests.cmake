@@ -12,4 +12,4 @@ mqb_add_python_test(e2e.http_bulk_sink_faults web/sink_faults_test.py HttpBulk P
 mqb_add_python_test(e2e.elasticsearch_sink_faults web/sink_faults_test.py Elasticsearch PLUGINS http_bulk CONFIGURATIONS long)
 mqb_add_python_test(e2e.connect_elasticsearch brokers/connect_sinks_test.py Elasticsearch PLUGINS http_bulk kafka connect SHARED kafka opensearch)
 mqb_add_python_test(e2e.search_overlap search_overlap_test.py PLUGINS http_bulk)
-mqb_add_python_test(e2e.http_bulk_editions http_bulk_editions_test.py PLUGINS http_bulk SHARED opensearch)
+mqb_add_python_test(e2e.http_bulk_options http_bulk_options_test.py PLUGINS http_bulk SHARED opensearch)

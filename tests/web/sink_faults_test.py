@@ -90,7 +90,7 @@ class Faults:
         self.assertGreaterEqual(self.writes[1].at - self.writes[0].at, 1)
 
     def test_a_silent_server_times_out(self):
-        self.send(documents(), self.output(self.serve([lambda request, _: request.hang()]), request_timeout_ms=500))
+        self.send(documents(), self.output(self.serve([lambda request, _: request.hang()]), request_timeout="500ms"))
         self.assertEqual(set(self.stored), set(IDS))
 
     def test_a_redirect_is_not_followed(self):
@@ -108,7 +108,7 @@ class Faults:
 
     def test_a_shutdown_cancels_the_request_and_the_messages_stay_at_the_source(self):
         output = self.output(self.serve([lambda request, _: request.hang()]))
-        running = self.host(r=route(self.append(documents(), "sent"), output, shutdown_timeout_ms=200))
+        running = self.host(r=route(self.append(documents(), "sent"), output, shutdown_timeout="200ms"))
         self.until(lambda: self.writes)
         running.process.terminate()
         self.assertGreaterEqual(running.end(), 0)
@@ -194,7 +194,7 @@ class BulkFaults(Faults):
             return request.hang()
 
         output = self.output(self.serve(itertools.repeat(hold_once)))
-        running = self.host(r=route(self.append(documents(BACKLOG), "sent"), output, batch_size=2, shutdown_timeout_ms=200))
+        running = self.host(r=route(self.append(documents(BACKLOG), "sent"), output, batch_size=2, shutdown_timeout="200ms"))
         self.until(lambda: held)
         running.process.terminate()
         self.assertGreaterEqual(running.end(), 0)
@@ -294,7 +294,7 @@ class ItemFaults(BulkFaults, Isolation):
         login, scope = {"url": url, "body": "{}", "token": "/token"}, {"region": "r", "service": "es"}
         for options, text in (
             ({"auth": {"login": login, "aws_sigv4": scope}}, "set only one of"),
-            ({"auth": {"login": login}, "bearer_token": "t0ken"}, "also sets the Authorization header"),
+            ({"auth": {"login": login}, "token": "t0ken"}, "also sets the Authorization header"),
             ({"auth": {"login": login | {"token": "token"}}}, "expected a JSON pointer"),
             ({"auth": {"login": login | {"body": "{"}}}, "invalid JSON"),
             ({"auth": {"aws_sigv4": scope | {"access_key": "KEY"}}}, "must be set together"),
@@ -304,10 +304,10 @@ class ItemFaults(BulkFaults, Isolation):
 
 
 class Http(Faults, Isolation, web.Case):
-    headers = "custom_headers"
+    headers = "headers"
 
     def output(self, url, **options):
-        return {"http": {"url": url, "batch_format": "ndjson", "batch_concurrency": 1} | options}
+        return {"http": {"url": url, "batch_format": "ndjson", "concurrency": 1} | options}
 
 
 class HttpBulk(ItemFaults, web.Case):
@@ -318,7 +318,7 @@ class HttpBulk(ItemFaults, web.Case):
 
 class Elasticsearch(ItemFaults, web.Case):
     def output(self, url, **options):
-        return {"elasticsearch": {"url": url, "index": "orders"} | options}
+        return {"elasticsearch": {"url": url, "index": "orders", "key": "id"} | options}
 
 
 class ClickHouse(BulkFaults, web.Case):

@@ -149,14 +149,14 @@ class Server(Case):
         self.assertEqual((link.close_code, self.ask(other, "fine")), (1009, "fine"))
 
     def test_silent_clients_are_pinged_and_dropped(self):
-        self.listen(ping_interval_ms=1000, connect_timeout_ms=2000)
+        self.listen(ping_interval="1s", connect_timeout="2s")
         alive, mute, idle = self.dial(ping_interval=None), self.connect(), self.connect()
         mute.sendall(HANDSHAKE)
         self.assertTrue(web.read_to_end(mute).endswith(b"\r\n\r\n\x89\x00"))
         self.assertEqual((web.read_to_end(idle), self.ask(alive, "fine")), (b"", "fine"))
 
     def test_an_endless_handshake_and_an_endless_message_are_dropped(self):
-        self.listen(ping_interval_ms=300, connect_timeout_ms=600000)
+        self.listen(ping_interval="300ms", connect_timeout="10m")
         for start, piece, pause in ((b"GET / HTTP/1.1\r\nx", b": " + b"y" * 1000 + b"\r\nx", 0.001), (HANDSHAKE, b"\x8a\x80mask", 0.05)):
             link = self.connect()
             link.sendall(start)
@@ -197,7 +197,7 @@ class Server(Case):
             [
                 ("input", {"url": "wss://example.com/feed"}, "To read from a remote URL, set `mode`"),
                 ("output", {"url": "http://example.com"}, "expected a URL such as wss://"),
-                ("output", {"url": "ws://ada:S3cr3t@example.com"}, "move the user and password to basic_auth"),
+                ("output", {"url": "ws://ada:S3cr3t@example.com"}, "move the user and password to the options username and password"),
                 ("output", {"url": "ws://example.com", "tls": {"required": True}}, "the URL has no TLS scheme"),
             ],
         )
@@ -217,7 +217,7 @@ class Client(Case):
 
     def test_the_output_sends_text_or_binary_in_order(self):
         self.collect()
-        self.send(numbers(2000), self.remote(on_connect=["hello"], bearer_token="t0ken", custom_headers={"X-A": "b"}))
+        self.send(numbers(2000), self.remote(on_connect=["hello"], token="t0ken", headers={"X-A": "b"}))
         (self.folder / "bytes").write_bytes(b"\xff\n")
         self.drain(file("bytes"), self.remote())
         self.drain(self.from_messages((1, {"ws_message_type": "binary"})), self.remote())
@@ -273,7 +273,7 @@ class Client(Case):
 
     def assert_outage_blames_nothing(self, code):
         self.serve_closing(code, lambda _: len(self.links) <= 30)
-        running = self.send("12", self.remote(), max_deliveries=2, reconnect_interval_ms=20)
+        running = self.send("12", self.remote(), max_deliveries=2, reconnect_interval="20ms")
         self.assertEqual((self.dead_letters(running), sorted(self.seen)), ([], ["1", "2"]))
 
     def test_a_server_that_asks_to_try_again_later_has_an_outage(self):
@@ -292,7 +292,7 @@ class Client(Case):
 
     def test_in_order_no_message_passes_one_at_which_the_server_fails(self):
         self.serve_closing(1011, lambda text: text == "bad" and len(self.links) <= 10)
-        running = self.send(["1", "bad", "2"], self.remote(), max_deliveries=1, require=["ordered"], reconnect_interval_ms=20)
+        running = self.send(["1", "bad", "2"], self.remote(), max_deliveries=1, require=["ordered"], reconnect_interval="20ms")
         self.assertEqual((self.dead_letters(running), self.seen), ([], ["1", "bad", "2"]))
 
     def test_a_late_rejection_does_not_blame_the_next_message(self):
@@ -367,7 +367,7 @@ class Client(Case):
 
     def test_a_stop_cancels_a_handshake_that_is_never_answered(self):
         with socket.create_server(("127.0.0.1", self.port)) as silent:
-            running = self.host(r=route(self.append("1"), self.remote(connect_timeout_ms=600000)))
+            running = self.host(r=route(self.append("1"), self.remote(connect_timeout="10m")))
             with silent.accept()[0]:
                 self.stop(running)
 

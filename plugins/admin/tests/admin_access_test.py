@@ -9,7 +9,7 @@ import ssl
 import bridge
 import operations
 import servers
-from operations import AUTHORIZED, TOKEN, copying, with_middlewares
+from operations import AUTHORIZED, TOKEN, copying, with_steps
 from routes import route
 
 PROTECTED = [
@@ -50,7 +50,7 @@ class Configuration(operations.Case):
         )
 
     def test_mistakes_are_reported_with_their_place(self):
-        self.write("z.yaml", "r: {input: {static: x}, output: {null: {}}}\n")
+        self.write("z.yaml", "routes: {r: {input: {static: x}, output: {null: {}}}}\n")
         for text, code, expected in (
             ("metrics_addr: 9090", 2, "a.yaml:1:1: metrics_addr: expected a host and a port"),
             ("metrics_addr: 127.0.0.1:99999", 2, "expected a host and a port"),
@@ -160,7 +160,7 @@ class Requests(operations.Case):
             self.write(f"secret{number}", secrets[number])
             self.append([secrets[number]])
             refusal = self.scripted({"answer": "refused", "text": secrets[number]})
-            source = with_middlewares(copying()["input"], {"metadata": {"set": {"key": f"${{file:secret{number}}}"}}})
+            source = with_steps(copying()["input"], {"metadata": {"set": {"key": f"${{file:secret{number}}}"}}})
             return {"r": route(source, refusal, dead_letters={"stop_after": 1})}
 
         running = self.serve(leaking(1))

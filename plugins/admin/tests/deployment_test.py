@@ -86,7 +86,7 @@ class Check(Case):
     def test_the_port_of_the_running_host_is_no_failure_but_a_foreign_one_is(self):
         with socket.create_server(("127.0.0.1", self.hook_port)):
             self.serve({"r": route(self.listener, {"null": {}})})
-            self.configure({"r": route(self.listener, {"null": {}}, startup_timeout_ms=500)}, "impatient.json")
+            self.configure({"r": route(self.listener, {"null": {}}, startup_timeout="500ms")}, "impatient.json")
             self.assertIn("r: input.http: does not connect", self.bridge("check", "--connect", "impatient.json").stdout)
         self.wait_for_route(state="running")
         done = self.bridge("check", "--connect", "routes.json")

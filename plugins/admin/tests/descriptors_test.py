@@ -70,7 +70,7 @@ class Descriptors(operations.Case):
             self.until(lambda: b"1 paused" in manager.recv(200))
 
     def test_a_reload_without_descriptors_does_not_call_the_file_truncated(self):
-        running = self.start("run", self.write("routes.yaml", json.dumps({"idle": IDLE}) + "\n"), "--reload-on-sighup")
+        running = self.start("run", self.write("routes.yaml", json.dumps({"routes": {"idle": IDLE}}) + "\n"), "--reload-on-sighup")
         self.assertTrue(running.wait_for("idle: memory to null"))
         self.until(lambda: self.bridge("status", "routes.yaml").returncode == 0)
         limits = resource.prlimit(running.process.pid, resource.RLIMIT_NOFILE)

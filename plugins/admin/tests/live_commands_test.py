@@ -9,12 +9,12 @@ import termios
 
 import bridge
 import operations
-from operations import copying, with_middlewares
+from operations import copying, with_steps
 from routes import file, route
 
 
 def ticking(source, per_second=200):
-    return route(source, with_middlewares({"null": {}}, {"limiter": {"messages_per_second": per_second}}), batch_size=5)
+    return route(source, with_steps({"null": {}}, {"limiter": {"messages_per_second": per_second}}), batch_size=5)
 
 
 class Top(operations.Case):
@@ -65,7 +65,7 @@ class Tap(operations.Case):
     def test_a_sample_is_bounded_and_safe_to_print(self):
         (self.folder / "binary").write_bytes(b"\xff\xfe\x00\x01\n" * 100000)
         self.write("secret", "top-secret-value")
-        marked = with_middlewares(
+        marked = with_steps(
             {"static": {"body": "\x1b[2Jé top-secret-value", "raw": True}}, {"metadata": {"set": {"key": "${file:secret}"}}}
         )
         self.serve({"r": ticking(marked), "binary": ticking(file("binary"))})

@@ -11,7 +11,7 @@ import urllib.parse
 import bridge
 import operations
 import web
-from operations import TOKEN, copying, with_middlewares
+from operations import TOKEN, copying, with_steps
 from routes import file, route
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
@@ -84,7 +84,7 @@ class Page(operations.Case):
         self.append([f'{{"id":{n},"customer":"Ann {n}","total":-1}}' for n in range(1, 6)])
         self.append([f'{{"id":{n},"customer":null,"total":1}}' for n in range(6, 9)])
         self.append(['{"id":9,"customer":"Bo","total":1,"coupon":"x"}'])
-        source = with_middlewares(copying("queue")["input"], {"transform": {"expression": "omit($root, 'card')"}})
+        source = with_steps(copying("queue")["input"], {"transform": {"expression": "omit($root, 'card')"}})
         table = {"sqlx": {"url": "sqlite://shop.db", "table": "orders", "columns": "auto"}}
         self.append([], "queue")
         self.serve({"load": route(source, table), "webhook": copying(target="queue")})

@@ -11,7 +11,7 @@ from unittest import mock
 import bridge
 import operations
 import servers
-from operations import TREE, copying, with_middlewares
+from operations import TREE, copying, with_steps
 from proxy import Proxy
 from routes import file, route
 
@@ -24,7 +24,7 @@ class Metrics(operations.Case):
         """Of 100 messages, 10 are filtered and 3 dead-lettered."""
         self.append(json.dumps({"n": n, "note": "x" * 200 * (n > 96)}) for n in range(100))
         mixed = copying(max_message_bytes=100)
-        mixed["input"] = with_middlewares(mixed["input"], {"filter": "n >= 10"})
+        mixed["input"] = with_steps(mixed["input"], {"filter": "n >= 10"})
         running = self.serve({"r": mixed, ODD_NAME: route({"static": {"body": "x", "count": 7}}, {"null": {}})})
         self.wait_for_route(received=100, in_flight=0)
         self.wait_for_route(ODD_NAME, state="completed")
@@ -105,10 +105,10 @@ class Metrics(operations.Case):
         self.until(lambda: self.metrics().get('mqbridge_lag_bytes{route="r"}', 0) > 0)
 
     def test_retries_and_latency(self):
-        for middlewares in ([], [{"retry": {"max_attempts": 5, "initial_interval_ms": 1}}]):
-            with self.subTest(middlewares):
+        for steps in ([], [{"retry": {"max_attempts": 5, "initial_interval": "1ms"}}]):
+            with self.subTest(steps):
                 output = self.scripted({"answer": "again"}, {"answer": "again"}, {"delay_ms": 300})
-                once = route({"static": {"body": "x", "count": 1}}, with_middlewares(output, *middlewares))
+                once = route({"static": {"body": "x", "count": 1}}, with_steps(output, *steps))
                 running = self.serve({"r": once, "other": copying()})
                 self.wait_for_route(state="completed")
                 metrics = self.metrics()

@@ -22,7 +22,7 @@ class Database(operations.Case):
     def setUp(self):
         super().setUp()
         self.server.sql(f"CREATE TABLE {self.name} (id bigint PRIMARY KEY)")
-        self.load = route(copying()["input"], self.server.table(self.name, columns="auto", key="id"), reconnect_interval_ms=200)
+        self.load = route(copying()["input"], self.server.table(self.name, columns="auto", key="id"), reconnect_interval="200ms")
 
     def order(self, number):
         self.append([json.dumps({"id": number})])
@@ -113,7 +113,7 @@ class Database(operations.Case):
         self.assertEqual(self.break_under_traffic({"r": self.load}).end(), 1)
 
     def test_an_outage_ends_with_its_counts_and_a_recovery_line(self):
-        isolated = self.load | {"input": file("in", mode="group_subscribe", group_id="child"), "isolate": True}
+        isolated = self.load | {"input": file("in", group="child"), "isolate": True}
         running = self.serve({"r": self.load, "child": isolated})
         self.until(lambda: operations.responds(self.port, "/readyz"))
         for outage in range(2):
@@ -161,7 +161,7 @@ class FullStore(operations.Case):
 
     def test_a_purge_resumes_only_routes_that_wait_for_the_store(self):
         def limited(name, **limits):
-            return route(file("in", mode="group_subscribe", group_id=name), file(name, max_message_bytes=10), dead_letters=limits)
+            return route(file("in", group=name), file(name, max_message_bytes=10), dead_letters=limits)
 
         definitions = {name: limited(name, max_bytes=12_000) for name in ("held", "r", "child")}
         definitions["child"]["isolate"] = True

@@ -11,12 +11,13 @@ import servers
 from operations import copying
 from routes import file, numbers, route
 
-YAML = """r:
-  input: {file: {path: in, format: raw, mode: group_subscribe, group_id: g}}
-  output:
-    file:
-      format: raw
-      path: %s
+YAML = """routes:
+  r:
+    input: {file: {path: in, format: lines}}
+    output:
+      file:
+        format: lines
+        path: %s
 """
 
 
@@ -191,7 +192,7 @@ class Failures(Case):
         self.write("routes/a.yaml", YAML % "out")
         self.serve_yaml("routes")
         self.write("routes/a.yaml", YAML % "out2")
-        self.write("routes/b.yaml", "b: {input: {static: x}, output: {file: {path: out2}}}\n")
+        self.write("routes/b.yaml", "routes: {b: {input: {static: x}, output: {file: {path: out2, format: lines}}}}\n")
         self.assertIn("routes/b.yaml:1:", self.reload("routes", code=2).stderr)
         self.assertIn("reloads only its own", self.reload(self.write("other.yaml", YAML % "x"), code=2).stderr)
         self.assert_flows_to("out")
@@ -235,7 +236,7 @@ class Failures(Case):
     def test_a_route_that_cannot_deliver_is_replaced_without_loss(self):
         self.append(numbers(10))
         stuck = self.scripted({"answer": "never"})
-        running = self.serve({"r": route(copying()["input"], stuck, shutdown_timeout_ms=3000)})
+        running = self.serve({"r": route(copying()["input"], stuck, shutdown_timeout="3s")})
         self.until(self.sends)
         self.configure({"r": copying()})
         self.reload()
@@ -256,7 +257,7 @@ class Triggers(Case):
         publish(1, YAML % "out")
         (self.folder / "map/routes.yaml").symlink_to("..data/routes.yaml")
         self.serve_yaml("map", "--watch")
-        publish(2, "r: [\n")
+        publish(2, "routes: [\n")
         self.until(lambda: self.reloads("invalid") == 1)
         self.assert_flows_to("out")
         publish(3, YAML % "out2")

@@ -7,7 +7,7 @@ import bridge
 import operations
 import servers
 import web
-from operations import AUTHORIZED, with_middlewares
+from operations import AUTHORIZED, with_steps
 from routes import file, route
 
 BAD = '{"n":"bad"}'
@@ -72,13 +72,13 @@ class Stalls(operations.Case):
         def to(name):
             return {"http": {"url": f"{stub.url}/{name}"}}
 
-        retry = {"retry": {"max_attempts": 1000, "max_interval_ms": 500}}
+        retry = {"retry": {"max_attempts": 1000, "max_interval": "500ms"}}
         shapes = {
             "unordered": (to("unordered"), {}),
             "ordered": (to("ordered"), ORDERED),
-            "retry": (with_middlewares(to("retry"), retry), {}),
-            "ordered_retry": (with_middlewares(to("ordered_retry"), retry), ORDERED),
-            "workers": (with_middlewares(to("workers"), retry), {"concurrency": 2}),
+            "retry": (with_steps(to("retry"), retry), {}),
+            "ordered_retry": (with_steps(to("ordered_retry"), retry), ORDERED),
+            "workers": (with_steps(to("workers"), retry), {"concurrency": 2}),
             "fanout": ({"fanout": [file("copy"), to("fanout")]}, ORDERED),
             "isolated": (to("isolated"), ORDERED | {"isolate": True}),
             "queue": ({"disk_buffer": {"path": "buffer", "to": to("queue")}}, {}),
@@ -105,7 +105,7 @@ class Stalls(operations.Case):
         definitions = {}
         for name, (side, more) in shapes.items():
             definitions[name] = route(self.source(name, [BAD]), file(name), **more)
-            definitions[name][side] = with_middlewares(definitions[name][side], step)
+            definitions[name][side] = with_steps(definitions[name][side], step)
         self.serve(definitions)
         for name in shapes:
             with self.subTest(name):
@@ -143,10 +143,10 @@ class Stalls(operations.Case):
             shapes = {
                 f"output{len(more)}": (100, [], {"http": {"url": stub.url}}),
                 f"input_step{len(more)}": (2, [lookup], file(f"a{len(more)}")),
-                f"output_step{len(more)}": (2, [], with_middlewares(file(f"b{len(more)}"), lookup)),
+                f"output_step{len(more)}": (2, [], with_steps(file(f"b{len(more)}"), lookup)),
             }
             for name, (count, steps, output) in shapes.items():
-                definitions[name] = route(with_middlewares(self.source(name, documents(*range(count))), *steps), output, **more)
+                definitions[name] = route(with_steps(self.source(name, documents(*range(count))), *steps), output, **more)
         self.serve(definitions)
         for name in definitions:
             with self.subTest(name):
@@ -170,7 +170,7 @@ class Stalls(operations.Case):
 
     def test_a_request_without_a_response_is_named_and_skipped(self):
         stub = self.server(lambda handler: handler.hang() if handler.seen.body.decode() == BAD else handler.reply())
-        output = {"http": {"url": stub.url, "request_timeout_ms": 600_000}}
+        output = {"http": {"url": stub.url, "request_timeout": "10m"}}
         self.serve({"r": route(self.source("r", documents(1, "bad", 2)), output, max_deliveries=1, **ORDERED)})
         self.assertEqual(self.skip_front("r")["waits_for"], "response")
         self.assertEqual(stub.bodies(), documents(1, "bad", 2))
@@ -182,7 +182,7 @@ class Stalls(operations.Case):
         no_broker = {"nats": {"url": f"nats://127.0.0.1:{servers.free_port()}", "subject": "s"}}
         self.serve({
             "healthy": route(self.source("healthy", ["1"]), file("out")),
-            "stalled": route(self.source("stalled", lines), {"http": {"url": stub.url, "bearer_token": SECRET}}),
+            "stalled": route(self.source("stalled", lines), {"http": {"url": stub.url, "token": SECRET}}),
             "stop": route(self.source("stop", lines), {"http": {"url": stub.url}}, on_error="stop"),
             "outage": route(self.source("outage", lines), nowhere),
             "unconnected": route(self.source("unconnected", lines), no_broker),
@@ -233,7 +233,6 @@ class Stalls(operations.Case):
             source = {"nats": {"url": broker.url(), "stream": "events", "subject": "events.all", "group": name} | more}
             return {"input": source, "output": {"http": {"url": f"{stub.url}/{SECRET}/{name}/${{payload:to}}"}}}
 
-        self.settings["edition"] = 2
         self.serve({"free": to_tenants("free"), "limited": to_tenants("limited", max_in_flight=20)})
         self.wait_for_route("free", delivered=900, dead_lettered=0)
         self.until(lambda: self.stall_of("limited")["waits_for"] == "limit")

@@ -58,7 +58,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         rows = [{"payload": str(n), "metadata": {"key": f"g {n % 2}"}} for n in range(40)]
         for _ in range(2):
             self.send_envelopes(rows, self.server.output(name))
-        self.drain(self.server.input(name), file("out") | {"middlewares": [{"delay": {"delay_ms": 1200}}]})
+        self.drain(self.server.input(name), file("out") | {"steps": [{"delay": {"delay": "1200ms"}}]})
         got = [int(line) for line in self.lines()]
         self.assertEqual(sorted(got, key=lambda n: n % 2), [*range(0, 40, 2), *range(1, 40, 2)])
 
@@ -124,12 +124,12 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         (envelope,) = [json.loads(message["Body"]) for message in self.sqs_messages(url)]
         self.assertEqual((envelope["Subject"], envelope["Message"]), ("Order 7", "for the queue"))
 
-    def test_copy_takes_a_uri(self):
+    def test_transfer_takes_a_uri(self):
         self.server.create_queue(self.name)
         uri = f"aws://{self.name}?{urllib.parse.urlencode(self.server.service_options())}"
         self.write("in", "a\n")
-        self.copy("file://in?format=raw", uri)
-        self.assertEqual(self.copy(uri, "-?format=raw"), ["a"])
+        self.transfer("file://in?format=lines", uri)
+        self.assertEqual(self.transfer(uri, "-"), ["a"])
 
 
 class Scripted(Case):
@@ -166,7 +166,7 @@ class Parameters(Scripted):
             ({"queue": "q", "subject": "x"}, "only to an SNS topic"),
             ({"queue": "q", "attribute_types": {"a": "Integer"}}, "expected String, Number or Binary"),
         ):
-            path = self.write("routes.json", json.dumps({"r": route(file("in"), {"aws": options})}))
+            path = self.write("routes.json", json.dumps({"routes": {"r": route(file("in"), {"aws": options})}}))
             result = subprocess.run([os.environ["MQB_BINARY"], "check", path], capture_output=True, text=True, check=False)
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(error, result.stdout + result.stderr)
@@ -226,8 +226,8 @@ class Faults(Scripted):
                 visible_at[body] = now + entry.get("VisibilityTimeout", 3600)
             return call.accept_all()
 
-        slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 3500}}]}
-        self.drain(self.queue(script, max_requests=1), slow)
+        slow = file("out") | {"steps": [{"delay": {"delay": "3500ms"}}]}
+        self.drain(self.queue(script, concurrency=1), slow)
         self.assertEqual((sorted(self.lines(), key=int), handles, timeouts), (numbers(20), collections.Counter(numbers(20)), {3, None}))
         self.assertGreater(min(visible_at.values()), time.monotonic() + 3000, "all are deleted")
 

@@ -131,7 +131,7 @@ class Etcd(failover.Case):
     def test_a_reload_to_a_coordinator_that_does_not_respond_is_rolled_back(self):
         host = self.holder_among([self.add_host("a", IDLE)])
         self.options = {"url": f"http://127.0.0.1:{servers.free_port()}"}
-        self.configure_host(host, IDLE | {"startup_timeout_ms": 1000})
+        self.configure_host(host, IDLE | {"startup_timeout": "1s"})
         self.assertIn("has not connected: the coordinator failed", self.reload("--state-dir", "a.state", code=1).stderr)
         self.holder_among([host])
 
@@ -191,9 +191,9 @@ class Check(operations.Case):
     def test_a_position_on_a_local_disk(self):
         settings, mongodb = (
             {"coordinator": {"kubernetes": {}}},
-            {"url": "mongodb://h", "database": "d", "collection": "c", "consume": "capture_new", "cursor_id": "c"},
+            {"url": "mongodb://h", "database": "d", "collection": "c", "start": "latest", "group": "c"},
         )
-        sequence = {"endpoints": [file("a"), file("b")], "cursor_id": "c"}
+        sequence = {"endpoints": [file("a"), file("b")], "group": "c"}
         for source, is_local in (
             (copying()["input"], True),
             ({"amqp": {"url": "amqp://h", "queue": "q", "queue_type": "stream"}}, True),
@@ -211,7 +211,7 @@ class Check(operations.Case):
                 self.assert_says({}, route(source, {"null": {}}), 0, r"\A\Z")
 
     def test_a_route_may_still_be_called_coordinator(self):
-        done = self.bridge("check", self.write("old.json", json.dumps({"coordinator": IDLE})))
+        done = self.bridge("check", self.write("old.json", json.dumps({"routes": {"coordinator": IDLE}})))
         self.assertEqual((done.returncode, done.stderr), (0, ""))
 
 

@@ -114,8 +114,8 @@ class ServerInput(Case):
         self.assertEqual(self.lines(), ["z" * 1000])
 
     def test_a_message_that_is_not_delivered_in_time_gets_a_nack(self):
-        self.listen(web.with_middlewares(file("out"), {"delay": {"delay_ms": 3_600_000}}), request_timeout_ms=100)
-        self.assertIn("request_timeout_ms", self.caller().publish("x").ack.reason)
+        self.listen(web.with_steps(file("out"), {"delay": {"delay": "1h"}}), request_timeout="100ms")
+        self.assertIn("request_timeout", self.caller().publish("x").ack.reason)
 
     def test_a_dead_letter_is_acknowledged_with_a_reason(self):
         running = self.listen(file("out"))
@@ -123,7 +123,7 @@ class ServerInput(Case):
         self.assertEqual((status_of(response), response.ack.reason, len(self.dead_letters(running))), (ACK, "dead_lettered", 1))
 
     def test_credentials_belong_to_a_topic(self):
-        running = self.host(r=route(self.listener(bearer_token="t"), file("out")), s=route(self.listener(topic="s", api_key="k"), web.ECHO))
+        running = self.host(r=route(self.listener(token="t"), file("out")), s=route(self.listener(topic="s", api_key="k"), web.ECHO))
         self.until_state(self.until_state(running), name="s")
         other = self.caller(metadata=[("x-api-key", "k")])
         for client in (self.caller(), other):
@@ -131,20 +131,20 @@ class ServerInput(Case):
             self.assert_fails(Code.UNAUTHENTICATED, next, client.subscribe("c"))
         self.assertEqual(other.publish("x", "", {TOPIC: "s"}).reply.payload, b"x")
         for token, is_accepted in (("wrong", False), ("t", True)):
-            for ends in (({"static": "x"}, self.remote(bearer_token=token)), (self.remote(bearer_token=token), None)):
+            for ends in (({"static": "x"}, self.remote(token=token)), (self.remote(token=token), None)):
                 done = self.check(*ends, "--connect")
                 self.assertEqual(done.returncode == 0, is_accepted, done.stdout + done.stderr)
         self.assertEqual(self.lines(), [])
 
     def test_a_token_follows_its_file(self):
-        self.until_state(self.host_with_files(route(self.listener(bearer_token=self.secret("old")), file("out"))))
+        self.until_state(self.host_with_files(route(self.listener(token=self.secret("old")), file("out"))))
         self.secret("new")
-        self.send(["x"], self.remote(bearer_token="new"))
+        self.send(["x"], self.remote(token="new"))
         self.assert_fails(Code.UNAUTHENTICATED, self.caller(metadata=[("authorization", "Bearer old")]).publish, "y")
         self.assertEqual(self.lines(), ["x"])
 
     def test_endpoints_on_one_port_must_agree(self):
-        for options, text in (({}, "set another topic"), ({"topic": "s", "max_decoding_message_size": 9}, "make them equal")):
+        for options, text in (({}, "set another topic"), ({"topic": "s", "max_message_bytes": 9}, "make them equal")):
             running = self.host(r=route(self.listener(), web.ECHO), s=route(self.listener(**options), web.ECHO))
             self.assertTrue(running.wait_for(text), running.text)
             running.close()
@@ -169,10 +169,10 @@ class ServerOutput(Case):
         self.assert_outcomes(running, 1, 1)
 
     def test_a_listed_subscriber_gets_what_it_missed_before_a_crash_or_a_cancelled_send(self):
-        output = self.listener(subscribers=["present", "absent"], request_timeout_ms=100)
+        output = self.listener(subscribers=["present", "absent"], request_timeout="100ms")
         source = self.append(["a"])
         client = self.caller()
-        running = self.host(r=route(source, web.with_middlewares(output, {"timeout": {"timeout_ms": 500}})))
+        running = self.host(r=route(source, web.with_steps(output, {"timeout": {"timeout": "500ms"}})))
         stream = client.subscribe("present")
         for _attempt in range(2):
             client.acknowledge(next(stream), "present")
@@ -245,11 +245,11 @@ class ClientOutput(Case):
 
         self.serve(PublishBatch=reverse)
         lines = [f'{{"message_id":{identity},"payload":"{text}"}}\n' for identity, text in zip("1213", "abcd", strict=True)]
-        self.drain(file(self.write("in", "".join(lines)), format="json"), {"request": {"to": self.remote(), "forward_to": file("out")}})
+        self.drain(file(self.write("in", "".join(lines)), format="envelope_json"), {"request": {"to": self.remote(), "forward_to": file("out")}})
         self.assertEqual([line.strip('"') for line in self.lines()], list("ABCD"))
 
     def test_trap5_only_the_oversized_message_is_a_dead_letter(self):
-        self.listen(file("out"), max_decoding_message_size=1000)
+        self.listen(file("out"), max_message_bytes=1000)
         for options in ({}, {"max_encoding_message_size": 1000}):
             self.assert_outcomes(self.drain(file(self.write("in", f"a\n{'x' * 2000}\nb\n")), self.remote(**options)), 2, 1)
             self.assertEqual(set(self.lines()), {"a", "b"})
@@ -263,29 +263,29 @@ class ClientOutput(Case):
             return ack(request)
 
         self.serve(Publish=respond)
-        target = self.remote(topic="t", metadata={"Tenant": "a"}, binary_metadata={"x-bin": [0, 255]}, api_key="k", compression="gzip")
+        target = self.remote(topic="t", headers={"Tenant": "a"}, binary_metadata={"x-bin": [0, 255]}, api_key="k", compression="gzip")
         self.drain(self.from_messages(("x", {"k": "v", TOPIC: "earlier"})), target)
         self.assertEqual(seen, [({"k": "v", TOPIC: "t"}, "a", b"\0\xff", "k")])
 
     def test_a_tombstone_stays_distinct_from_an_empty_payload(self):
-        self.listen(web.with_middlewares(file("out"), {"filter": "$tombstone"}))
+        self.listen(web.with_steps(file("out"), {"filter": "$tombstone"}))
         self.caller().publish("")
         self.assertEqual(self.lines(), [])
-        self.send(["{}"], web.with_middlewares(self.remote(), {"transform": {"tombstone": "true"}}))
+        self.send(["{}"], web.with_steps(self.remote(), {"transform": {"tombstone": "true"}}))
         self.assertEqual(self.lines(), [""])
 
-    def test_copy_takes_uris(self):
-        self.start("copy", f"grpc://127.0.0.1:{self.port}?server_mode=true&topic=t", "file:out?format=raw")
+    def test_transfer_takes_uris(self):
+        self.start("transfer", f"grpc://127.0.0.1:{self.port}?server_mode=true&topic=t", "file:out?format=lines")
         self.write("in", "a\n")
         self.caller().publish("first", "", {TOPIC: "t"})
-        done = self.bridge("copy", "file:in?format=raw", f"grpc://127.0.0.1:{self.port}?topic=t", "--drain", "--state-dir", "sender")
+        done = self.bridge("transfer", "file:in?format=lines", f"grpc://127.0.0.1:{self.port}?topic=t", "--drain", "--state-dir", "sender")
         self.assertEqual((done.returncode, self.lines()), (0, ["first", "a"]), done.stderr)
 
     def test_check_names_the_wrong_option(self):
         rows = [
             ({"url": "h", "server_mode": True}, "address to listen on"),
-            ({"metadata": {"k": "a\nb"}}, "printable ASCII"),
-            ({"metadata": {"te": "x"}}, "reserved"),
+            ({"headers": {"k": "a\nb"}}, "printable ASCII"),
+            ({"headers": {"te": "x"}}, "reserved"),
             ({"binary_metadata": {"k": [1]}}, "-bin"),
             ({"method_name": "M"}, "descriptor_set_path"),
             ({"reflection": True}, "service_name"),
@@ -338,7 +338,7 @@ class ClientInput(Case):
             return proto.AckResponse(error="evicted")
 
         self.serve(Subscribe=subscribe, Acknowledge=acknowledge)
-        running = self.host(r=route(self.remote(topic="t", idle_stream_timeout_ms=500), file("out")))
+        running = self.host(r=route(self.remote(topic="t", idle_stream_timeout="500ms"), file("out")))
         self.assertTrue(running.wait_for("refused an acknowledgement .evicted"))
         self.until(lambda: len(subscriptions) > 1)
         ((topic, consumer),) = set(subscriptions)
@@ -384,7 +384,7 @@ class MqBridge(Case):
         client = self.caller()
         client.publish("ready")
         self.assert_weakened(self.remote(consumer_id="other"), file("other"), "durable")
-        slow_output = web.with_middlewares(file("out"), {"delay": {"delay_ms": 1000}})
+        slow_output = web.with_steps(file("out"), {"delay": {"delay": "1s"}})
         running = self.host(r=route(self.remote(consumer_id="c"), slow_output))
         self.until(lambda: client.publish("probe") and self.lines())
         self.send(numbers(3000), self.remote())

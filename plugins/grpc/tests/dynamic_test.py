@@ -107,7 +107,7 @@ class Output(shop.Case):
             return self.echo(request, context)
 
         self.serve(put)
-        output = self.endpoint(bearer_token=self.secret("stale-token"), metadata={"Tenant": "a"}, binary_metadata={"id-bin": [0, 255]})
+        output = self.endpoint(token=self.secret("stale-token"), headers={"Tenant": "a"}, binary_metadata={"id-bin": [0, 255]})
         running = self.host_with_files(route(self.append(orders(3)), output))
         self.assertTrue(running.wait_for("UNAUTHENTICATED"), running.text)
         self.secret("fresh-token")
@@ -123,14 +123,14 @@ class Output(shop.Case):
             return self.echo(request, context)
 
         self.serve(put)
-        running = self.send(orders(2), self.endpoint(), max_deliveries=1, reconnect_interval_ms=20)
+        running = self.send(orders(2), self.endpoint(), max_deliveries=1, reconnect_interval="20ms")
         self.assertEqual((self.seen_numbers(), self.errors(running)), ([1, 2], []))
 
     def test_trap_5_oversized_messages_fail_alone(self):
         self.serve(options=[("grpc.max_receive_message_length", 2000)])
         lines = [json.dumps({"text": "x" * size}) for size in (3500, 2500, 1500, 500)]
-        errors = self.errors(self.send(lines, self.endpoint(max_encoding_message_size=3000, max_decoding_message_size=1000)))
-        for error, text in zip(errors, ("max_encoding_message_size", "RESOURCE_EXHAUSTED", "max_decoding_message_size"), strict=True):
+        errors = self.errors(self.send(lines, self.endpoint(max_encoding_message_size=3000, max_message_bytes=1000)))
+        for error, text in zip(errors, ("max_encoding_message_size", "RESOURCE_EXHAUSTED", "max_message_bytes"), strict=True):
             self.assertIn(text, error)
         self.assertCountEqual([len(order.text) for order in self.seen], [1500, 500])
 
@@ -184,7 +184,7 @@ class Output(shop.Case):
             return request
 
         server = self.serve(hang, reflection="v1")
-        output = web.with_middlewares(self.endpoint(reflection=True), {"timeout": {"timeout_ms": 500}})
+        output = web.with_steps(self.endpoint(reflection=True), {"timeout": {"timeout": "500ms"}})
         running = self.host("--drain", r=route(self.append(orders(3)), output))
         self.until(lambda: attempts.count(1) > 1)
         server.stop(0).wait()
@@ -253,10 +253,10 @@ class Probe(shop.Case):
         self.assert_check_fails(self.endpoint(reflection=True, request={"typo": 1}), None, "/typo")
 
     def test_it_finds_a_wrong_token_and_a_missing_method(self):
-        server = {"grpc": {"url": f"127.0.0.1:{self.port}", "server_mode": True, "bearer_token": "right-token"}}
+        server = {"grpc": {"url": f"127.0.0.1:{self.port}", "server_mode": True, "token": "right-token"}}
         self.until_state(self.host(r=route(server, file("out"))))
-        self.assert_check_fails({"static": "x"}, self.endpoint(bearer_token="wrong-token"), "UNAUTHENTICATED")
-        self.assert_check_fails(self.endpoint("Watch", bearer_token="right-token"), None, "UNIMPLEMENTED")
+        self.assert_check_fails({"static": "x"}, self.endpoint(token="wrong-token"), "UNAUTHENTICATED")
+        self.assert_check_fails(self.endpoint("Watch", token="right-token"), None, "UNIMPLEMENTED")
 
 
 class Input(shop.Case):
@@ -268,17 +268,17 @@ class Input(shop.Case):
         metadata = {"grpc.service": "shop.Orders", "grpc.method": "Watch", "grpc.response_index": "299", "grpc.ack_guarantee": "none"}
         self.assertEqual(self.messages()[-1]["metadata"], metadata)
 
-    def test_edition_2_keeps_zeros_names_and_numbers(self):
+    def test_responses_keep_zeros_names_and_numbers(self):
         self.serve(lambda *_: iter([Order(n=1), Order(order_id=-(2**63), u64=2**64 - 1)]))
         fields = "{n: n, id: order_id, u64: u64, type: parseJson(meta['mqb.types']).u64}"
         steps = [{"filter": "n == 0"}, {"transform": {"expression": fields}}]
         definition = {"input": self.endpoint("Watch", source_types=True), "steps": steps, "output": file("out", format="jsonl")}
-        done = self.bridge("run", self.write("r.json", json.dumps({"edition": 2, "routes": {"r": definition}})), "--drain")
+        done = self.bridge("run", self.write("r.json", json.dumps({"routes": {"r": definition}})), "--drain")
         self.assertEqual(self.messages(), [{"n": 0, "id": -(2**63), "u64": 2**64 - 1, "type": "uint64"}], done.stderr)
-        self.assertIn("default_values: true", self.check(definition["input"], None).stderr)
+        self.assertIn("default_values: true", self.check(self.endpoint("Watch", source_types=True, default_values=False), None).stderr)
 
     def test_trap_4_the_input_does_not_claim_acknowledgements(self):
-        running = self.drain(self.endpoint("Watch"), file("out"), code=2, required_delivery="at_least_once")
+        running = self.drain(self.endpoint("Watch"), file("out"), code=2, require=["at_least_once"])
         self.assertRegex(running.text, "at.most.once")
 
     def test_malformed_responses_and_unknown_fields_are_reported(self):
@@ -310,7 +310,7 @@ class Input(shop.Case):
                 wait_for_end(context)
 
         self.serve(watch)
-        running = self.host(r=route(self.endpoint("Watch", idle_stream_timeout_ms=1500), file("out")))
+        running = self.host(r=route(self.endpoint("Watch", idle_stream_timeout="1500ms"), file("out")))
         self.assertEqual((running.end(), self.lines()), (0, orders(3)), running.text)
 
     def test_a_stop_does_not_wait_for_the_server(self):

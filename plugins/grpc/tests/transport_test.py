@@ -74,8 +74,8 @@ class Client(shop.Case):
 
     def test_a_silent_server_is_detected(self):
         self.serve_frames(lambda _, event: isinstance(event, h2.events.PingReceived))
-        keepalive = {"http2_keepalive_interval_ms": 100, "http2_keepalive_timeout_ms": 100}
-        for options, text in ((keepalive, "keepalive PING"), ({"request_timeout_ms": 100}, "DEADLINE_EXCEEDED")):
+        keepalive = {"http2_keepalive_interval": "100ms", "http2_keepalive_timeout": "100ms"}
+        for options, text in ((keepalive, "keepalive PING"), ({"request_timeout": "100ms"}, "DEADLINE_EXCEEDED")):
             running = self.host(r=route(self.endpoint(**options), file("out")))
             self.assertTrue(running.wait_for(text), running.text)
             running.process.kill()

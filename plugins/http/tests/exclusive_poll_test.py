@@ -23,7 +23,7 @@ class Freeze(failover.Case):
         stub = self.enterContext(contextlib.closing(web.Stub(lambda handler: handler.reply(200, b"[]"))))
         routes = {}
         for number, options in enumerate([{}, {"pages": {"cursor": {"link": True}}}] * 3):
-            source = {"http": {"url": f"{stub.url}/{number}", "mode": "poll", "interval_ms": LEASE_SECONDS * 1000} | options}
+            source = {"http": {"url": f"{stub.url}/{number}", "mode": "poll", "poll_interval": f"{LEASE_SECONDS}s"} | options}
             routes[f"r{number}"] = route(source, {"null": {}}, exclusive=True)
         self.settings["coordinator"] = {"etcd": {"url": f"http://127.0.0.1:{link.port}"}, "lease_seconds": LEASE_SECONDS}
         running = self.serve(routes)

@@ -25,7 +25,7 @@ class Kafka(web.Case):
 
     def test_no_request_succeeds_while_the_broker_does_not_answer(self):
         _, topic = self.prepare()
-        self.listen(topic, request_timeout_ms=3000)
+        self.listen(topic, request_timeout="3s")
         self.until(lambda: self.post().status == 202)
         with self.server.frozen(), concurrent.futures.ThreadPoolExecutor(10) as pool:
             began = time.monotonic()
@@ -36,7 +36,7 @@ class Kafka(web.Case):
     def test_every_request_with_a_success_status_survives_kills_of_the_bridge(self):
         count, kills = (200000, 50) if LONG else (6000, 5)
         source, topic = self.prepare()
-        routes = self.write("routes.json", json.dumps({"r": route(self.listener(), topic)}))
+        routes = self.write("routes.json", json.dumps({"routes": {"r": route(self.listener(), topic)}}))
         numbers, statuses, is_over = iter(range(count)), {}, threading.Event()
 
         def post_all():
@@ -102,8 +102,8 @@ class Nats(web.Case):
         link.sendall(b'CONNECT {"verbose":false,"headers":true}\r\nSUB ask 1\r\nPING\r\n')
         threading.Thread(target=self.respond, args=(link, delays), daemon=True).start()
         self.assertTrue(self.is_subscribed.wait(bridge.PATIENCE))
-        target = server.output("ask", subject="ask", no_jetstream=True, request_reply=True, request_timeout_ms=6500)
-        running = self.until_state(self.host(r=route(self.listener(request_timeout_ms=4000), target, batch_size=1, send_window=100)))
+        target = server.output("ask", subject="ask", jetstream=False, request_reply=True, request_timeout="6500ms")
+        running = self.until_state(self.host(r=route(self.listener(request_timeout="4s"), target, batch_size=1, send_window=100)))
 
         client = http2.Client(self.connect())
 

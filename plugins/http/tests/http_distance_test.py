@@ -41,7 +41,7 @@ class Window(web.Case):
         self.assertIn(self.peak_of(1000), range(21, 129))
 
     def test_a_set_concurrency_is_obeyed(self):
-        self.assertLessEqual(self.peak_of(200, batch_concurrency=20), 20)
+        self.assertLessEqual(self.peak_of(200, concurrency=20), 20)
 
 
 class LowLoad(web.Case):

@@ -74,7 +74,7 @@ class Paginators(listings.Case):
         for added in (rows(7), rows(14)[7:]):
             Product.objects.bulk_create(Product(**row) for row in added)
             for target, cursor in cursors.items():
-                pages = {"items": "/results", "cursor": cursor, "cursor_id": target, "on_end": "follow"}
+                pages = {"items": "/results", "cursor": cursor, "group": target, "on_end": "follow"}
                 self.assertEqual(self.read(poll(url + target, pages)), added, target)
 
 

@@ -10,7 +10,7 @@ from routes import file, route
 
 class Refusals(web.Case):
     def test_curl_sees_each_early_refusal_over_http2(self):
-        self.listen(file("out"), tls=self.certificates("server"), max_body_bytes=1000, bearer_token="right")
+        self.listen(file("out"), tls=self.certificates("server"), max_message_bytes=1000, token="right")
         curl = ["curl", "-sS", "--http2", "--noproxy", "*", "--cacert", self.folder / "ca.pem", "--data-binary", "@-", "-o", "/dev/null"]
         curl += ["-w", "%{http_version} %{http_code}", f"https://localhost:{self.port}/"]
         for token, size, status in [("right", 500_000, 413), ("right", 8 << 20, 413), ("wrong", 1, 401)] * 5:
@@ -19,7 +19,7 @@ class Refusals(web.Case):
             self.assertEqual((done.stdout.decode(), done.stderr), (f"2 {status}", b""), size)
 
     def test_the_discarded_rest_of_a_body_is_bounded(self):
-        self.listen(file("out"), max_body_bytes=1000)
+        self.listen(file("out"), max_message_bytes=1000)
         client = http2.Client(self.connect())
         stream = client.begin(("content-length", str(1 << 30)))
         state = client.connection.streams[stream]
@@ -44,7 +44,7 @@ class Probes(web.Case):
     def test_a_preflight_gets_the_headers_of_the_route_that_it_asks_about(self):
         origin = "access-control-allow-origin"
         routes = {
-            method: route(self.listener(method=method, bearer_token="token", custom_headers={origin: method}), file(method))
+            method: route(self.listener(method=method, token="token", headers={origin: method}), file(method))
             for method in ("POST", "PUT")
         }
         running = self.host(r=routes["POST"], other=routes["PUT"])
@@ -57,22 +57,29 @@ class Probes(web.Case):
         self.assertEqual(self.statuses("HEAD"), [405])
 
     def test_a_route_for_get_responds_to_head(self):
-        self.listen(web.envelopes(), method="GET", bearer_token="token")
+        self.listen(web.envelopes(), method="GET", token="token")
         self.assertEqual(self.statuses("HEAD"), [401])
         response = self.post(None, {"authorization": "Bearer token"}, method="HEAD")
         self.assertEqual((response.status, response.headers["content-length"], self.lines()), (200, None, []))
 
-    def test_a_listener_for_any_method_responds_itself_on_request(self):
-        self.listen(web.envelopes(), answer_head_and_options=True)
+    def test_a_listener_for_any_method_responds_itself(self):
+        self.listen(web.envelopes())
         self.assertEqual((self.statuses("HEAD", "OPTIONS", "POST"), len(self.lines())), ([200, 204, 202], 1))
 
-    def test_otherwise_they_are_messages_with_a_warning_unless_that_is_configured(self):
-        for options, warnings in (({}, 1), ({"answer_head_and_options": False}, 0)):
-            running = self.listen(web.envelopes(), **options)
-            self.assertEqual(self.statuses("HEAD", "OPTIONS"), [202, 202])
-            self.stop(running)
-            self.assertEqual(running.text.count("has become a message"), warnings, running.text)
-        self.assertEqual([message["metadata"]["http_method"] for message in self.messages()], ["HEAD", "OPTIONS"] * 2)
+    def test_they_are_messages_on_request(self):
+        running = self.listen(web.envelopes(), answer_head_and_options=False)
+        self.assertEqual(self.statuses("HEAD", "OPTIONS"), [202, 202])
+        self.stop(running)
+        self.assertNotIn("has become a message", running.text)
+        self.assertEqual([message["metadata"]["http_method"] for message in self.messages()], ["HEAD", "OPTIONS"])
+
+    def test_a_proxy_passes_them_on_with_a_warning(self):
+        stub = self.stub()
+        running = self.listen({"http": {"url": stub.url}})
+        self.assertEqual(self.statuses("HEAD", "OPTIONS"), [200, 200])
+        self.stop(running)
+        self.assertEqual(running.text.count("has become a message"), 1, running.text)
+        self.assertEqual([request.method for request in stub.requests], ["HEAD", "OPTIONS"])
 
     def test_a_route_for_options_gets_the_preflight(self):
         running = self.host(r=route(self.listener(method="OPTIONS"), web.ECHO), other=route(self.listener(method="POST"), file("out")))

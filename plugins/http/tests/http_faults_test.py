@@ -45,11 +45,11 @@ class Refusals(web.Case):
 
     def test_a_refused_login_blames_no_message(self):
         for status in (401, 403, 308):
-            self.outage(status, state="reconnecting", bearer_token="t0ken")
+            self.outage(status, state="reconnecting", token="t0ken")
 
     def test_a_backlog_with_templated_urls_or_credentials_is_not_blamed(self):
         self.outage(403, burst=40, state="reconnecting", path="/${message:id}")
-        self.outage(401, burst=40, state="reconnecting", custom_headers={"authorization": "Bearer ${message:id}"})
+        self.outage(401, burst=40, state="reconnecting", headers={"authorization": "Bearer ${message:id}"})
 
     def pass_failing_url(self, fail, paths, **options):
         """Returns the number of requests that /bad has had when all messages for /good have arrived."""
@@ -75,7 +75,7 @@ class Refusals(web.Case):
             self.pass_failing_url(lambda h, status=status: h.reply(status), ["bad"] * 120 + ["good"] * 40)
 
     def test_a_throttled_url_holds_up_no_others(self):
-        requests = self.pass_failing_url(lambda h: h.reply(429, b"", ("retry-after", "3600")), ["bad", "good"] * 100, batch_concurrency=8)
+        requests = self.pass_failing_url(lambda h: h.reply(429, b"", ("retry-after", "3600")), ["bad", "good"] * 100, concurrency=8)
         self.assertLess(requests, 50)
 
     def test_a_limit_that_templated_urls_share_slows_the_whole_output(self):
@@ -119,12 +119,12 @@ class Refusals(web.Case):
         self.pass_failing_url(lambda h: setattr(h, "close_connection", True), ["bad"] * 120 + ["good"] * 40)
 
     def test_a_url_that_times_out_does_not_occupy_all_requests(self):
-        requests = self.pass_failing_url(lambda h: h.rfile.read(1), ["bad", "good"] * 200, request_timeout_ms=1000, batch_concurrency=8)
+        requests = self.pass_failing_url(lambda h: h.rfile.read(1), ["bad", "good"] * 200, request_timeout="1s", concurrency=8)
         self.assertLess(requests, 150)
 
     def test_a_message_whose_own_credential_is_wrong_is_one_dead_letter(self):
         stub = self.stub(lambda h: h.reply(401 if h.headers["authorization"] == "wrong" else 200))
-        target = {"http": {"url": stub.url, "custom_headers": {"authorization": "${payload:token}"}}}
+        target = {"http": {"url": stub.url, "headers": {"authorization": "${payload:token}"}}}
         running = self.host(r=route(self.append(['{"token":"wrong"}']), target))
         self.until(lambda: len(stub.requests) >= 2)
         self.append(['{"token":"right"}'])
@@ -160,7 +160,7 @@ class Refusals(web.Case):
 
     def test_with_wait_in_outage_an_unavailable_server_dead_letters_nothing(self):
         stub = self.stub(lambda h: h.reply(503 if len(stub.requests) <= 12 else 200))
-        running = self.send("123", {"http": {"url": stub.url, "wait_in_outage": True, "batch_concurrency": 1}}, max_deliveries=2)
+        running = self.send("123", {"http": {"url": stub.url, "wait_in_outage": True, "concurrency": 1}}, max_deliveries=2)
         self.assertEqual(running.ledgers()["r"]["delivered"], 3)
 
     def test_a_success_that_admits_dropped_items_is_reported(self):
@@ -176,7 +176,7 @@ class Refusals(web.Case):
     def test_one_forbidden_message_is_one_dead_letter(self):
         stub = self.stub(lambda h: h.reply(403 if h.seen.body == b'{"n":3}' else 200))
         lines = [f'{{"n":{n}}}' for n in range(10)]
-        for count, options in ((10, {"batch_concurrency": 1}), (4, {"reject_statuses": [403]}), (4, {"url": stub.url + "/${payload:n}"})):
+        for count, options in ((10, {"concurrency": 1}), (4, {"reject_statuses": [403]}), (4, {"url": stub.url + "/${payload:n}"})):
             running = self.send(lines[:count], {"http": {"url": stub.url} | options})
             self.assertEqual((running.ledgers()["r"]["delivered"], len(self.dead_letters(running))), (count - 1, 1))
 
@@ -194,7 +194,7 @@ class Refusals(web.Case):
     def test_a_listener_recovers_after_its_output_was_refused(self):
         statuses = [401, 401]
         stub = self.stub(lambda h: h.reply(statuses.pop() if statuses else 200))
-        running = self.listen({"http": {"url": stub.url + "/in", "method": "POST", "bearer_token": "t0ken"}})
+        running = self.listen({"http": {"url": stub.url + "/in", "method": "POST", "token": "t0ken"}})
         self.assertIn(self.post().status, (500, 503))
         self.until(lambda: self.post().status == 200)
         self.until_state(running)
@@ -244,7 +244,7 @@ class Callers(web.Case):
             stream = client.send(client.begin(), b"x")
             return lambda: (client.connection.reset_stream(stream), client.flush())
 
-        running = self.listen({"reader": self.append([])}, request_timeout_ms=600000)
+        running = self.listen({"reader": self.append([])}, request_timeout="10m")
         for call in (close_connection, reset_stream):
             leave = call()
             self.until(lambda: self.status(running)["in_flight"] == 1)
@@ -254,7 +254,7 @@ class Callers(web.Case):
             self.assertEqual(self.post().body.decode(), call.__name__)
 
     def test_nothing_is_read_for_a_request_that_has_timed_out(self):
-        running = self.listen({"reader": self.append([])}, request_timeout_ms=500)
+        running = self.listen({"reader": self.append([])}, request_timeout="500ms")
         self.assertEqual(self.post().status, 504)
         self.until(lambda: self.status(running)["in_flight"] == 0)
         self.assertEqual(self.status(running)["replied"], 0)

@@ -28,7 +28,7 @@ def rows_of(body):
 
 
 def poll(stub, **options):
-    return {"http": {"url": stub.url, "mode": "poll", "interval_ms": 100, "format": "csv"} | options}
+    return {"http": {"url": stub.url, "mode": "poll", "poll_interval": "100ms", "format": "csv"} | options}
 
 
 class Listener(web.Case):
@@ -69,7 +69,7 @@ class Listener(web.Case):
         self.assertIn("the request body: line 3, record 2", str(letter))
 
     def test_a_refused_body_gives_no_message(self):
-        self.listen(file("out"), format="csv", max_body_bytes=1000)
+        self.listen(file("out"), format="csv", max_message_bytes=1000)
         large = as_csv(MANY[:100])
         for status, body, headers in (
             (413, large, {}),
@@ -136,7 +136,7 @@ class Poll(web.Case):
 
     def test_a_stop_inside_a_file_is_reported(self):
         stub = self.stub(lambda handler: handler.reply(200, as_csv(MANY)))
-        slow = web.with_middlewares(file("out"), {"delay": {"delay_ms": 200}})
+        slow = web.with_steps(file("out"), {"delay": {"delay": "200ms"}})
         running = self.host(r=route(poll(stub), slow, batch_size=10))
         self.until(self.lines)
         self.stop(running)
@@ -151,7 +151,7 @@ class Poll(web.Case):
 
 class Output(web.Case):
     def send_rows(self, rows, stub, **options):
-        return self.send([json.dumps(row) for row in rows], {"http": {"url": stub.url, "format": "csv", "batch_concurrency": 1} | options})
+        return self.send([json.dumps(row) for row in rows], {"http": {"url": stub.url, "format": "csv", "concurrency": 1} | options})
 
     def test_each_request_is_a_complete_file(self):
         stub, rows = self.stub(), ROWS + MANY[:20_000]
@@ -189,8 +189,8 @@ class Options(web.Case):
     def test_a_query_parameter_with_the_name_of_an_option_reaches_the_server(self):
         stub = self.stub(lambda handler: handler.reply(200, b"a\n1"))
         uri = stub.url + "/x?format=csv&encoding=x&csv=1&mode=poll"
-        self.assertEqual(self.bridge("copy", uri, "-?format=raw", "--drain").stdout, "a\n1\n")
-        self.assertEqual(self.bridge("copy", uri + "&option.format=csv", "-?format=raw", "--drain").stdout, '{"a":"1"}\n')
+        self.assertEqual(self.bridge("transfer", uri, "-", "--drain").stdout, "a\n1\n")
+        self.assertEqual(self.bridge("transfer", uri + "&option.format=csv", "-", "--drain").stdout, '{"a":"1"}\n')
         self.assertEqual({request.target for request in stub.requests}, {"/x?format=csv&encoding=x&csv=1"})
 
     def test_check_refuses_contradicting_options(self):

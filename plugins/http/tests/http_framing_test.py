@@ -20,7 +20,7 @@ class Framing(web.Case):
         self.until(lambda: self.lines()[:2] == ['{"n":1}', '{"n":2}'])
 
     def test_the_timeout_names_the_option(self):
-        self.assertTrue(self.poll(request_timeout_ms=2000).wait_for("stream_format: lines"))
+        self.assertTrue(self.poll(request_timeout="2s").wait_for("stream_format: lines"))
 
     def test_a_listener_joins_records(self):
         self.listen(file("out"), format="raw", delimiter="||", record_start="^[0-9]")

@@ -35,8 +35,8 @@ class Idle(web.Case):
     def test_a_sleeping_listener_and_output_use_the_current_secret(self):
         stub = self.stub()
         token = self.secret("old-key")
-        output = {"http": {"url": stub.url, "bearer_token": token}}
-        running = self.until_state(self.host_with_files(route(self.listener(bearer_token=token), output)))
+        output = {"http": {"url": stub.url, "token": token}}
+        running = self.until_state(self.host_with_files(route(self.listener(token=token), output)))
         client = self.enterContext(contextlib.closing(self.client()))
 
         def post(key):
@@ -49,14 +49,14 @@ class Idle(web.Case):
         self.assertEqual(stub.requests[-1].headers["authorization"], "Bearer new-key")
 
     def test_a_sleeping_listener_keeps_its_time_limits(self):
-        running = self.listen(header_read_timeout_ms=200, idle_timeout_ms=2000)
+        running = self.listen(header_read_timeout="200ms", idle_timeout="2s")
         self.until_asleep(running)
         self.assertEqual(web.statuses_in(self.exchange(b"POST / HT")), [408])
         self.assertEqual(self.exchange(b""), b"")
 
     def test_polling_inputs_sleep_between_requests(self):
         stub = self.stub(lambda request: request.reply(200, b'{"items":[]}'))
-        poll = {"url": stub.url, "mode": "poll", "interval_ms": 3_600_000}
+        poll = {"url": stub.url, "mode": "poll", "poll_interval": "1h"}
         pages = poll | {"pages": {"items": "/items", "cursor": {"link": True}}}
         running = self.host(r=route({"http": poll}, None), pages=route({"http": pages}, None))
         self.until(lambda: len(stub.requests) == 2)
@@ -78,14 +78,14 @@ class Idle(web.Case):
 
 class Budget(web.Case):
     def test_bodies_beyond_the_budget_wait_and_pass(self):
-        self.until_state(self.host(r=route(self.listener(limit_read_ahead=True), web.ECHO, max_in_flight_bytes="256KiB")))
+        self.until_state(self.host(r=route(self.listener(), web.ECHO, max_in_flight_bytes="256KiB")))
         body = b"x" * 400_000
         with concurrent.futures.ThreadPoolExecutor(16) as pool:
             self.assertTrue(all(pool.map(lambda _: self.post(body).body == body, range(48))))
 
     def test_a_blocked_route_stops_reading_bodies(self):
         output = {"http": {"url": self.stub(web.Handler.hang).url}}
-        self.until_state(self.host(r=route(self.listener(limit_read_ahead=True), output, max_in_flight_bytes="256KiB")))
+        self.until_state(self.host(r=route(self.listener(), output, max_in_flight_bytes="256KiB")))
         head = b"POST / HTTP/1.1\r\nhost: h\r\ncontent-length: %d\r\n\r\n"
         for _ in range(40):
             self.connect().sendall(head % 30_000 + bytes(30_000))

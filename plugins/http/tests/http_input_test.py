@@ -19,7 +19,7 @@ import http2
 import servers
 import web
 from routes import file, route
-from web import ECHO, envelopes, with_middlewares
+from web import ECHO, envelopes, with_steps
 
 NDJSON = {"content-type": "application/x-ndjson"}
 ID = "01234567-89ab-cdef-0123-456789abcdef"
@@ -30,7 +30,7 @@ class Requests(web.Case):
         self.listen(envelopes(), path="test")
         self.assertEqual([self.post(b"{}", {}, path).status for path in ("/test", "/other")], [202, 404])
         client = route({"static": {"body": "x", "count": 1}}, {"http": {"url": f"http://127.0.0.1:{self.port}", "path": "test"}})
-        done = self.bridge("run", "--drain", "--strict", "--state-dir", "client", self.write("client.json", json.dumps({"c": client})))
+        done = self.bridge("run", "--drain", "--strict", "--state-dir", "client", self.write("client.json", json.dumps({"routes": {"c": client}})))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual([message["metadata"]["http_path"] for message in self.messages()], ["/test", "/test"])
 
@@ -127,17 +127,17 @@ class Requests(web.Case):
         self.assertEqual(len(self.dead_letters(running)), 1)
 
     def test_deep_nesting_is_a_dead_letter(self):
-        running = self.listen(with_middlewares(file("out"), {"filter": "a > 0"}))
+        running = self.listen(with_steps(file("out"), {"filter": "a > 0"}))
         self.assertEqual([self.post(body).status for body in (b"[" * 100000 + b"]" * 100000, b'{"a":1}')], [422, 202])
         self.assertIn("nested deeper than 1000 levels", self.dead_letters(running)[0]["error"])
 
     def test_a_failing_request_does_not_block_the_others(self):
         stub = self.stub(lambda h: h.hang() if h.seen.body == b"hang" else h.reply(500 if h.seen.body == b"fail" else 200, h.seen.body))
-        self.listen({"http": {"url": stub.url, "request_timeout_ms": 600000}}, request_timeout_ms=600000)
+        self.listen({"http": {"url": stub.url, "request_timeout": "10m"}}, request_timeout="10m")
         stuck = self.connect()
         stuck.sendall(b"POST / HTTP/1.1\r\ncontent-length: 4\r\n\r\nhang")
         self.until(lambda: stub.requests)
-        self.assertEqual({self.post(b"fail").status for _ in range(150)}, {500})  # more than concurrency_limit
+        self.assertEqual({self.post(b"fail").status for _ in range(150)}, {500})  # more than concurrency
         with concurrent.futures.ThreadPoolExecutor(20) as pool:
             self.assertEqual(
                 [(one.status, one.body) for one in pool.map(self.post, (b"B%d" % n for n in range(20)))],
@@ -178,7 +178,7 @@ class Requests(web.Case):
 
     def test_a_stop_refuses_new_connections_and_answers_the_waiting_request(self):
         stub = self.stub(web.Handler.hang)
-        running = self.until_state(self.host(r=route(self.listener(), {"http": {"url": stub.url}}, shutdown_timeout_ms=3000)))
+        running = self.until_state(self.host(r=route(self.listener(), {"http": {"url": stub.url}}, shutdown_timeout="3s")))
         idle, waiting, client = self.connect(), self.connect(), http2.Client(self.connect())
         client.receive()  # the listener sends GOAWAY only if it has read the HTTP/2 preface
         waiting.sendall(b"POST / HTTP/1.1\r\ncontent-length: 1\r\n\r\nx")
@@ -203,13 +203,13 @@ class Requests(web.Case):
                 ("input", address | {"path": "http://host/orders"}, "path: expected a path such as /orders"),
                 ("input", address | {"tls": {"required": True}}, "a listener with TLS needs cert_file and key_file"),
                 ("input", address | {"basic_auth": ["ada"]}, "expected [user, password]"),
-                ("input", address | {"custom_headers": {"a b": "c"}}, "is not a valid header name"),
+                ("input", address | {"headers": {"a b": "c"}}, "is not a valid header name"),
                 ("input", address | {"hmac": {"secret": "top"}, "receive_streamable": True}, "hmac cannot be used with receive_streamable"),
                 ("input", address | {"hmac": {"secret": "top", "scheme": "standard_webhooks"}}, "needs a base64 secret"),
             ],
         )
-        warned = self.check({"http": address | {"proxy": "http://p", "workers": 2}}, None).stderr
-        self.assertRegex(warned, r"(?s)(?=.*proxy: .*has no effect on a listener)(?=.*workers: .*has no effect)")
+        warned = self.check({"http": address | {"proxy": "http://p"}}, None).stderr
+        self.assertRegex(warned, "proxy: .*has no effect on a listener")
 
 
 class SharedPort(web.Case):
@@ -250,7 +250,7 @@ class SharedPort(web.Case):
 
 class Authentication(web.Case):
     def test_basic_and_bearer(self):
-        self.listen(basic_auth={"0": "ada", "1": "pass:word"}, bearer_token="t0ken")
+        self.listen(basic_auth={"0": "ada", "1": "pass:word"}, token="t0ken")
         values = ["Basic " + base64.b64encode(b"ada:pass:word").decode(), "bearer t0ken", "Bearer T0KEN", "Bearer t0ken2", "Basic", "t0ken"]
         self.assertEqual([self.post(b"x", {"authorization": value}).status for value in values], [200, 200, 401, 401, 401, 401])
 
@@ -391,7 +391,7 @@ class Streams(web.Case):
         )
 
     def test_a_long_stream_arrives_whole_and_in_order(self):
-        self.listen(file("out"), receive_streamable=True, max_body_bytes=1000)
+        self.listen(file("out"), receive_streamable=True, max_message_bytes=1000)
         lines = [json.dumps({"n": n, "pad": "x" * 40}) for n in range(30000)]
         body = "\n".join(lines).encode()
         for data, headers in ((body, NDJSON), (gzip.compress(body), NDJSON | {"content-encoding": "gzip"})):
@@ -406,7 +406,7 @@ class Streams(web.Case):
         self.assertEqual(self.post(b"1\n\n2").body, b"1\n\n2")
 
     def test_a_bad_item_or_a_broken_body_is_no_success(self):
-        self.listen(file("out.csv", format="csv"), receive_streamable=True, max_body_bytes=100)
+        self.listen(file("out.csv", format="csv"), receive_streamable=True, max_message_bytes=100)
         response = self.post(b'{"a":1}\nnotjson\n{"a":3}\n', NDJSON)
         self.assertEqual((response.status, response.body), (422, b"1 of 3 messages were dead-lettered or rejected"))
         self.assertEqual(self.lines("out.csv"), ["a", "1", "3"])

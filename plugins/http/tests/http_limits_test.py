@@ -33,7 +33,7 @@ def sockets_of(running):
 
 class Malformed(web.Case):
     def test_expect_and_the_body_limit(self):
-        running = self.listen(max_body_bytes=MIB)
+        running = self.listen(max_message_bytes=MIB)
         for size in (2000, MIB):
             link = self.connect()
             link.sendall(POST + b"expect: 100-continue\r\nconnection: close\r\ncontent-length: %d\r\n\r\n" % size)
@@ -91,7 +91,7 @@ class Malformed(web.Case):
 
     def test_compression_bombs(self):
         limit = 32 * MIB
-        running = self.listen(max_body_bytes=limit)
+        running = self.listen(max_message_bytes=limit)
         bombs = {
             "gzip": gzip.compress(bytes(16 * MIB)) * 64,
             "zstd": subprocess.run(["zstd", "-c"], input=bytes(16 * MIB), capture_output=True, check=True).stdout * 64,
@@ -139,7 +139,7 @@ class Malformed(web.Case):
 
 class Slow(web.Case):
     def test_slow_and_idle_clients_are_dropped(self):
-        self.listen(header_read_timeout_ms=300, idle_timeout_ms=1500, request_timeout_ms=1000)
+        self.listen(header_read_timeout="300ms", idle_timeout="1500ms", request_timeout="1s")
         silent, header, body, client = self.connect(), self.connect(), self.connect(), http2.Client(self.connect())
         header.sendall(POST)
         body.sendall(CHUNKED + b"\r\n1\r\na\r\n")
@@ -150,11 +150,11 @@ class Slow(web.Case):
             client.receive()
 
     def test_a_silent_tls_client_is_dropped(self):
-        self.listen(header_read_timeout_ms=200, tls=self.certificates("server"))
+        self.listen(header_read_timeout="200ms", tls=self.certificates("server"))
         self.assertEqual(web.read_to_end(self.connect()), b"")
 
     def test_a_client_that_does_not_read_is_dropped(self):
-        running = self.listen(idle_timeout_ms=1000)
+        running = self.listen(idle_timeout="1s")
         request, before = POST + b"content-length: %d\r\n\r\n" % (40 * MIB) + bytes(40 * MIB), sockets_of(running)
         link = self.connect()
         link.sendall(request)
@@ -171,7 +171,7 @@ class Overload(web.Case):
         return {"http": {"url": self.backend.url}}
 
     def test_requests_beyond_the_queue_get_503_and_are_not_delivered(self):
-        self.listen(self.blocked_output(), concurrency_limit=2, internal_buffer_size=3)
+        self.listen(self.blocked_output(), concurrency=2, internal_buffer_size=3)
         client = http2.Client(self.connect())
         streams = [client.send(client.begin(), b"%d" % n) for n in range(8)]
         self.assertEqual(
@@ -182,7 +182,7 @@ class Overload(web.Case):
         self.assertEqual(sorted(self.backend.bodies()), list("01234"))
 
     def test_a_timeout_gives_504_and_a_vanished_client_does_no_harm(self):
-        running = self.listen(self.blocked_output(), request_timeout_ms=2000, concurrency_limit=1)
+        running = self.listen(self.blocked_output(), request_timeout="2s", concurrency=1)
         with self.connect() as gone:
             gone.sendall(POST + b"content-length: 4\r\n\r\ngone")
             self.until(lambda: self.backend.requests)
@@ -197,7 +197,7 @@ class Overload(web.Case):
         )
 
     def test_bodies_in_progress_share_a_memory_budget(self):
-        self.listen(None, max_body_bytes=40 * MIB)
+        self.listen(None, max_message_bytes=40 * MIB)
         first = self.connect()
         first.sendall(POST + b"connection: close\r\ncontent-length: %d\r\n\r\n" % (40 * MIB) + bytes(40 * MIB - 1))
         self.until(lambda: self.post(bytes(30 * MIB)).status == 503)

@@ -3,7 +3,7 @@
 import json
 
 import bridge
-import edition_routes
+import option_routes
 import servers
 
 LINK = {"url_from": "${payload:link}"}
@@ -19,7 +19,7 @@ def serve(request):
         request.reply(200, request.path.encode())
 
 
-class Links(edition_routes.Case):
+class Links(option_routes.Case):
     def setUp(self):
         super().setUp()
         self.own, self.listed, self.other = (self.stub(serve) for _ in range(3))

@@ -14,7 +14,7 @@ import bridge
 import servers
 import web
 from routes import file, numbers, route
-from web import envelopes, with_middlewares
+from web import envelopes, with_steps
 
 
 def http(stub, path="", **options):
@@ -33,20 +33,20 @@ class Case(web.Case):
 class Requests(Case):
     def test_messages_are_posted_over_pooled_connections(self):
         stub = self.stub()
-        self.send(numbers(300), http(stub, "/in", batch_concurrency=4))
+        self.send(numbers(300), http(stub, "/in", concurrency=4))
         self.assertEqual(sorted(stub.bodies(), key=int), numbers(300))
         self.assertEqual({(one.method, one.target) for one in stub.requests}, {("POST", "/in")})
         self.assertLessEqual(len({one.port for one in stub.requests}), 4)
 
     def test_one_request_at_a_time_keeps_the_order(self):
         stub = self.stub()
-        self.send(numbers(100), http(stub, batch_concurrency=1), batch_size=7)
+        self.send(numbers(100), http(stub, concurrency=1), batch_size=7)
         self.assertEqual(stub.bodies(), numbers(100))
 
     def test_a_key_that_repeats_the_message_id_is_left_out_without_a_warning(self):
         for key, warns in (("\x01" * 16, False), ("\x02" * 16, True)):
             record = {"message_id": "01010101-0101-0101-0101-010101010101", "payload": "x", "metadata": {"key": key}}
-            running = self.drain(file(self.write("keyed", json.dumps(record) + "\n"), format="normal"), http(self.stub()))
+            running = self.drain(file(self.write("keyed", json.dumps(record) + "\n"), format="envelope"), http(self.stub()))
             self.assertEqual('the header "key" was dropped' in running.text, warns, running.text)
 
     def test_metadata_becomes_headers_but_cannot_add_a_line(self):
@@ -63,7 +63,7 @@ class Requests(Case):
             "content_type": "text/x",
             "x-empty": "",
         }
-        target = http(stub, custom_headers={"X-B": "ours ${payload:n}"}, bearer_token="t0ken")
+        target = http(stub, headers={"X-B": "ours ${payload:n}"}, token="t0ken")
         running = self.drain(self.from_messages(({"n": 1}, metadata), ({"n": "\r\nx-evil: 1"}, {})), target)
         (request,) = stub.requests
         self.assertEqual(
@@ -82,7 +82,7 @@ class Requests(Case):
             },
         )
         self.assertEqual(self.counts(running), {"headers_left_out": 2})
-        self.assertIn("custom_headers.x-b: the value contains a control character", self.errors(running)[0])
+        self.assertIn("headers.x-b: the value contains a control character", self.errors(running)[0])
         self.drain(self.from_messages(({}, metadata)), http(stub, metadata_headers=False, message_id_header=""))
         self.assertEqual([stub.requests[1].headers[name] for name in ("x-a", "message-id", "content-type")], [None, None, "text/x"])
 
@@ -100,9 +100,9 @@ class Requests(Case):
         stub = self.stub()
         source = self.from_messages(({}, {"http_method": "DELETE", "http_path": "//evil/a b", "http_query": "x=1#y"}))
         for target in (
-            http(stub),
+            http(stub, forward_method=True),
             http(stub, "/ours?q", method="PUT"),
-            {"http": {"url": stub.url, "path": "/ours"}},
+            {"http": {"url": stub.url, "path": "/ours", "forward_method": True}},
             http(stub, "/ours?q", method="PUT", allow_metadata_override=True),
         ):
             self.drain(source, target)
@@ -111,12 +111,12 @@ class Requests(Case):
             [(one.method, one.target) for one in stub.requests], [theirs, ("PUT", "/ours?q"), ("DELETE", "/ours?x=1%23y"), theirs]
         )
         bad = [{"http_path": "@evil/"}, {"http_path": "/a/%2e%2e/b"}, {"http_query": "%zz"}, {"http_method": "GET / HTTP/1.1\r\n"}]
-        running = self.drain(self.from_messages(*[({}, one) for one in bad]), http(stub))
+        running = self.drain(self.from_messages(*[({}, one) for one in bad]), http(stub, forward_method=True))
         self.assertEqual((len(self.errors(running)), len(stub.requests)), (4, 4))
 
     def test_compression(self):
         stub = self.stub()
-        self.send(["x" * 2000, "small"], http(stub, compression_enabled=True, batch_concurrency=1))
+        self.send(["x" * 2000, "small"], http(stub, compression_enabled=True, concurrency=1))
         self.assertEqual([one.headers["content-encoding"] for one in stub.requests], ["gzip", None])
         self.assertEqual((gzip.decompress(stub.requests[0].body), stub.requests[1].body), (b"x" * 2000, b"small"))
 
@@ -128,7 +128,7 @@ class Requests(Case):
             ("json_array", ['[{"t":"a"},{"t":"a","n":2}]', '[{"t":"b"}]']),
         ):
             stub.requests.clear()
-            running = self.send(lines, http(stub, "/${payload:t}", batch_format=form, batch_concurrency=1))
+            running = self.send(lines, http(stub, "/${payload:t}", batch_format=form, concurrency=1))
             self.assertEqual((stub.bodies(), [one.target for one in stub.requests], len(self.errors(running))), (bodies, ["/a", "/b"], 1))
 
     def test_a_rejected_batch_is_halved_until_the_bad_message_is_alone(self):
@@ -137,9 +137,9 @@ class Requests(Case):
         running = self.send(numbers(64), http(stub, batch_format="json_array"))
         self.assertEqual((sorted(stored), len(self.errors(running)), len(stub.requests)), ([n for n in range(64) if n != 13], 1, 13))
 
-    def test_copy_takes_a_url(self):
+    def test_transfer_takes_a_url(self):
         stub = self.stub()
-        done = self.bridge("copy", self.write("in.jsonl", '{"a":1}\n'), stub.url + "/in?key=1&method=PUT")
+        done = self.bridge("transfer", self.write("in.jsonl", '{"a":1}\n'), stub.url + "/in?key=1&method=PUT")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(
             [(one.method, one.target, one.headers["content-type"], one.body) for one in stub.requests],
@@ -156,8 +156,8 @@ class Requests(Case):
                 ("output", {"url": "http://example.com${payload:path}"}, "a token cannot set the scheme, host or port"),
                 ("output", url | {"path": "/b"}, "url already has a path"),
                 ("output", url | {"tls": {"required": True}}, "the URL has no TLS scheme"),
-                ("output", url | {"basic_auth": ["ada", "pass"], "bearer_token": "t0ken"}, "set only one of"),
-                ("output", url | {"custom_headers": {"Content-Length": "77"}}, "is set by the endpoint"),
+                ("output", url | {"basic_auth": ["ada", "pass"], "token": "t0ken"}, "set only one of"),
+                ("output", url | {"headers": {"Content-Length": "77"}}, "is set by the endpoint"),
             ],
         )
 
@@ -196,7 +196,7 @@ class Failures(Case):
         }
         stub = self.stub(lambda h: steps[h.seen.body].pop(0)(h))
         running = self.send(
-            "12345", with_middlewares(http(stub, "/secret-path"), {"retry": {"max_attempts": 6, "initial_interval_ms": 10}})
+            "12345", with_steps(http(stub, "/secret-path"), {"retry": {"max_attempts": 6, "initial_interval": "10ms"}})
         )
         self.assertEqual(sorted(stub.bodies()), list("111112345"))
         first = [one.at for one in stub.requests if one.body == b"1"]
@@ -225,7 +225,7 @@ class Failures(Case):
 
     def test_a_server_that_closes_pooled_connections(self):
         stub = self.stub(lambda h: (h.reply(), setattr(h, "close_connection", True)))
-        self.send(numbers(40), http(stub, batch_concurrency=2))
+        self.send(numbers(40), http(stub, concurrency=2))
         self.assert_all(stub.bodies(), numbers(40))
 
     def test_responses_are_framed_and_matched_to_their_requests(self):
@@ -244,7 +244,7 @@ class Failures(Case):
             handler.close_connection = data.startswith(b"HTTP/1.0")
 
         stub = self.stub(script)
-        running = self.send([body.decode() for body in responses], http(stub, batch_concurrency=1))
+        running = self.send([body.decode() for body in responses], http(stub, concurrency=1))
         self.assertEqual(
             [error.split(f"{stub.url}: ")[1] for error in self.errors(running)], ["status 400: abc", "status 404: d", "status 410: ef"]
         )
@@ -254,7 +254,7 @@ class Failures(Case):
         for response, repeats in ((b"HTTP/1.1 200\r\ncontent-length: 0\r\n\r\n", 0), (b"HTTP/1.1 200 OK\ncontent-length: 0\n\n", 1)):
             with self.subTest(response):
                 stub = self.stub(lambda h, response=response: h.wfile.write(response))
-                self.send(numbers(20), http(stub, batch_concurrency=1, request_timeout_ms=2000))
+                self.send(numbers(20), http(stub, concurrency=1, request_timeout="2s"))
                 self.assert_all(stub.bodies(), numbers(20), repeats)
 
     def test_a_success_that_arrives_early_does_not_cut_the_request_short(self):
@@ -290,7 +290,7 @@ class Failures(Case):
             while True:
                 handler.wfile.write(b"x: y\r\n" * 1000)
 
-        target = asked(http(self.stub(script), request_timeout_ms=2000, max_response_bytes=100000))
+        target = asked(http(self.stub(script), request_timeout="2s", max_response_bytes=100000), on_error="pass")
         self.send(["silent", "bomb", "body", "headers"], target)
         self.assertEqual(
             [one["metadata"]["mqb.request.error"].rsplit(": ", 1)[1] for one in self.messages()],
@@ -303,7 +303,7 @@ class Failures(Case):
 
     def test_a_stop_cancels_requests_that_are_never_answered(self):
         stub = self.stub(web.Handler.hang)
-        running = self.host(r=route(self.append(numbers(50)), http(stub, request_timeout_ms=600000), shutdown_timeout_ms=3000))
+        running = self.host(r=route(self.append(numbers(50)), http(stub, request_timeout="10m"), shutdown_timeout="3s"))
         self.until(lambda: len(stub.requests) == 20)
         self.stop(running, 1)
         self.assertEqual((running.ledgers()["r"]["returned"], len(stub.requests)), (50, 20))
@@ -348,7 +348,7 @@ class Credentials(Case):
         stub = self.stub(
             lambda h: h.reply() if h.headers["authorization"] == "Bearer new-token" else (token.write_text("new-token"), h.reply(401))
         )
-        routes = json.dumps({"r": route(self.append("1"), http(stub, bearer_token=f"${{file:{token}}}"))})
+        routes = json.dumps({"routes": {"r": route(self.append("1"), http(stub, token=f"${{file:{token}}}"))}})
         running = self.start("run", "--drain", self.write("routes.json", routes))
         self.assertEqual((running.end(), running.ledgers()["r"]["delivered"], len(stub.requests)), (0, 1, 2))
 
@@ -405,13 +405,13 @@ class Responses(Case):
     def test_lookup(self):
         stub = self.stub(lambda h: h.reply(200, b'{"name":"Ada"}') if h.path == "/users/1" else h.reply(404, b"no"))
         lookup = {"lookup": {"from": http(stub, "/users/${payload:id}", method="GET", pass_through_status=True), "into": "user"}}
-        self.send(['{"id":1}', '{"id":2}'], with_middlewares(file("out"), lookup))
+        self.send(['{"id":1}', '{"id":2}'], with_steps(file("out"), lookup))
         self.assertEqual(self.messages(), [{"id": 1, "user": {"name": "Ada"}}, {"id": 2, "user": None}])
         self.assertEqual(stub.bodies(), ["", ""])
 
     def test_cookie_jar(self):
         stub = self.stub(lambda h: h.reply(200, b"", ("set-cookie", "a=1; Path=/"), ("set-cookie", "b=2")))
-        self.send("12", with_middlewares(http(stub), {"cookie_jar": {}}), batch_size=1, send_window=1)
+        self.send("12", with_steps(http(stub), {"cookie_jar": {}}), batch_size=1, send_window=1)
         self.assertEqual([one.headers["cookie"] for one in stub.requests], [None, "a=1; b=2"])
 
     def streaming(self, script, target):
@@ -475,7 +475,7 @@ class Responses(Case):
     def test_a_stop_cancels_a_stream_whose_target_is_blocked(self):
         target = self.stub(web.Handler.hang)
         output = self.streaming(lambda h: h.reply(200, b"1\n2\n", ("content-type", "application/x-ndjson")), http(target))
-        running = self.host(r=route(self.append("1"), output, shutdown_timeout_ms=3000))
+        running = self.host(r=route(self.append("1"), output, shutdown_timeout="3s"))
         self.until(lambda: target.requests)
         self.stop(running, 1)
         self.assertEqual(running.ledgers()["r"]["returned"], 1)

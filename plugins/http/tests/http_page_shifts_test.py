@@ -42,7 +42,7 @@ class Shifts(listings.Case):
         self.api.requests.clear()
         target, cursor = STYLES[style]
         name = f"{style} {count} {self.size}"
-        return poll(self.api.url + target, {"items": "/items", "cursor": cursor | options, "cursor_id": name, "on_end": "follow"})
+        return poll(self.api.url + target, {"items": "/items", "cursor": cursor | options, "group": name, "on_end": "follow"})
 
     def test_a_removal_between_pages_skips_and_repeats_nothing(self):
         def remove_first():
@@ -173,12 +173,12 @@ class Shifts(listings.Case):
             (poll(url + "/{cursor}", {"items": "/results"}), "before the read position"),
             ({"http_bulk": {"url": url, "read": {"path": "/{cursor}", "items": "/results"}}}, "before the read position"),
             ({"qdrant": {"url": url, "collection": "c"}}, "before the read position"),
-            ({"meilisearch": {"url": url}}, "the place of a deleted one"),
+            ({"meilisearch": {"url": url, "index": "i"}}, "the place of a deleted one"),
         ):
             with self.subTest(source):
                 self.assertRegex(self.check(source, None).stdout, "limit: .*" + text)
                 self.assertRegex(self.drain(source, None).text, "limit: .*" + text)
-        self.assertNotIn("read position", self.check(poll(url), {"qdrant": {"url": url, "collection": "c"}}).stdout)
+        self.assertNotIn("read position", self.check(poll(url), {"qdrant": {"url": url, "collection": "c", "key": "id"}}).stdout)
 
 
 if __name__ == "__main__":

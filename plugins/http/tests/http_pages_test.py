@@ -39,7 +39,7 @@ class Styles(listings.Case):
 
     def source(self, style, **options):
         parameters, cursor = STYLES[style]
-        return poll(f"{self.api.url}/products{parameters}", {"items": "/items", "cursor": cursor, "cursor_id": style} | options)
+        return poll(f"{self.api.url}/products{parameters}", {"items": "/items", "cursor": cursor, "group": style} | options)
 
     def test_every_style_resumes_after_a_failure_and_follows_the_end(self):
         for style in STYLES:
@@ -53,9 +53,9 @@ class Styles(listings.Case):
                 self.assertEqual(self.read(source), rows(8)[5:])
 
     def test_whole_pages_can_be_split_and_each_poll_reads_them_all(self):
-        source = poll(self.api.url, {"cursor": {"next_url": "/next"}}) | {"middlewares": [{"split": {"path": "items"}}]}
+        source = poll(self.api.url, {"cursor": {"next_url": "/next"}}) | {"steps": [{"split": {"path": "items"}}]}
         target = self.stub()
-        self.host(r=route(source, {"http": {"url": target.url, "batch_concurrency": 1}}))
+        self.host(r=route(source, {"http": {"url": target.url, "concurrency": 1}}))
         self.until(lambda: len(target.requests) >= 10)
         self.assertEqual([json.loads(body) for body in target.bodies()[:10]], rows(5) * 2)
 
@@ -73,7 +73,7 @@ class Styles(listings.Case):
         self.assertEqual(self.read(self.source("link", on_end="follow")), rows(7)[5:])
 
     def test_the_position_can_be_in_a_store_and_belongs_to_one_listing(self):
-        store = {"cursor_id": "c", "checkpoint_store": f"sqlite://{self.folder}/positions.db"}
+        store = {"group": "c", "checkpoint_store": f"sqlite://{self.folder}/positions.db"}
         self.assertEqual(self.read(self.source("item", **store)), rows(5))
         self.assertIn('{"at":5}', self.checkpoint("show"))
         self.assertEqual(self.read(self.source("offset", **store), 1), [])
@@ -125,7 +125,7 @@ class Requests(listings.Case):
     def test_credentials_follow_no_link_to_another_origin(self):
         other = self.script(page([2], link("/more")), page([3]))
         stub = self.script(page([1], link(other.url + "/?api_key=s3cret&p=2")))
-        source = poll(stub.url + "/?api_key=s3cret", BY_LINK, bearer_token="s3cret", custom_headers={"X-Own": "s3cret"})
+        source = poll(stub.url + "/?api_key=s3cret", BY_LINK, token="s3cret", headers={"X-Own": "s3cret"})
         self.assertEqual(self.read(source), [1, 2, 3])
         self.assertEqual(str(stub.requests[0].headers).count("s3cret"), 2)
         self.assertEqual(self.targets(other), ["/?p=2", "/more"])
@@ -149,7 +149,7 @@ class Failures(listings.Case):
             ("links to an earlier page", ["/2", "/3", "/"]),
         ):
             stub = self.script(*(page([number], link(target)) for number, target in enumerate(targets)))
-            self.assertEqual(self.read(poll(stub.url, BY_LINK | {"cursor_id": targets[-1] + text}), 1), list(range(len(targets))))
+            self.assertEqual(self.read(poll(stub.url, BY_LINK | {"group": targets[-1] + text}), 1), list(range(len(targets))))
             self.assertIn(text, self.log)
             self.assertEqual(len(stub.requests), len(targets))
 
@@ -212,7 +212,7 @@ class Failures(listings.Case):
     def test_rate_limits_delay_the_same_page(self):
         exhausted = (403, b"", ("x-ratelimit-remaining", "0"), ("x-ratelimit-reset", int(time.time())))
         stub = self.script(exhausted, page([1], link("/2")), (429, b"", ("retry-after", "1.5")), page([2]))
-        self.assertEqual(self.read(poll(stub.url, BY_LINK | {"page_interval_ms": 200})), [1, 2])
+        self.assertEqual(self.read(poll(stub.url, BY_LINK | {"page_interval": "200ms"})), [1, 2])
         self.assertEqual(self.targets(stub), ["/", "/", "/2", "/2"])
         for index, delay in enumerate((1, 0.2, 1.5)):
             self.assertGreaterEqual(stub.requests[index + 1].at - stub.requests[index].at, delay)

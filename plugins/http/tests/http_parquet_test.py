@@ -57,7 +57,7 @@ class Parquet(web.Case):
 
     def test_requests_share_a_schema_and_are_compressed_inside(self):
         stub = self.stub()
-        target = {"http": {"url": stub.url, "format": "parquet", "compression": "gzip", "batch_concurrency": 1}}
+        target = {"http": {"url": stub.url, "format": "parquet", "compression": "gzip", "concurrency": 1}}
         running = self.send([json.dumps(row) for row in [*ROWS, {"id": "text"}]], target, batch_size=1000)
         files = [pq.ParquetFile(io.BytesIO(request.body)) for request in stub.requests]
         self.assertTrue([row for body in files for row in body.read().to_pylist()] == ROWS)
@@ -69,7 +69,7 @@ class Parquet(web.Case):
         stub, logs = self.stub(), []
         for row in ('{"v":1.5}', '{"v":2}'):
             routes = {"r": route(self.append([row]), {"http": {"url": stub.url, "format": "parquet"}})}
-            logs.append(self.bridge("run", self.write("r.json", json.dumps(routes)), "--drain", "--state-dir", "kept").stderr)
+            logs.append(self.bridge("run", self.write("r.json", json.dumps({"routes": routes})), "--drain", "--state-dir", "kept").stderr)
         self.assertEqual([pq.read_schema(io.BytesIO(request.body)).types for request in stub.requests], [[pa.float64()]] * 2)
         self.assertEqual(["may infer others" in log for log in logs], [True, False])
 

@@ -11,14 +11,14 @@ SSE = ("content-type", "text/event-stream")
 
 
 def source(stub, mode, **options):
-    return {"http": {"url": stub.url + "/feed", "mode": mode, "interval_ms": 100} | options}
+    return {"http": {"url": stub.url + "/feed", "mode": mode, "poll_interval": "100ms"} | options}
 
 
 class Polling(web.Case):
     def test_a_changed_resource_is_a_message_and_an_outage_is_waited_out(self):
         steps = [(200, b"1", ("etag", '"a"'), ("set-cookie", "s=1")), (304,), (503,), (404,), (200, b"2", ("etag", '"b"'))]
         stub = self.stub(lambda h: h.reply(*(steps.pop(0) if steps else (304,))))
-        running = self.host(r=route(source(stub, "poll", bearer_token="t0ken", custom_headers={"X-A": "b"}), envelopes()))
+        running = self.host(r=route(source(stub, "poll", token="t0ken", headers={"X-A": "b"}), envelopes()))
         self.until(lambda: len(stub.requests) > 5)
         self.until_state(running)
         self.stop(running)
@@ -76,7 +76,7 @@ class Events(web.Case):
         stub, backend = self.stub(events), self.stub(lambda h: h.hang() if h.seen.body == b"3" else h.reply())
 
         def start(output, *options):
-            routes = json.dumps({"r": route(source(stub, "sse"), output, batch_size=1)})
+            routes = json.dumps({"routes": {"r": route(source(stub, "sse"), output, batch_size=1)}})
             return self.start("run", self.write("routes.json", routes), *options)
 
         running = start({"http": {"url": backend.url}})
@@ -89,7 +89,7 @@ class Events(web.Case):
 
     def test_a_silent_stream_is_reopened_and_events_without_ids_are_reported(self):
         stub = self.stub(lambda h: (h.reply(200, b"data: 1\n\n", SSE, length=False), h.hang()))
-        running = self.host(r=route(source(stub, "sse", request_timeout_ms=500), file("out")))
+        running = self.host(r=route(source(stub, "sse", request_timeout="500ms"), file("out")))
         self.until(lambda: len(self.lines()) >= 2)
         self.assertTrue(running.wait_for("delivery is not at least once: the server sends events without an id"))
 
@@ -116,7 +116,7 @@ class Positions(web.Case):
 
     def kill_before_the_first_settlement(self, stub):
         backend = self.stub(lambda h: h.hang())
-        running = self.host_with_files(route(source(stub, "sse", interval_ms=600_000), {"http": {"url": backend.url}}))
+        running = self.host_with_files(route(source(stub, "sse", poll_interval="10m"), {"http": {"url": backend.url}}))
         self.until(lambda: backend.requests)
         running.close()
 

@@ -92,7 +92,7 @@ class Replies(web.Case):
         for name, (response, body) in RESPONSES.items():
             with self.subTest(name):
                 first = sized(b"", b"Set-Cookie: first=1")
-                (_, curl), curl_requests = self.relay(first, response, custom_headers={"Accept-Encoding": "gzip"})
+                (_, curl), curl_requests = self.relay(first, response, headers={"Accept-Encoding": "gzip"})
                 (_, plain), requests = self.relay(first, response)
                 self.assertEqual(len({one.port for one in curl_requests}), 1)
                 self.assertEqual(len({one.port for one in requests}), 2, "the second request must leave libcurl's connection")

@@ -26,7 +26,7 @@ class Redirects(listings.Case):
         ):
             other = self.script(response)
             stub = self.script(redirect("/b"), redirect(other.url + "/c", 302))
-            self.assertEqual(self.received(poll(stub.url, bearer_token="t", custom_headers={"X-Own": "o"}, **options)), ["1"])
+            self.assertEqual(self.received(poll(stub.url, token="t", headers={"X-Own": "o"}, **options)), ["1"])
             self.assertEqual(
                 [(seen.target, seen.headers["authorization"], seen.headers["x-own"]) for seen in stub.requests + other.requests],
                 [("/", "Bearer t", "o"), ("/b", "Bearer t", "o"), ("/c", None, None)],
@@ -85,7 +85,7 @@ class Compression(listings.Case):
 
     def test_a_body_that_is_not_split_is_decoded_and_a_cut_one_is_repeated(self):
         stub = self.script((200, gzip.compress(b"[1]")[:-4], GZIP), (200, gzip.compress(b"[2]"), GZIP))
-        [message] = self.received(poll(stub.url, receive_streamable=True), "json")
+        [message] = self.received(poll(stub.url, receive_streamable=True), "envelope_json")
         self.assertEqual((message["payload"], message["metadata"].get("content-encoding")), ([2], None))
 
     def test_a_body_that_cannot_be_decoded_fails_the_route(self):

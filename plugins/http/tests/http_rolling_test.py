@@ -23,7 +23,7 @@ class Rolling(web.Case):
         self.assert_one_object(receive_streamable=True)
 
     def test_a_timeout_names_the_options(self):
-        running = self.listen(self.store(), format="jsonl", request_timeout_ms=200)
+        running = self.listen(self.store(), format="jsonl", request_timeout="200ms")
         self.assertEqual(self.post(b"1\n").status, 504)
         self.assertTrue(running.wait_for("rolling.every"))
 

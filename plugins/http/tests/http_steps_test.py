@@ -7,7 +7,7 @@ import bridge
 import web
 from routes import file, numbers
 
-RETRY = {"retry": {"max_attempts": 3, "initial_interval_ms": 1, "on_exhausted": "fail"}}
+RETRY = {"retry": {"max_attempts": 3, "initial_interval": "1ms", "on_exhausted": "fail"}}
 
 
 class Steps(web.Case):
@@ -33,7 +33,7 @@ class Steps(web.Case):
         target = {"http": {"url": f"http://127.0.0.1:{self.port}"}, "steps": [retry]}
         outputs = {"sink": target, "asker": {"request": {"to": target, "forward_to": {"null": {}}}}}
         routes = {name: {"input": file("in"), "output": output} for name, output in outputs.items()}
-        sender = self.start("run", self.write("r.json", json.dumps({"edition": 2, "routes": routes})), "--drain")
+        sender = self.start("run", self.write("r.json", json.dumps({"routes": routes})), "--drain")
         self.assertTrue(sender.wait_for("cannot connect"), sender.text)
         time.sleep(1.5)  # several reconnects
         self.listen()

@@ -12,19 +12,7 @@ from routes import route
 class OwnConnections(web.Case):
     def output(self, stub, **options):
         tls = self.certificates("client") | {"ca_file": "ca.pem"}
-        return {"http": {"url": stub.url, "tls": tls, "batch_concurrency": 1, "fast_https": True} | options}
-
-    def test_edition_1_accepts_a_response_that_only_libcurl_can_read(self):
-        def script(request):
-            length = b"0 bytes" if request.seen.body == b"3" else b"0"
-            request.wfile.write(b"HTTP/1.1 200 OK\r\ncontent-length: %s\r\n\r\n" % length)
-
-        stub = self.stub(script, self.server_tls())
-        output = self.output(stub)
-        del output["http"]["fast_https"]
-        self.send("1234", output)
-        self.assertEqual(stub.bodies(), list("1234"))
-        self.assertEqual(len({seen.port for seen in stub.requests}), 1)
+        return {"http": {"url": stub.url, "tls": tls, "concurrency": 1} | options}
 
     def test_requests_of_any_size_share_a_connection_and_keep_their_headers(self):
         stub = self.stub(lambda request: request.reply(200, request.seen.body), self.server_tls())

@@ -7,7 +7,7 @@ import sqlite3
 
 import bridge
 import web
-from web import envelopes, with_middlewares
+from web import envelopes, with_steps
 
 SECRET = "S3cr3t-value"
 CREDENTIALS = dict.fromkeys(("token", "api_key", "x-auth-key", "x-functions-key", "ocp-apim-subscription-key"), SECRET)
@@ -25,7 +25,7 @@ class Credentials(web.Case):
             self.assertEqual(metadata["http_method"], "POST")
 
     def test_a_verified_credential_is_not_stored(self):
-        running = self.listen({"http": {"url": self.stub(lambda h: h.reply(400)).url}}, bearer_token=SECRET)
+        running = self.listen({"http": {"url": self.stub(lambda h: h.reply(400)).url}}, token=SECRET)
         self.assertEqual(self.post(b"the payload", {"authorization": f"Bearer {SECRET}"}).status, 422)
         self.stop(running)
         stored = b"".join(path.read_bytes() for path in (self.folder / running.state).glob("letters.db*"))
@@ -41,25 +41,21 @@ class Credentials(web.Case):
         self.assertEqual(self.messages()[0]["metadata"]["http_query"], "a=1&Token=***&page_token=2")
         self.assertTrue(running.wait_for("add the name to keep_names"))
 
-    def test_a_proxy_keeps_its_query_and_headers_and_warns(self):
+    def test_a_proxy_forwards_credentials_only_on_request(self):
         stub = self.stub()
-        for options, forwards, warns in (
-            ({}, True, True),
-            ({"forward_credentials": True}, True, False),
-            ({"forward_credentials": False}, False, False),
-        ):
-            running = self.listen(with_middlewares({"http": {"url": stub.url} | options}, {"metadata": {"remove": ["api_key"]}}))
+        for options, forwards in (({}, False), ({"forward_credentials": True}, True)):
+            running = self.listen(with_steps({"http": {"url": stub.url} | options}, {"metadata": {"remove": ["api_key"]}}))
             self.post(b"1", CREDENTIALS, f"/p?token={SECRET}")
             self.stop(running)
             request = stub.requests.pop()
             self.assertEqual((request.target, request.headers["token"]), (f"/p?token={SECRET}", SECRET) if forwards else ("/p", None))
-            self.assertEqual((request.headers["api_key"], "forward_credentials" in running.text), (None, warns))
+            self.assertEqual((request.headers["api_key"], "forward_credentials" in running.text), (None, False))
 
-    def test_credentials_that_a_reverse_proxy_adds_reach_only_a_proxy_output(self):
+    def test_credentials_that_a_reverse_proxy_adds_reach_only_an_output_that_forwards_them(self):
         stub = self.stub()
         headers = {"cf-access-jwt-assertion": SECRET, "x-original-uri": f"/p?a=1&token={SECRET}"}
-        for path, expected in (("/orders", [None, "/p?a=1&token=***"]), ("", list(headers.values()))):
-            running = self.listen({"http": {"url": stub.url + path}})
+        for options, expected in (({}, [None, "/p?a=1&token=***"]), ({"forward_credentials": True}, list(headers.values()))):
+            running = self.listen({"http": {"url": stub.url} | options})
             self.post(b"1", headers, "/p")
             self.stop(running)
             self.assertEqual([stub.requests[-1].headers[name] for name in headers], expected)
@@ -72,20 +68,20 @@ class Credentials(web.Case):
         self.assertEqual(seen, [(None, "other"), ("true", "other")])
         self.assertTrue(running.wait_for('"reply_to" lets a caller choose'))
 
-    def test_a_blank_credential_gives_a_warning_or_an_error(self):
-        for name in ("bearer_token", "basic_auth", "hmac"):
+    def test_a_blank_credential_is_an_error_unless_the_listener_has_another(self):
+        for name in ("token", "password", "basic_auth", "hmac"):
             done = self.check(self.listener(**{name: None}), None)
-            self.assertEqual(done.returncode, 0)
-            self.assertRegex(done.stderr, name + ": .*has no value")
-            done = self.check(self.listener(require_credentials=True, **{name: None}), None)
             self.assertEqual((done.returncode, "the listener has none" in done.stderr), (2, True))
-        self.assertEqual(self.check(self.listener(require_credentials=True, hmac={"secret": SECRET}), None).returncode, 0)
+        done = self.check(self.listener(token=None, hmac={"secret": SECRET}), None)
+        self.assertEqual(done.returncode, 0)
+        self.assertRegex(done.stderr, "token: .*has no value")
 
     def test_an_empty_password_matches_no_request(self):
-        running = self.listen(basic_auth=["u", ""])
-        self.assertEqual([self.post(b"x", {"authorization": value}).status for value in ("Basic dTo=", "Basic ", "")], [401] * 3)
-        self.stop(running)
-        self.assertIn("has an empty password", running.text)
+        for login in ({"basic_auth": ["u", ""]}, {"username": "u", "password": ""}):
+            running = self.listen(**login)
+            self.assertEqual([self.post(b"x", {"authorization": value}).status for value in ("Basic dTo=", "Basic ", "")], [401] * 3)
+            self.stop(running)
+            self.assertIn("matches no request", running.text)
 
 
 class Control(web.Case):
@@ -93,9 +89,10 @@ class Control(web.Case):
         stub = self.stub()
         orders = {"url": stub.url + "/orders"}
         for source, options, warnings in (
-            (self.listener(), orders | {"bearer_token": SECRET}, 1),
-            (self.listener(mode="listen"), orders, 1),
-            (self.listener(), {"url": stub.url, "bearer_token": SECRET}, 1),
+            (self.listener(), orders | {"token": SECRET}, 0),
+            (self.listener(mode="listen"), orders | {"allow_metadata_override": True}, 1),
+            (self.listener(), {"url": stub.url, "username": "ada", "password": SECRET}, 1),
+            (self.listener(), {"url": stub.url, "token": SECRET}, 1),
             (self.listener(), {"url": stub.url + "/"}, 0),
             (self.listener(), orders | {"method": "POST"}, 0),
             (self.listener(), orders | {"forward_method": True}, 0),
@@ -104,7 +101,7 @@ class Control(web.Case):
         ):
             done = self.check(source, {"http": options})
             self.assertEqual((done.returncode, done.stderr.count("chooses the method")), (0, warnings), (source, options))
-        self.listen({"http": orders | {"forward_method": False}})
+        self.listen({"http": orders})
         self.post(method="DELETE")
         self.assertEqual(stub.requests[0].method, "POST")
 
@@ -136,7 +133,7 @@ class Control(web.Case):
         self.listen(envelopes())
         self.post(b"1", headers)
         stub = self.stub(lambda h: h.reply(200, b"1", *headers.items()))
-        for (message,) in (self.messages(), self.received({"http": {"url": stub.url, "mode": "poll"}}, "json")):
+        for (message,) in (self.messages(), self.received({"http": {"url": stub.url, "mode": "poll"}}, "envelope_json")):
             metadata = message["metadata"]
             self.assertEqual({(metadata.get(name), metadata.get("http.header." + name)) for name in names}, {(None, "1")})
             self.assertEqual((metadata["key"], metadata.get("x-hop")), ("k", None))
@@ -145,8 +142,8 @@ class Control(web.Case):
         body, stub = b'{"a":1}', self.stub()
         md5, sha256 = (base64.b64encode(hashlib.new(name, body).digest()).decode() for name in ("md5", "sha256"))
         headers = {"content-md5": md5, "content-digest": f"sha-256=:{sha256}:", "timestamp": "1"}
-        for middlewares in ([], [{"transform": {"mapping": {"b": "$.a"}}}]):
-            running = self.listen(with_middlewares({"http": {"url": stub.url}}, *middlewares))
+        for steps in ([], [{"transform": {"mapping": {"b": "$.a"}}}]):
+            running = self.listen(with_steps({"http": {"url": stub.url}}, *steps))
             self.post(body, headers)
             self.stop(running)
         self.assertEqual(

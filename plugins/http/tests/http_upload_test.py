@@ -60,7 +60,7 @@ class Uploads(web.Case):
         for is_on in (True, False):
             self.send(["x"], {"http": {"url": stub.url, "expect_continue": is_on}})
         self.assertEqual([(seen.headers["expect"], seen.body) for seen in stub.requests], [("100-continue", b"x"), (None, b"x")])
-        self.assert_check_refuses("http", [("output", {"url": stub.url, "custom_headers": {"Expect": "100-continue"}}, "expect_continue")])
+        self.assert_check_refuses("http", [("output", {"url": stub.url, "headers": {"Expect": "100-continue"}}, "expect_continue")])
 
     def test_a_refusal_instead_of_continue_decides_the_outcome(self):
         self.assert_too_large({"http": {"url": self.expectant(413).url, "expect_continue": True}})

@@ -9,7 +9,7 @@ import web
 import websocket_test
 import websockets
 from routes import file, route
-from web import ECHO, with_middlewares
+from web import ECHO, with_steps
 
 
 class Clients(web.Case):
@@ -38,12 +38,12 @@ class Clients(web.Case):
     def test_a_custom_header(self):
         for prefix in ("", "${payload:n}:"):
             stub = self.guarded(lambda h: h.headers["x-api-key"])
-            self.rotate({"http": {"url": stub.url, "custom_headers": {"X-Api-Key": prefix + self.secret("old-key")}}})
+            self.rotate({"http": {"url": stub.url, "headers": {"X-Api-Key": prefix + self.secret("old-key")}}})
 
     def test_a_rotated_secret_that_the_server_quotes_is_redacted(self):
         for isolate in (False, True):
             stub = self.stub(lambda h: h.reply(int(h.seen.body), f"<{h.headers['x-api-key']}>".encode()))
-            output = {"http": {"url": stub.url, "custom_headers": {"x-api-key": self.secret("old-key")}}}
+            output = {"http": {"url": stub.url, "headers": {"x-api-key": self.secret("old-key")}}}
             running = self.until_state(self.host_with_files(route(self.append([], f"in{isolate}"), output, isolate=isolate)))
             self.secret("old-key-renewed")
             self.append(["400", "401"], f"in{isolate}")
@@ -68,11 +68,11 @@ class Clients(web.Case):
 
     def test_the_headers_of_a_collector(self):
         stub = self.guarded(lambda h: h.headers["x-api-key"])
-        self.rotate(with_middlewares(file("out"), {"otel": {"endpoint": stub.url, "headers": "x-api-key=" + self.secret("old-key")}}))
+        self.rotate(with_steps(file("out"), {"otel": {"url": stub.url, "headers": "x-api-key=" + self.secret("old-key")}}))
 
     def test_a_polling_input(self):
         stub = self.guarded(lambda h: h.headers["x-api-key"])
-        options = {"url": stub.url, "mode": "poll", "interval_ms": 100, "custom_headers": {"x-api-key": self.secret("old-key")}}
+        options = {"url": stub.url, "mode": "poll", "poll_interval": "100ms", "headers": {"x-api-key": self.secret("old-key")}}
         self.host_with_files(route({"http": options}, None))
         self.until(lambda: self.accepted)
         self.secret("new-key")
@@ -84,7 +84,7 @@ class Clients(web.Case):
         names = []
         stub = self.stub(lambda h: (names.append(h.connection.getpeercert()["subject"][0][0][1]), h.reply()), self.server_tls())
         tls = {"ca_file": "ca.pem", "cert_file": "client.both", "key_file": "client.both"}
-        running = self.host(r=route(self.append("12"), {"http": {"url": stub.url, "tls": tls, "batch_concurrency": 1}}))
+        running = self.host(r=route(self.append("12"), {"http": {"url": stub.url, "tls": tls, "concurrency": 1}}))
         self.until(lambda: self.status(running).get("delivered") == 2)
         (self.folder / "server.both").replace(self.folder / "client.both")
         self.append("3")
@@ -108,7 +108,7 @@ class Listeners(web.Case):
             ).status
 
         reference = self.secret("")
-        for options in ({"bearer_token": reference}, {"hmac": {"secret": reference}}):
+        for options in ({"token": reference}, {"hmac": {"secret": reference}}):
             self.secret("old-key")
             running = self.until_state(self.host_with_files(route(self.listener(**options), ECHO)))
             self.assertEqual(status("old-key"), 200)
@@ -135,7 +135,7 @@ class Listeners(web.Case):
 
 class WebSockets(websocket_test.Case):
     def test_the_token_of_a_server(self):
-        self.until_state(self.host_with_files(route(self.listener(bearer_token=self.secret("old-key")), ECHO)))
+        self.until_state(self.host_with_files(route(self.listener(token=self.secret("old-key")), ECHO)))
         self.secret("new-key")
         self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Bearer old-key"})
         self.assertEqual(self.ask(self.dial(extra_headers={"authorization": "Bearer new-key"}), "x"), "x")
@@ -150,7 +150,7 @@ class WebSockets(websocket_test.Case):
         self.serve(handler, ssl=self.server_tls())
         tls = self.certificates("client") | {"ca_file": "ca.pem"}
         source = self.remote(url=f"wss://localhost:{self.port}", mode="connect", tls=tls)
-        running = self.until_state(self.host(r=route(source, None, reconnect_interval_ms=200)))
+        running = self.until_state(self.host(r=route(source, None, reconnect_interval="200ms")))
         self.until(lambda: links)
         (self.folder / "server.pem").replace(self.folder / "client.pem")
         self.wait(links[0].close)
@@ -167,7 +167,7 @@ class WebSockets(websocket_test.Case):
             self.secret("new-key")
 
         self.serve(handler)
-        self.host_with_files(route(self.remote(mode="connect", custom_headers={"x-api-key": self.secret("old-key")}), None))
+        self.host_with_files(route(self.remote(mode="connect", headers={"x-api-key": self.secret("old-key")}), None))
         self.until(lambda: len(keys) >= 2)
         self.assertEqual(keys[:2], ["old-key", "new-key"])
 

@@ -49,7 +49,7 @@ class Case(web.Case):
             payload, metadata = message if isinstance(message, tuple) else (message, {})
             text = payload if isinstance(payload, str) else json.dumps(payload, separators=",:")
             lines.append(json.dumps({"message_id": number, "payload": text, "metadata": metadata}) + "\n")
-        return web.file(self.write("messages", "".join(lines)), format="text")
+        return web.file(self.write("messages", "".join(lines)), format="envelope_text")
 
     def deliver(self, messages, output, *reasons):
         """Each reason is a part of one dead letter's error, and there are no others."""
@@ -66,5 +66,5 @@ class Case(web.Case):
     def look_up(self, messages, url, query, *reasons):
         self.write("out", "")
         lookup = {"lookup": {"from": {"http_bulk": {"url": url, "query": query}}, "into": "result"}}
-        self.deliver(messages, web.with_middlewares(web.file("out"), lookup), *reasons)
+        self.deliver(messages, web.with_steps(web.file("out"), lookup), *reasons)
         return {row["id"]: row["result"] for row in self.messages()}

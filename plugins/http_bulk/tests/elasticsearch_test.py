@@ -55,8 +55,11 @@ class Output(routes.Case):
         self.addCleanup(self.server.request, "DELETE", f"/{self.name}*")
 
     def launch(self, messages, route=None, **options):
+        """Sets `key: id` for documents without metadata. A captured change brings its own key."""
+        if any(not isinstance(message, tuple) for message in messages) and options.get("format") != "debezium":
+            options = {"key": "id"} | options
         path = self.write(f"in{next(self.hosts)}", "".join(envelope(message) + "\n" for message in messages))
-        source = routes.file(path, format="text")
+        source = routes.file(path, format="envelope_text")
         return self.host("--drain", r=routes.route(source, self.server.output(self.name, **options), **route or {}))
 
     def finish(self, running, reasons=(), code=0):
@@ -121,14 +124,14 @@ class OnBothServers:
         for mode in ("index", "update"):
             self.deliver([{"id": 1}, *bad, json.dumps(odd, indent=2) + "\r\n"], ["not one JSON object"] * len(bad), mode=mode)
             self.assert_stored([{"id": 1}, odd])
-        self.deliver(bad[:1], ["the `split` middleware separates lines"])
+        self.deliver(bad[:1], ["the `split` step separates lines"])
 
     def test_a_bad_id_or_index_fails_only_its_message(self):
         good = rows("é" * 256, 2**70)
         self.create_index(id="keyword")
         messages = [(row, {"to": self.name}) for row in [*rows("x" * 513, "", None), {"id": 5, "_id": 5}, *good]]
         messages += [({"id": 6}, {"to": name}) for name in (f"{self.name}A", f"{self.name}*", f"{self.name},b", "_all")]
-        self.deliver(messages, ["513 bytes", "no id", "no id", "metadata field", *["index: "] * 4], index="${metadata:to}")
+        self.deliver(messages, ["513 bytes", "no id", "no id", "metadata field", *["index: "] * 4], index="${metadata:to}", key="id")
         self.assert_stored(good)
 
     def test_an_older_version_a_repeated_create_and_a_missing_document_are_successes(self):
@@ -139,7 +142,7 @@ class OnBothServers:
         self.assertEqual(self.counts(running)["version_conflicts"], 2)
         self.deliver([{"id": 1}, change("delete", {"id": 9})], mode="create")
         self.assert_stored([newest])
-        self.deliver([({"id": 1}, {"v": "5"})], version_field="${metadata:v}", version_type="external_gte")
+        self.deliver([({"id": 1}, {"v": "5"})], version_field="${metadata:v}", version_type="external_gte", key="id")
         self.assert_stored(rows(1))
 
     def test_a_time_is_a_version(self):
@@ -184,7 +187,7 @@ class OnBothServers:
             self.assert_stored([{"id": new, "large": f'"{old}"\n'} for old, new in ((1, 2), (2, 1), (3, 4))])
 
     def test_conformance(self):
-        config = self.server.output(self.name)["elasticsearch"]
+        config = self.server.output(self.name, key="id")["elasticsearch"]
         quirks = {"json_payload": True, "payload": '{"id":"message-${N}"}', "patience_ms": 30000}
         path = self.write("conformance.json", json.dumps({"endpoint": "elasticsearch", "config": config, "quirks": quirks}))
         command = [bridge.BINARY, "conformance", bridge.PLUGINS / "libmqb_http_bulk.so", "--config", path, "--limit", "90000"]
@@ -208,20 +211,20 @@ class OpenSearch(OnBothServers, Output):
         self.server.call("PUT", f"/_index_template/{self.name}", {"index_patterns": [self.name], "data_stream": {}})
         self.addCleanup(self.server.request, "DELETE", f"/_data_stream/{self.name}")
         entry = {"@timestamp": "2024-01-02T03:04:05Z"}
-        self.assertIn("set mode: create", self.deliver([entry], code=1).text)
-        source = routes.file(self.write("log", envelope([entry, entry]) + "\n"), format="text") | {"middlewares": [{"split": {}}]}
+        self.assertIn("set mode: create", self.deliver([entry], code=1, key=None).text)
+        source = routes.file(self.write("log", envelope([entry, entry]) + "\n"), format="envelope_text") | {"steps": [{"split": {}}]}
         for _ in range(2):
             self.drain(source, self.server.output(self.name, mode="create"))
         self.assertEqual(list(self.server.documents(self.name).values()), [entry, entry])
 
     def test_the_options_of_mq_bridge_select_the_id_and_the_operation(self):
         messages = [{"a": {"b": 1}}, {"a": {"b": 2}, "op": "update"}, {"a": {"b": 2}, "op": "DELETE"}, {"op": "truncate"}, {"id": 3}]
-        self.deliver(messages, ["on_truncate", "no id"], id_field="a.b", operation="${payload:op}", compression="gzip")
+        self.deliver(messages, ["on_truncate", "no id"], key="a.b", operation="${payload:op}", compression="gzip")
         self.assert_stored({"1": messages[0]})
 
     def test_templates_give_the_id_and_the_routing(self):
         self.deliver(
-            [{"shop": "a", "n": 1}, {"shop": "a"}], ["id_field"], id_field="${payload:shop}/${payload:n}", routing="${payload:shop}"
+            [{"shop": "a", "n": 1}, {"shop": "a"}], ["key"], key="${payload:shop}/${payload:n}", routing="${payload:shop}"
         )
         self.assertEqual([(hit["_id"], hit["_routing"]) for hit in self.server.hits(self.name)], [("a/1", "a")])
 
@@ -251,8 +254,8 @@ class OpenSearch(OnBothServers, Output):
 
     def test_the_placeholder_in_a_flattened_record(self):
         rows = [{"id": 1, "txt": "long"}, {"id": 1, "txt": "__debezium_unavailable_value", "n": 2}]
-        self.assertIn("flattened: true", self.deliver(rows, id_field="id").text)
-        self.deliver(rows, id_field="id", format="debezium", flattened=True)
+        self.assertIn("flattened: true", self.deliver(rows, key="id").text)
+        self.deliver(rows, key="id", format="debezium", flattened=True)
         self.assert_stored([{"id": 1, "txt": "long", "n": 2}])
 
     def test_a_restart_inside_a_key_change_keeps_an_unchanged_value(self):
@@ -334,7 +337,7 @@ class OpenSearch(OnBothServers, Output):
     def test_a_timed_out_write_is_reported_unless_versions_guard_it(self):
         for options, is_reported in (({}, True), ({"version_field": "id"}, False)):
             gateway = self.gateway(lambda _: None, *[lambda call: call.reply({"items": [{"index": {"status": 201}}]})] * 20)
-            running = self.deliver(rows(1), url=gateway.url, request_timeout_ms=500, **options)
+            running = self.deliver(rows(1), url=gateway.url, request_timeout="500ms", **options)
             self.assertEqual(("writes_abandoned" in self.counts(running), "applies it late" in running.text), (is_reported,) * 2)
 
     def test_objects_with_different_fields_are_different_ids(self):
@@ -345,17 +348,17 @@ class OpenSearch(OnBothServers, Output):
         row = {"id": 1, "k": "b"}
         for message, options, warning in (
             (change("update", row), {"index": self.name + "${payload:k}"}, "index: an update can change"),
-            (change("update", row), {"id_field": "k"}, "set old_row"),
-            (change("insert", row, key=row), {"id_field": "k"}, "only a part of"),
+            (change("update", row), {"key": "k"}, "set old_row"),
+            (change("insert", row, key=row), {"key": "k"}, "only a part of"),
             ((row, {"postgres.operation": "insert"}), {}, "has no key"),
         ):
             with self.subTest(warning):
                 self.assertIn(warning, self.deliver([message], mirror=True, **options).text)
-        running = self.deliver([change("update", row)], mirror=True, id_field="id", index=self.name + "${payload:id}")
+        running = self.deliver([change("update", row)], mirror=True, key="id", index=self.name + "${payload:id}")
         self.assertNotIn("document", running.text)
 
-    def test_id_field_identifies_the_rows_of_a_table_without_a_key(self):
-        self.deliver([({"k": 1}, {"postgres.operation": "insert"})], mirror=True, id_field="k")
+    def test_key_identifies_the_rows_of_a_table_without_a_key(self):
+        self.deliver([({"k": 1}, {"postgres.operation": "insert"})], mirror=True, key="k")
         self.assert_stored({"1": {"k": 1}})
 
     def test_the_id_of_a_mongodb_document_moves_out_of_its_source(self):
@@ -416,9 +419,9 @@ class OpenSearch(OnBothServers, Output):
                 self.assertEqual((parts["Credential"], parts["Signature"]), (signer.scope(request), signature), call.path)
                 self.assertEqual(request.headers["x-amz-security-token"], "token")
 
-    def test_copy_takes_a_uri(self):
+    def test_transfer_takes_a_uri(self):
         done = self.bridge(
-            "copy", self.write("in.jsonl", '{"id":1}\n'), f"opensearch://127.0.0.1:{self.server.port}/{self.name}", "--drain"
+            "transfer", self.write("in.jsonl", '{"id":1}\n'), f"opensearch://127.0.0.1:{self.server.port}/{self.name}?key=id", "--drain"
         )
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assert_stored(rows(1))
@@ -429,7 +432,7 @@ class OpenSearch(OnBothServers, Output):
             ({"mirror": True, "mode": "update"}, "mirror: needs mode: index"),
             ({"version_field": "v", "mode": "create"}, "version_field: needs mode: index"),
             ({"version_type": "external"}, "needs version_field"),
-            ({"generate_ids": True, "id_field": "n"}, "generate_ids"),
+            ({"generate_ids": True, "key": "n"}, "generate_ids"),
         ]
         self.assert_refused(("output", fields, text) for fields, text in cases)
 

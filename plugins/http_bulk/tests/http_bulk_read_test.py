@@ -10,20 +10,20 @@ from routes import file, route
 
 
 def source(stub, path, **read):
-    return {"http_bulk": {"url": stub.url, "headers": {"X-Own": "o"}, "read": {"path": path, "polling_interval_ms": 100} | read}}
+    return {"http_bulk": {"url": stub.url, "headers": {"X-Own": "o"}, "read": {"path": path, "poll_interval": "100ms"} | read}}
 
 
 class Read(listings.Case):
     def test_an_offset_is_saved_only_with_a_cursor_id(self):
         stub = self.stub(lambda handler: handler.reply(*page(rows(3)[int(listings.query(handler.seen)["o"]) :][:2])))
-        for options, expected in (({}, rows(3)), ({}, rows(3)), ({"cursor_id": "c"}, rows(3)), ({"cursor_id": "c"}, [])):
+        for options, expected in (({}, rows(3)), ({}, rows(3)), ({"group": "c"}, rows(3)), ({"group": "c"}, [])):
             self.assertEqual(self.read(source(stub, "/d?o={cursor}&n={limit}", **options), batch_size=2), expected)
         self.assertEqual(self.targets(stub)[:3], ["/d?o=0&n=2", "/d?o=1&n=2", "/d?o=2&n=2"])
 
     def test_a_finished_scan_stays_finished_and_headers_stay_in_their_origin(self):
         other = self.script(page([2]))
         stub = self.script(page([1], link(other.url)))
-        scan = source(stub, "/", cursor={"link": True}, cursor_id="c", checkpoint_store=f"sqlite://{self.folder}/c.db")
+        scan = source(stub, "/", cursor={"link": True}, group="c", checkpoint_store=f"sqlite://{self.folder}/c.db")
         self.assertEqual([self.read(scan), self.read(scan)], [[1, 2], []])
         self.assertEqual([seen.headers["x-own"] for seen in stub.requests + other.requests], ["o", None])
         self.checkpoint("reset")
@@ -52,7 +52,7 @@ class Read(listings.Case):
 
     def test_events_resume_after_the_last_id(self):
         stub = self.script((200, b"id: a\ndata: 1\n\nid: b\n\nid: c\ndata: cut", ("content-type", "text/event-stream")), page({}))
-        events = source(stub, "/", stream="sse", cursor_id="c")
+        events = source(stub, "/", stream="sse", group="c")
         self.assertEqual([self.read(events), self.read(events, 1)], [[1], []])
         self.assertIn("not an event stream", self.log)
         self.assertEqual([seen.headers["last-event-id"] for seen in stub.requests], [None, "b"])
@@ -68,7 +68,7 @@ class Read(listings.Case):
     def test_compressed_lines_resume_after_the_last_item(self):
         body = b"\n".join(b'{"id":%d,"x":"%s"}' % (number, b"x" * 4000) for number in range(3000))
         stub = self.script((200, gzip.compress(body), ("content-encoding", "gzip")), (200,))
-        lines = source(stub, "/?s={cursor}", stream="ndjson", cursor={"item": "/id"}, cursor_id="c")
+        lines = source(stub, "/?s={cursor}", stream="ndjson", cursor={"item": "/id"}, group="c")
         self.assertEqual([row["id"] for row in self.read(lines) + self.read(lines)], list(range(3000)))
         self.assertEqual(self.targets(stub), ["/", "/?s=2999"])
 

@@ -52,7 +52,7 @@ class OnMeilisearch(bulk.Case):
     def test_a_bad_document_fails_alone_and_the_others_can_be_read(self):
         self.deliver([*rows(5), {"id": "a b"}, *rows(9)[5:]], self.server.output(self.name, compression="gzip"), "is invalid")
         self.assertEqual(self.server.documents(self.name), list(map(json.loads, rows(9))))
-        self.drain(self.server.input(self.name, fields="id,title"), {"file": {"path": "out", "format": "raw"}}, batch_size=2)
+        self.drain(self.server.input(self.name, fields="id,title"), {"file": {"path": "out", "format": "lines"}}, batch_size=2)
         self.assertEqual(self.lines(), rows(9))
 
     def test_captured_changes(self):
@@ -65,23 +65,23 @@ class OnMeilisearch(bulk.Case):
             change("update", {"k": 4}, old_key={"k": 2}),
             change("delete", {"k": 3}),
         ]
-        self.deliver(messages, self.server.output(self.name, primary_key="k", on_truncate="delete"))
+        self.deliver(messages, self.server.output(self.name, key="k", on_truncate="delete"))
         self.assertCountEqual(self.server.documents(self.name), [{"k": 1, "text": "long", "n": 1}, {"k": 4}])
 
     def test_deletes_use_the_primary_key_of_the_index(self):
         documents = [{"sku": 1, "id": 2}, {"sku": 2, "id": 1}]
-        self.deliver(documents, self.server.output(self.name, primary_key="sku"))
-        self.deliver([change("delete", documents[0])], self.server.output(self.name))
+        self.deliver(documents, self.server.output(self.name, key="sku"))
+        self.deliver([change("delete", documents[0])], self.server.output(self.name, key=None))
         self.assertEqual(self.server.documents(self.name), documents[1:])
 
     def test_deletes_use_an_inferred_primary_key(self):
         steps = ("delete", 1), ("insert", 1), ("insert", 2), ("delete", 1)
-        self.deliver([change(operation, {"uid": key}) for operation, key in steps], self.server.output(self.name))
+        self.deliver([change(operation, {"uid": key}) for operation, key in steps], self.server.output(self.name, key=None))
         self.assertEqual(self.server.documents(self.name), [{"uid": 2}])
 
     def test_an_ambiguous_primary_key_names_the_option(self):
-        running = self.host(r=route(self.source([{"id": 1, "user_id": 2}]), self.server.output(self.name)))
-        self.assertTrue(running.wait_for("Set the option primary_key"))
+        running = self.host(r=route(self.source([{"id": 1, "user_id": 2}]), self.server.output(self.name, key=None)))
+        self.assertTrue(running.wait_for("Set the option key"))
 
     def test_a_wrong_key_is_retried_until_its_file_is_replaced(self):
         output = self.server.output(self.name, api_key=self.secret("an-outdated-key"))

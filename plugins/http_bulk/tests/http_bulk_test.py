@@ -150,7 +150,7 @@ class Results(bulk.Case):
         for kind, options, is_named in (
             ("http_bulk", {"upsert": {"path": "/w"}}, True),
             ("http_bulk", {"query": {"path": "/q", "request": "{}"}}, False),
-            ("meilisearch", {}, True),
+            ("meilisearch", {"index": "i", "key": "id"}, True),
             ("elasticsearch", {"index": "i", "mirror": True}, True),
             ("elasticsearch", {"index": "i", "generate_ids": False}, True),
             ("elasticsearch", {"index": "i", "version_field": "v"}, False),
@@ -194,7 +194,7 @@ class Results(bulk.Case):
 
     def test_a_job_that_does_not_end_is_sent_again(self):
         stub = self.stub(lambda request: reply(request, {"id": len(stub.requests), "state": "new" if request.path == "/jobs/1" else "ok"}))
-        running = self.deliver(rows(1), output(stub, {"result": {"job": JOB | {"timeout_ms": 20}}}))
+        running = self.deliver(rows(1), output(stub, {"result": {"job": JOB | {"timeout": "20ms"}}}))
         self.assertEqual(self.counts(running).get("writes_abandoned"), 1)
         self.assertEqual([body for body in stub.bodies() if body], ['{"id":0}\n'] * 2)
 
@@ -269,7 +269,7 @@ class Presets(bulk.Case):
         stub = self.answering(b'{"success":true}\n{"success":false,"code":400,"error":"no good"}', {"success": True})
         deletes = [change("delete", {"id": key}) for key in (1, "a,b", "*", "a`,`b")]
         messages = [*rows(2), change("update", {"id": "0"}, unchanged=["text"]), *deletes, change("truncate", {})]
-        target = {"url": stub.url, "collection": "c", "api_key": "test-key", "on_truncate": "delete"}
+        target = {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}
         self.deliver(messages, {"typesense": target}, "no good", *["other documents"] * 2)
         expected = [
             ("POST", "/collections/c/documents/import?action=upsert", '{"id":"0"}\n{"id":"1"}\n'),
@@ -282,12 +282,13 @@ class Presets(bulk.Case):
         self.assertEqual(headers, ["test-key", "text/plain", None])
 
     def test_meilisearch_refuses_a_compression_that_it_cannot_read(self):
-        self.assert_check_refuses("meilisearch", [("output", {"url": "http://127.0.0.1:1", "compression": "zstd"}, "none or gzip")])
+        options = {"url": "http://127.0.0.1:1", "index": "i", "key": "id", "compression": "zstd"}
+        self.assert_check_refuses("meilisearch", [("output", options, "none or gzip")])
 
     def test_qdrant(self):
         stub = self.stub()
         messages = [{"id": 1, "vector": [0.5], "title": "x"}, change("delete", {"id": 1}), change("truncate", {})]
-        running = self.deliver(messages, {"qdrant": {"url": stub.url, "collection": "c", "api_key": "test-key", "on_truncate": "delete"}})
+        running = self.deliver(messages, {"qdrant": {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}})
         expected = [
             ("PUT", "/collections/c/points?wait=true", '{"points":[{"id":1,"vector":[0.5],"title":"x"}]}'),
             ("POST", "/collections/c/points/delete?wait=true", '{"points":[1]}'),
@@ -304,13 +305,13 @@ class Presets(bulk.Case):
 
     def test_a_missing_collection_is_waited_for(self):
         stub = self.stub(lambda request: request.reply(404 if len(stub.requests) == 1 else 200))
-        self.deliver(rows(1), {"qdrant": {"url": stub.url, "collection": "c"}})
+        self.deliver(rows(1), {"qdrant": {"url": stub.url, "collection": "c", "key": "id"}})
         self.assertEqual(stub.bodies(), ['{"points":[{"id":0}]}'] * 2)
 
-    def test_copy_takes_the_index_from_the_path(self):
+    def test_transfer_takes_the_index_from_the_path(self):
         stub = self.answering({"taskUid": 7, "status": "succeeded"})
         self.write("in.jsonl", '{"k":1}\n')
-        done = self.bridge("copy", "file:in.jsonl?format=raw", f"meilisearch://127.0.0.1:{stub.server_port}/i?primary_key=k", "--drain")
+        done = self.bridge("transfer", "file:in.jsonl?format=lines", f"meilisearch://127.0.0.1:{stub.server_port}/i?key=k", "--drain")
         self.assertEqual(calls(stub), [("POST", "/indexes/i/documents?primaryKey=k", '{"k":1}\n'), ("GET", "/tasks/7", "")], done.stderr)
 
     def test_a_uri_takes_options_from_a_document(self):
@@ -325,7 +326,7 @@ class Presets(bulk.Case):
             ("config=http_bulk: {upsert: {path: /typed}}", ("POST", "/typed")),
             ("config=upsert:%0A%20path:%20/yaml", ("POST", "/yaml")),
         ):
-            done = self.bridge("copy", "file:in.jsonl?format=raw", base + parameters, "--drain")
+            done = self.bridge("transfer", "file:in.jsonl?format=lines", base + parameters, "--drain")
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(calls(stub)[-1][:2], request)
         for parameters, text in (
@@ -334,7 +335,7 @@ class Presets(bulk.Case):
             ("config={typo: 1}", "config:1:2.*typo"),
             ("config={}&config_file=bulk.yaml", "only one"),
         ):
-            done = self.bridge("copy", "file:in.jsonl?format=raw", base + parameters, "--drain")
+            done = self.bridge("transfer", "file:in.jsonl?format=lines", base + parameters, "--drain")
             self.assertEqual(done.returncode, 2, done.stderr)
             self.assertRegex(done.stderr, text)
 

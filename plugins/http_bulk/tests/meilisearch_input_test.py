@@ -16,7 +16,7 @@ class Changes(listings.Case):
 
     def test_deletions_hide_no_document_silently(self):
         self.server = self.enterContext(meilisearch_server.Meilisearch())
-        source = self.server.input("items", fields="id", cursor_id="c")
+        source = self.server.input("items", fields="id", group="c")
         self.apply("c", rows(9))
         self.assertEqual(self.read(source, batch_size=4), rows(9))
         self.apply("c", rows(12)[9:])

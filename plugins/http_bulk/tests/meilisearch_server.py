@@ -25,7 +25,7 @@ class Meilisearch(servers.Server):
 
     def queue(self, name):
         options = {"index": name, "api_key": self.key}
-        return options, options
+        return options, options | {"key": "id"}
 
     def documents(self, index):
         """A missing index has none."""

@@ -28,7 +28,7 @@ class PartialWrites(Output):
         return routes.file(self.write("events", "".join(json.dumps(event) + "\n" for event in events)))
 
     def test_other_indexes_continue_while_a_late_event_waits(self):
-        running = self.launch(self.events({0, 31}, "n"), {"batch_size": 3}, index=self.index)
+        running = self.launch(self.events({0, 31}, "n"), {"batch_size": 3}, index=self.index, key=None)
         self.until(lambda: len(self.server.hits(f"{self.name}-new")) == 58)
         self.server.call("PUT", f"/{self.name}-old/_settings", {"index.blocks.write": None})
         self.finish(running)
@@ -41,7 +41,7 @@ class PartialWrites(Output):
 
     def test_retry_and_dlq_take_only_the_late_event(self):
         source = self.source(self.events({5}))
-        steps = [{"dlq": {"endpoint": routes.file("failed")}}, {"retry": {"max_attempts": 2, "initial_interval_ms": 1}}]
+        steps = [{"dlq": {"endpoint": routes.file("failed")}}, {"retry": {"max_attempts": 2, "initial_interval": "1ms"}}]
         self.finish(
             self.host("--drain", r=routes.route(source, self.server.output(self.name, index=self.index), steps=steps, batch_size=10))
         )

@@ -54,12 +54,12 @@ class Mirror(routes.Case):
                 with contextlib.suppress(psycopg2.IntegrityError):
                     session.cursor().execute(self.statement())
 
-    def start_bridge(self, *options, middlewares=()):
-        capture = {"url": self.source.url(), "slot_name": "s", "publication": "p", "create_publication": True, "consume": "capture_all"}
+    def start_bridge(self, *options, steps=()):
+        capture = {"url": self.source.url(), "slot_name": "s", "publication": "p", "create_publication": True}
         target = self.server.output(self.name + "-${metadata:cdc.table}", mirror=True)
-        source = {"postgres_cdc": capture, "middlewares": middlewares}
+        source = {"postgres_cdc": capture, "steps": list(steps)}
         route = routes.route(source, target, require=["effectively_once", "ordered"], batch_size=50)
-        self.running = self.start("run", self.write("mirror.json", json.dumps({"r": route})), "--state-dir", "state", *options)
+        self.running = self.start("run", self.write("mirror.json", json.dumps({"routes": {"r": route}})), "--state-dir", "state", *options)
         self.running.state = "state"
 
     def await_row(self, number):
@@ -68,7 +68,7 @@ class Mirror(routes.Case):
 
     def kill_during_the_snapshot(self):
         for _ in range(SNAPSHOT_KILLS):
-            self.start_bridge(middlewares=[{"limiter": {"messages_per_second": 300}}])
+            self.start_bridge(steps=[{"limiter": {"messages_per_second": 300}}])
             self.until(lambda: self.status(self.running).get("delivered", 0) >= 200)
             self.change_rows(20)
             self.running.close()

@@ -92,9 +92,9 @@ class Overlap:
         self.write_all(index, self.distinct() + changes, {"concurrency": 4})
         self.assertIn(index.peak, (2, 3, 4))
 
-    def test_one_request_is_in_flight_in_edition_1_and_if_the_route_asks_for_order(self):
+    def test_one_request_is_in_flight_on_request_and_if_the_route_asks_for_order(self):
         for output, route in (
-            ({}, {}),
+            ({"concurrency": 1}, {}),
             ({"concurrency": 4}, {"require": ["ordered"]}),
             ({"concurrency": 4}, {"order_by": "${payload:op}"}),
         ):
@@ -112,7 +112,7 @@ class Overlap:
             return 200, 200
 
         index = Index(fault)
-        running = self.start_route(index, self.distinct(), {"concurrency": 4}, shutdown_timeout_ms=1000)
+        running = self.start_route(index, self.distinct(), {"concurrency": 4}, shutdown_timeout="1s")
         self.until(lambda: any(int(name) > 40 for name in list(index.documents)))
         running.process.terminate()
         running.end()
@@ -121,7 +121,7 @@ class Overlap:
 
 class Elasticsearch(Overlap, bulk.Case):
     def output(self, url, **options):
-        return {"elasticsearch": {"url": url, "index": "i", "id_field": "id"} | options}
+        return {"elasticsearch": {"url": url, "index": "i", "key": "id"} | options}
 
 
 class Mirror(Elasticsearch):

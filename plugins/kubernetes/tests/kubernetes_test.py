@@ -97,7 +97,7 @@ class Kubernetes(failover.Case):
 
     def test_kafka_inputs_get_instance_ids_and_no_exclusive_route_means_no_permissions(self):
         def reading(options):
-            return route({"kafka": {"url": "k:9092", "topic": "t", "group_id": "g"} | options}, {"null": {}}, batch_bytes=10_000_000)
+            return route({"kafka": {"url": "k:9092", "topic": "t", "group": "g"} | options}, {"null": {}}, batch_bytes=10_000_000)
 
         definitions = {
             "a b": reading({}),
@@ -132,14 +132,13 @@ class Chart(bridge.Case):
         self.assertEqual(done.returncode, 0, done.stderr)
         return {one["kind"]: one for one in yaml.safe_load_all(done.stdout)}
 
-    def test_local_state_of_replicas_is_refused_only_in_edition_2(self):
+    def test_local_state_of_replicas_is_refused(self):
         totals = {"aggregate": {"store": "sums", "key": "${payload:k}", "into": "t", "fields": {"n": "count"}}}
         definitions = {"r": {"input": {"static": "{}"}, "steps": [totals], "output": {"null": {}}}}
-        for edition, code in ((1, 0), (2, 2)):
-            objects = self.objects(routes=definitions, replicaCount=2, settings={"edition": edition})
-            done = self.bridge("check", self.write("routes.yaml", objects["ConfigMap"]["data"]["routes.yaml"]))
-            self.assertEqual(done.returncode, code, done.stderr)
-            self.assertIn("replicas do not share", done.stderr)
+        objects = self.objects(routes=definitions, replicaCount=2)
+        done = self.bridge("check", self.write("routes.yaml", objects["ConfigMap"]["data"]["routes.yaml"]))
+        self.assertEqual(done.returncode, 2, done.stderr)
+        self.assertIn("replicas do not share", done.stderr)
 
     def test_pods_without_volumes_need_a_state_server(self):
         diskless = {"persistent": False, "urlSecret": "database"}
@@ -164,13 +163,11 @@ class Chart(bridge.Case):
         definitions = {name: {"input": source, "output": {"null": {}}} for name, source in inputs.items()}
         definitions["exclusive"] = definitions["named"] | {"exclusive": True}
         self.enterContext(mock.patch.dict(os.environ, POD_NAME="test-mqbridge-0"))
-        for settings, expected in (({}, ["named", "resumed"]), ({"edition": 2}, ["default", "named", "resumed"])):
-            values = self.write("values.json", json.dumps({"routes": definitions, "settings": settings}))
-            command = [f"{PROGRAMS}/helm", "template", CHART, "--values", values, "--show-only=templates/configmap.yaml"]
-            text = yaml.safe_load(subprocess.check_output(command, env={"HOME": self.folder}))["data"]["routes.yaml"]
-            self.assertEqual([name for name, one in yaml.safe_load(text)["routes"].items() if "group.instance.id" in str(one)], expected)
-            done = self.bridge("check", self.write("routes.yaml", text))
-            self.assertEqual(done.returncode, 0, done.stderr)
+        text = self.objects(routes=definitions)["ConfigMap"]["data"]["routes.yaml"]
+        identified = [name for name, one in yaml.safe_load(text)["routes"].items() if "group.instance.id" in str(one)]
+        self.assertEqual(identified, ["default", "named", "resumed"])
+        done = self.bridge("check", self.write("routes.yaml", text))
+        self.assertEqual(done.returncode, 0, done.stderr)
 
 
 if __name__ == "__main__":

@@ -18,11 +18,11 @@ class Otel(web.Case):
         (self.folder / "out").unlink(missing_ok=True)
         source = self.from_messages(*(("x", metadata) for metadata in all_metadata))
         with mock.patch.dict(os.environ, variables):
-            running = self.drain(web.with_middlewares(source, {"otel": options}), web.envelopes())
+            running = self.drain(web.with_steps(source, {"otel": options}), web.envelopes())
         return running.text, [message["metadata"]["traceparent"][-2:] for message in self.messages()]
 
     def serve(self, collector):
-        source = web.with_middlewares(self.listener(), {"otel": {"endpoint": collector.url}})
+        source = web.with_steps(self.listener(), {"otel": {"url": collector.url}})
         return self.until_state(self.host(r=route(source, file("out"))))
 
     def test_rejected_spans_are_counted_reported_and_not_repeated(self):
@@ -49,7 +49,7 @@ class Otel(web.Case):
     def test_the_endpoint_may_be_the_full_url(self):
         collector = self.stub()
         for path in ("/v1/traces", "/v1/traces/", "/otlp?tenant=1"):
-            self.trace([{}], {}, endpoint=collector.url + path)
+            self.trace([{}], {}, url=collector.url + path)
         self.assertEqual([request.target for request in collector.requests], ["/v1/traces", "/v1/traces", "/otlp/v1/traces?tenant=1"])
 
     def test_samplers(self):
@@ -65,7 +65,7 @@ class Otel(web.Case):
             with self.subTest(sampler, **options):
                 collector = self.stub()
                 variables = {"OTEL_TRACES_SAMPLER": sampler, "OTEL_TRACES_SAMPLER_ARG": "0.5"}
-                log, flags = self.trace(parents, variables, endpoint=collector.url, **options)
+                log, flags = self.trace(parents, variables, url=collector.url, **options)
                 exported = sum(request.body.count(b"process r") for request in collector.requests)
                 self.assertEqual((flags, exported, "parent_based" in log), (expected, expected.count("01"), warns))
 

@@ -51,9 +51,9 @@ class Otel(bridge.Case):
 
     def traced(self, all_metadata, *options, more=(), **config):
         self.write("in", "".join(json.dumps({"message_id": n + 1, "payload": "x", "metadata": one}) + "\n" for n, one in enumerate(all_metadata)))
-        ends = {"input": {"file": {"path": "in"}, "middlewares": [{"otel": config}]},
-                "output": {"file": {"path": "out"}, "middlewares": [*more, {"otel": config}]}}
-        return self.start("run", self.write("routes.json", json.dumps({"r": ends})), *options)
+        ends = {"input": {"file": {"path": "in", "format": "envelope", "resume": False}, "steps": [{"otel": config}]},
+                "output": {"file": {"path": "out", "format": "envelope"}, "steps": [{"otel": config}, *more]}}
+        return self.start("run", self.write("routes.json", json.dumps({"routes": {"r": ends}})), *options)
 
     def written(self, all_metadata, **how):
         self.running = self.traced(all_metadata, "--drain", **how)
@@ -86,8 +86,8 @@ class Otel(bridge.Case):
     def test_O04_one_setting_traces_all_routes(self):
         orders = ({"message_id": f"order-{n}", "payload": {"n": n}, "metadata": {"message_id": f"order-{n}"}} for n in range(2))
         self.write("in", "".join(json.dumps(order) + "\n" for order in orders))
-        routes = {name: {"input": {"file": {"path": "in"}}, "steps": [{"name": "positive", "filter": "n > 0"}], "isolate": name == "b",
-                         "output": {"file": {"path": name + "-${payload:n}"}}} for name in "ab"}
+        routes = {name: {"input": {"file": {"path": "in", "format": "envelope", "resume": False}}, "steps": [{"name": "positive", "filter": "n > 0"}], "isolate": name == "b",
+                         "output": {"file": {"path": name + "-${payload:n}", "format": "envelope"}}} for name in "ab"}
         running = self.start("run", "--drain", self.write("routes.json", json.dumps({"otel": {"url": self.url}, "routes": routes})))
         self.assertEqual(running.end(), 0, running.text)
         spans = [attributes(span[9]) for span in self.collector.spans]
@@ -98,17 +98,17 @@ class Otel(bridge.Case):
         self.assertEqual({(span["mqb.source.name"], span["host.name"], span["messaging.system"]) for span in spans}, {("in", os.uname().nodename, "mqbridge")})
 
     def test_O04_without_propagation_messages_stay_unchanged(self):
-        self.assertEqual(self.written([{"a": "b"}], endpoint=self.url, propagate=False), [{"a": "b"}])
+        self.assertEqual(self.written([{"a": "b"}], url=self.url, propagate=False), [{"a": "b"}])
         self.assertEqual(len(self.collector.spans), 2)
 
     def test_a_failure_is_an_error_of_both_spans(self):
-        self.assertEqual(self.written([{}], more=[{"filter": "n > 1"}], endpoint=self.url), [])
+        self.assertEqual(self.written([{}], more=[{"filter": "n > 1"}], url=self.url), [])
         self.assertEqual([(attributes(span[9])["mqb.outcome"], fields(span[15][0])[3]) for span in self.collector.spans], [("refused", [2])] * 2)
 
     def test_a_broken_context_begins_a_new_trace_and_sampling_follows_the_parent(self):
         broken = ["", "x" * 55, f"00-{'0' * 32}-{PARENT}-01", f"ff-{TRACE}-{PARENT}-01", f"00-{TRACE.upper()}-{PARENT}-01", f"00-{TRACE}-{PARENT}-01-more"]
         good = [f"00-{TRACE}-{PARENT}-00", f"01-{TRACE}-{PARENT}-01-more"]
-        out = self.written([{"traceparent": text, "tracestate": "a=b"} for text in broken + good], endpoint=self.url, sample_ratio=0)
+        out = self.written([{"traceparent": text, "tracestate": "a=b"} for text in broken + good], url=self.url, sample_ratio=0)
         self.assertEqual([(TRACE in one["traceparent"], one["traceparent"][53:], "tracestate" in one) for one in out],
                          [(False, "00", False)] * 6 + [(True, "00", True), (True, "01", True)])
         self.assertEqual(len(self.collector.spans), 2)
@@ -118,11 +118,11 @@ class Otel(bridge.Case):
 
     def test_a_busy_collector_is_asked_again(self):
         self.collector.codes = [503]
-        self.traced([{}], endpoint=self.url)
+        self.traced([{}], url=self.url)
         self.until(lambda: len(self.collector.spans) == 2)
 
     def test_a_collector_that_is_down_costs_spans_and_no_message(self):
-        self.assertEqual(len(self.written([{}] * 30_000, endpoint="http://127.0.0.1:1")), 30_000)
+        self.assertEqual(len(self.written([{}] * 30_000, url="http://127.0.0.1:1")), 30_000)
         self.assertGreater(self.running.ledgers()["r"]["counts"]["otel.dropped_spans"], 0)
         self.assertEqual(self.running.text.count("spans are not exported"), 1, self.running.text)
 

@@ -23,7 +23,7 @@ class Redis(broker_faults.Case):
             transaction.execute()
 
     def source(self, **options):
-        return self.server.input(self.name, group="g", read_from_start=False, **options)
+        return self.server.input(self.name, **{"group": "g", "start": "latest"} | options)
 
     def create_group(self):
         self.client.xgroup_create(self.name, "g", mkstream=True)
@@ -89,7 +89,7 @@ class Redis(broker_faults.Case):
         self.assertEqual(self.drain_again(self.source()), ([], {}))
 
     def test_trimming_overtakes_a_waiting_reader(self):
-        running = self.resume(self.source(block_ms=500))
+        running = self.resume(self.source(block="500ms"))
         self.until(lambda: self.client.info("clients")["blocked_clients"] == 1)
         self.add(numbers(100), maxlen=10)
         self.assertTrue(running.wait_for("90 entries were trimmed"))
@@ -119,20 +119,20 @@ class Redis(broker_faults.Case):
         self.add(numbers(5))
         self.client.xreadgroup("g", "replica", {self.name: ">"}, count=2)
         source = self.source(pending_first=False)
-        source["redis_streams"]["redelivery_timeout_ms"] = 600_000
+        source["redis_streams"]["redelivery_timeout"] = "10m"
         self.assert_competes(source, numbers(3, 2))
 
     def test_an_ordered_route_warns_of_a_competitor(self):
         self.create_group()
         self.add(["own"])
-        running = self.resume(self.source(block_ms=100), require=["ordered"])
+        running = self.resume(self.source(block="100ms"), require=["ordered"])
         self.until_delivered(running, "own")
         self.client.pipeline().xadd(self.name, {"payload": "x"}).xreadgroup("g", "replica", {self.name: ">"}).execute()
         self.assertTrue(running.wait_for("another member reads.*pending_first: false"))
 
     def test_a_paused_member_takes_no_entry(self):
         self.create_group()
-        running = self.until_state(self.resume(self.source(block_ms=600_000)))
+        running = self.until_state(self.resume(self.source(block="10m")))
         self.until(lambda: self.client.info("clients")["blocked_clients"] == 1)
         self.command("pause", "r")
         self.until(lambda: self.client.info("clients")["blocked_clients"] == 0)
@@ -174,7 +174,7 @@ class Redis(broker_faults.Case):
     def test_the_store_uses_a_replaced_password(self):
         secret = self.write("password", "secret")
         store = {"redis": {"url": self.server.url()} | self.login() | {"password": f"${{file:{secret}}}"}}
-        running = self.resume(self.append(["a"]) | {"middlewares": [{"deduplication": {"store": store, "ttl_seconds": 600}}]})
+        running = self.resume(self.append(["a"]) | {"steps": [{"deduplication": {"store": store, "ttl": "10m"}}]})
         self.until_delivered(running, "a")
         self.client.acl_log_reset()
         self.login("resetpass", ">replaced")

@@ -23,10 +23,10 @@ class Limits(routes.Case):
         self.proxy.target = self.server.port
         self.proxy.round_trip = 0.05
 
-    def route_file(self, edition, **options):
+    def route_file(self, **options):
         target = {"redis_streams": {"url": self.server.url(port=self.proxy.port), "stream": self.name}}
         definition = {"input": {"static": "x" * 1000}, "output": target, "batch_size": 1} | options
-        return self.write("r.json", json.dumps({"edition": edition, "routes": {"r": definition}}))
+        return self.write("r.json", json.dumps({"routes": {"r": definition}}))
 
     def assert_peak_in_flight(self, lowest, highest, path):
         running = self.start("run", path, "--state-dir", "state")
@@ -46,27 +46,19 @@ class Limits(routes.Case):
     def explanation(self, path):
         return json.loads(self.bridge("explain", path, "--json").stdout)["routes"]["r"]
 
-    def test_edition_2_grows_the_window_to_the_ceiling_that_explain_prints(self):
-        path = self.route_file(2)
+    def test_the_window_grows_to_the_ceiling_that_explain_prints(self):
+        path = self.route_file()
         self.assertEqual(self.explanation(path)["max_being_sent"], 32)
         self.assert_peak_in_flight(FIXED_BOUND + 1, 32 + 2, path)
 
-    def test_edition_1_keeps_the_window(self):
-        self.assert_peak_in_flight(1, FIXED_BOUND, self.route_file(1))
-
     def test_a_window_that_is_set_stays(self):
-        self.assert_peak_in_flight(1, FIXED_BOUND, self.route_file(2, send_window=8))
+        self.assert_peak_in_flight(1, FIXED_BOUND, self.route_file(send_window=8))
 
-    def test_a_ceiling_applies_in_edition_1_and_in_an_isolated_route(self):
-        self.assert_peak_in_flight(5, 12 + 2, self.route_file(1, send_window=2, send_window_ceiling=12, isolate=True))
+    def test_a_ceiling_applies_to_a_window_that_is_set_and_in_an_isolated_route(self):
+        self.assert_peak_in_flight(5, 12 + 2, self.route_file(send_window=2, send_window_ceiling=12, isolate=True))
 
     def test_the_byte_budget_caps_the_growth(self):
-        self.assert_peak_in_flight(1, 15 + 2, self.route_file(2, max_in_flight_bytes=15_000))
-
-    def test_upgrade_pins_the_window(self):
-        path = self.route_file(1)
-        self.assertEqual(self.bridge("upgrade", path, "--write").returncode, 0)
-        self.assertEqual(json.loads((self.folder / "r.json").read_text())["routes"]["r"]["send_window"], 8)
+        self.assert_peak_in_flight(1, 15 + 2, self.route_file(max_in_flight_bytes=15_000))
 
     def test_a_useless_ceiling_is_reported(self):
         for options, text in (
@@ -75,7 +67,7 @@ class Limits(routes.Case):
             ({"output": file("out")}, "has no effect, because the output does not measure"),
         ):
             self.assertIn(
-                f"send_window_ceiling: {text}", self.bridge("check", self.route_file(1, send_window_ceiling=20, **options)).stderr
+                f"send_window_ceiling: {text}", self.bridge("check", self.route_file(send_window_ceiling=20, **options)).stderr
             )
 
     def test_a_small_budget_reads_large_entries_one_by_one(self):
@@ -83,7 +75,7 @@ class Limits(routes.Case):
         for _ in range(40):
             client.xadd(self.name, {"payload": "x" * 100_000})
         client.config_resetstat()
-        self.drain(self.server.input(self.name, read_from_start=True), file("out"), max_in_flight_bytes="256KiB")
+        self.drain(self.server.input(self.name), file("out"), max_in_flight_bytes="256KiB")
         self.assertEqual(len(self.lines()), 40)
         self.assertGreaterEqual(client.info("commandstats")["cmdstat_xreadgroup"]["calls"], 40)
 

@@ -9,8 +9,6 @@ from routes import Case, file, numbers, route
 
 
 class Streams(durable.Database, Case):
-    timeout_option = "command_timeout_ms"
-
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(databases.Redis())
@@ -28,7 +26,7 @@ class Streams(durable.Database, Case):
 
     def test_an_entry_of_another_program_becomes_json(self):
         self.server.command("XADD", self.name, "1767225600000-0", "celsius", "19")
-        (got,) = self.received(self.server.input(self.name), "json")
+        (got,) = self.received(self.server.input(self.name), "envelope_json")
         self.assertEqual((got["payload"], got["metadata"]), ({"celsius": "19"}, {"celsius": "19", "timestamp": "2026-01-01T00:00:00Z"}))
 
     def test_a_group_and_a_subscriber_begin_where_start_says(self):
@@ -37,17 +35,17 @@ class Streams(durable.Database, Case):
         for n, (start, wanted) in enumerate(
             {"earliest": "012", "latest": "", "2026-01-01T00:00:01Z": "12", "1767225601000-0": "2"}.items()
         ):
-            for how in ({"group": f"g{n}"}, {"subscriber_mode": True}):
-                self.assertEqual(self.received(self.server.input(self.name, read_from_start=False, start=start, **how)), list(wanted))
+            for how in ({"group": f"g{n}"}, {"resume": False}):
+                self.assertEqual(self.received(self.server.input(self.name, start=start, **how)), list(wanted))
 
     def test_a_restart_redelivers_at_once_and_a_slow_member_keeps_its_entries(self):
         _, target = self.prepare()
         self.send(numbers(10), target)
-        named = self.server.input(self.name, consumer_name="one", redelivery_timeout_ms=0)
+        named = self.server.input(self.name, consumer_name="one", redelivery_timeout="0s")
         self.assertEqual(self.lag_while_stalled(named)["messages"], 9)
         self.assertEqual(self.received(named), numbers(10))
         self.send(numbers(10), target)
-        source, slow = self.server.input(self.name), file("slow") | {"middlewares": [{"delay": {"delay_ms": 4000}}]}
+        source, slow = self.server.input(self.name), file("slow") | {"steps": [{"delay": {"delay": "4s"}}]}
         self.server.command("CONFIG", "RESETSTAT")
         first = self.host(r=route(source, slow))
         self.until(lambda: self.status(first).get("in_flight") == 10)
@@ -65,7 +63,7 @@ class Streams(durable.Database, Case):
 
     def test_a_deleted_stream_is_read_from_its_new_start(self):
         _, target = self.prepare()
-        running = self.until_state(self.host(r=route(self.server.input(self.name, read_from_start=False), file("out"))))
+        running = self.until_state(self.host(r=route(self.server.input(self.name, start="latest"), file("out"))))
         self.server.command("DEL", self.name)
         self.send(numbers(3), target)
         self.until(lambda: running.wait_a_moment() and self.lines() == numbers(3))
@@ -94,11 +92,11 @@ class Streams(durable.Database, Case):
         self.send(["y"], self.server.output(self.name, url=f"{other.url()},{self.server.url()}"))
         self.assertEqual(self.received(self.server.input(self.name)), ["y"])
 
-    def test_copy_takes_a_uri_with_a_database_or_a_socket(self):
+    def test_transfer_takes_a_uri_with_a_database_or_a_socket(self):
         local = self.enterContext(databases.Redis(f"unixsocket {self.folder}/socket"))
         self.write("in", "a\nb\n")
-        self.copy("file://in?format=raw", f"{local.url()}/3?stream=s")
-        self.assertEqual(self.copy(f"redis+unix://{self.folder}/socket?db=3&stream=s&start=earliest", "-?format=raw"), ["a", "b"])
+        self.transfer("file://in?format=lines", f"{local.url()}/3?stream=s")
+        self.assertEqual(self.transfer(f"redis+unix://{self.folder}/socket?db=3&stream=s&start=earliest", "-"), ["a", "b"])
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import redis
 import servers
 from routes import Case, file, numbers, route
 
-STALLED = {"null": {}, "middlewares": [{"delay": {"delay_ms": 3_600_000}}]}
+STALLED = {"null": {}, "steps": [{"delay": {"delay": "1h"}}]}
 
 
 class Structures(Case):
@@ -55,7 +55,7 @@ class Structures(Case):
         self.assertIn(f"created the stream '{self.name}'", self.drain(self.server.input(self.name), file("out")).text)
 
     def test_an_input_without_a_group_warns_of_a_missing_stream(self):
-        source = {"redis_streams": {"url": self.server.url(), "stream": self.name, "subscriber_mode": True}}
+        source = {"redis_streams": {"url": self.server.url(), "stream": self.name, "resume": False}}
         self.assertIn(f'the stream "{self.name}" does not exist', self.drain(source, None).text)
         self.client.xadd(self.name, {"payload": "x"})
         self.assertNotIn("does not exist", self.drain(source, None).text)
@@ -71,7 +71,7 @@ class Structures(Case):
 
     def test_another_host_gets_the_elements_of_a_killed_one_in_order(self):
         self.client.rpush(self.name, *numbers(30))
-        first = self.host(r=route(self.queue(redelivery_timeout_ms=1000), STALLED))
+        first = self.host(r=route(self.queue(redelivery_timeout="1s"), STALLED))
         self.until(lambda: self.client.llen(self.name) == 0)
         first.process.kill()
         first.end()

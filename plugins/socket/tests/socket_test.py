@@ -145,7 +145,7 @@ class Sockets(web.Case):
         self.assertCountEqual(self.records(2), [b"python", b"ours"])
 
     def test_connections_are_joined_separately(self):
-        self.collect(record_start="^[0-9]", record_timeout_ms=100)
+        self.collect(record_start="^[0-9]", record_timeout="100ms")
         self.connect().sendall(b"1\n a\n")
         self.connect().sendall(b" b\n2\n c\n")
         self.assertCountEqual(self.records(3), [b"1\n a", b" b", b"2\n c"])
@@ -173,7 +173,7 @@ class Sockets(web.Case):
         self.assertEqual(self.records(2), [b"first", b"second"])
 
     def test_an_idle_connection_is_closed(self):
-        self.collect(idle_timeout_ms=100)
+        self.collect(idle_timeout="100ms")
         self.assertEqual(web.read_to_end(self.connect()), b"")
 
     def test_datagrams_that_the_kernel_drops_are_counted(self):

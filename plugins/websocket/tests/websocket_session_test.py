@@ -8,7 +8,7 @@ import websocket_test
 import websockets
 from routes import file, numbers, route
 
-HEARTBEAT = {"message": "ping", "interval_ms": 100, "reply": "pong"}
+HEARTBEAT = {"message": "ping", "interval": "100ms", "reply": "pong"}
 
 
 class Session(websocket_test.Case):
@@ -45,7 +45,7 @@ class Session(websocket_test.Case):
     def test_the_heartbeats_of_an_output_confirm_no_message(self):
         received = self.record("pong")
         source = file(self.write("in", "".join(f"{number}\n" for number in numbers(20))))
-        target = web.with_middlewares(self.remote(heartbeat=HEARTBEAT), {"delay": {"delay_ms": 50}})
+        target = web.with_steps(self.remote(heartbeat=HEARTBEAT), {"delay": {"delay": "50ms"}})
         self.drain(source, target, batch_size=1, concurrency=1, send_window=1)
         self.assertIn("ping", received)
         self.assertEqual([message for message in received if message != "ping"], numbers(20))

@@ -1,4 +1,4 @@
-"""The names and defaults of edition 2 for bulk APIs and search engines, and what identifies a document."""
+"""The names and defaults for bulk APIs and search engines, and what identifies a document."""
 
 import json
 
@@ -6,7 +6,7 @@ import bridge
 import listings
 import search_servers
 import web
-from database_editions import SOURCE, Case
+from database_options import Case
 
 EVENTS = [{"@timestamp": "2026-04-03T10:00:00Z", "id": 7, "state": state} for state in ("created", "paid", "shipped")]
 
@@ -18,17 +18,17 @@ def endpoint(kind, **options):
 class Options(Case):
     def test_names_and_defaults(self):
         inputs = [
-            (endpoint("meilisearch", index="i"), {"cursor_id": "r"}),
-            (endpoint("meilisearch"), "name the index"),
-            (endpoint("qdrant", collection="c", resume=False), {"cursor_id": None}),
+            (endpoint("meilisearch", index="i"), {"group": "r"}),
+            (endpoint("meilisearch"), "index"),
+            (endpoint("qdrant", collection="c", resume=False), {"group": None}),
             (endpoint("http_bulk", read={"path": "/", "stream": "ndjson"}), {}),
         ]
         self.assert_defaults("input", inputs)
         outputs = [
             (endpoint("opensearch", index="i"), {"infer_id": False, "on_delete": None}),
-            (endpoint("elasticsearch", index="i", key="sku"), {"id_field": "sku", "on_delete": "delete"}),
+            (endpoint("elasticsearch", index="i", key="sku"), {"key": "sku", "on_delete": "delete"}),
             (endpoint("elasticsearch", index="i", generate_ids=True), {"on_delete": None}),
-            (endpoint("meilisearch", index="i", key="sku"), {"primary_key": "sku", "on_delete": "delete"}),
+            (endpoint("meilisearch", index="i", key="sku"), {"key": "sku", "on_delete": "delete"}),
             (endpoint("meilisearch", index="i"), "would guess"),
             (endpoint("typesense", collection="c", key="id"), {"on_delete": "delete"}),
             (endpoint("typesense", collection="c", key="sku"), "not a valid value"),
@@ -63,18 +63,14 @@ class Options(Case):
         ordered = [(outputs[0][0], {"concurrency": None}), (endpoint("opensearch", index="i", concurrency=2), "asks for order")]
         self.assert_defaults("output", ordered, require=["ordered"])
 
-    def test_upgrade_keeps_the_effective_options(self):
-        self.assert_upgradable(
-            (endpoint("meilisearch"), endpoint("typesense", collection="c")),
-            (endpoint("qdrant", collection="c", checkpoint_store="saved.json"), endpoint("meilisearch")),
-            (endpoint("http_bulk", read={"path": "/{cursor}"}), endpoint("opensearch", index="i", mirror=True)),
-            (SOURCE, endpoint("elasticsearch", index="i", id_field="sku")),
-        )
-
     def test_check_names_the_field_that_merges_messages(self):
-        for target in (endpoint("opensearch", index="i"), endpoint("meilisearch"), endpoint("typesense", collection="c")):
-            self.assertIn("`id`", self.assert_check(self.route_file(target=target, edition=1)))
-        self.assert_check(self.route_file(target=endpoint("opensearch", index="i", mode="create"), edition=1), "field `id`")
+        targets = [
+            endpoint("opensearch", index="i", infer_id=True),
+            endpoint("meilisearch", index="i", key=None),
+            endpoint("typesense", collection="c", key="id"),
+        ]
+        for target in targets:
+            self.assertIn("`id`", self.assert_check(self.route_file(target=target)))
 
 
 class Listing(Case, web.Case):
@@ -97,15 +93,14 @@ class Listing(Case, web.Case):
     def test_a_listing_saves_its_position(self):
         self.assert_reads_all_once(self.listing(), self.insert)
 
-    def test_an_upgraded_listing_continues(self):
-        self.assert_continues_after_upgrade(self.listing(cursor_id="c"), self.insert)
-
-    def test_an_upgraded_preset_continues(self):
-        self.assert_continues_after_upgrade(endpoint("meilisearch", url=self.url, checkpoint_store="saved.json"), self.insert)
+    def test_group_and_read_group_name_the_same_position(self):
+        for number, source in enumerate((self.listing(group="c"), endpoint("http_bulk", **self.listing()["http_bulk"], group="c"))):
+            row = self.insert(number)
+            self.assertEqual(self.run_file(self.route_file(source)), [row])
 
     def test_a_named_position_needs_a_place(self):
         self.insert(1)
-        result = self.bridge("copy", self.url.replace("http:", "meilisearch:") + "/i?cursor_id=c", "-", "--drain")
+        result = self.bridge("transfer", self.url.replace("http:", "meilisearch:") + "/i?group=c", "-", "--drain")
         self.assertEqual((result.returncode, result.stdout), (1, ""), result.stderr)
         self.assertIn("state directory", result.stderr)
 
@@ -119,17 +114,16 @@ class OpenSearch(Case):
         self.addCleanup(self.server.request, "DELETE", f"/{self.name}*")
         unkeyed = [*EVENTS, {"id": None}]
         rows = [
-            (2, {}, unkeyed, unkeyed, 0),
-            (2, {"mode": "create"}, EVENTS, EVENTS, 0),
-            (2, {"key": "id"}, EVENTS, EVENTS[2:], 0),
-            (1, {"id_field": "id"}, EVENTS, EVENTS[2:], 0),
-            (1, {}, EVENTS, EVENTS[2:], 2),
-            (1, {"mode": "create"}, EVENTS, EVENTS[:1], 2),
+            ({}, unkeyed, unkeyed, 0),
+            ({"mode": "create"}, EVENTS, EVENTS, 0),
+            ({"key": "id"}, EVENTS, EVENTS[2:], 0),
+            ({"infer_id": True}, EVENTS, EVENTS[2:], 2),
+            ({"infer_id": True, "mode": "create"}, EVENTS, EVENTS[:1], 2),
         ]
-        for number, (edition, options, sent, stored, merged) in enumerate(rows):
-            with self.subTest(edition=edition, options=options):
+        for number, (options, sent, stored, merged) in enumerate(rows):
+            with self.subTest(options=options):
                 index = f"{self.name}-{number}"
-                self.store(sent, endpoint("opensearch", url=self.server.url(), index=index, **options), edition)
+                self.store(sent, endpoint("opensearch", url=self.server.url(), index=index, **options))
                 self.assertCountEqual(self.server.documents(index).values(), stored)
                 self.assertEqual(self.counts(self.running).get("messages_merged", 0), merged)
                 self.assertEqual("the field `id` merges messages" in self.running.text, merged > 0)

@@ -1,26 +1,26 @@
-"""The common names of http, and its defaults in edition 2."""
-
-import json
+"""The names and defaults of the options of http."""
 
 import bridge
-import edition_routes
+import option_routes
 
 LISTENER = {"listen": "127.0.0.1:8080"}
 ORIGIN = {"url": "http://localhost:8081"}
 RESOURCE = {"url": "http://localhost:8081/events"}
 
 
-class Surface(edition_routes.Case):
+class Surface(option_routes.Case):
     def test_names_and_defaults(self):
         cases = [
-            ("input", LISTENER, {"url": "127.0.0.1:8080", "answer_head_and_options": True, "require_credentials": False}),
+            ("input", LISTENER, {"url": "127.0.0.1:8080", "answer_head_and_options": True}),
             ("input", LISTENER | {"token": None}, "the listener has none"),
             ("input", LISTENER | {"mode": "poll"}, "makes the input a client"),
-            ("input", RESOURCE | {"mode": "poll", "poll_interval": "1m"}, {"interval_ms": 60000, "answer_head_and_options": None}),
+            ("input", RESOURCE | {"mode": "poll", "poll_interval": "1m"}, {"poll_interval": 60000, "answer_head_and_options": None}),
             ("output", ORIGIN, {"forward_method": False, "forward_credentials": False, "plain_headers": True}),
-            ("input", LISTENER, {"limit_read_ahead": True}),
-            ("output", {"url": "https://localhost/events"}, {"fast_https": True}),
-            ("output", RESOURCE | {"format": "lines"}, {"format": "raw"}),
+            ("output", RESOURCE | {"format": "lines"}, {"format": "lines"}),
+            ("output", RESOURCE | {"concurrency": 10001}, "at most 10000"),
+            ("output", RESOURCE | {"username": "ada"}, "username and password must be set together"),
+            ("output", RESOURCE | {"username": "ada", "password": "sesame", "basic_auth": ["ada", "sesame"]}, "cannot be combined"),
+            ("input", RESOURCE | {"mode": "poll", "group": "a", "pages": {"group": "b"}}, "is another name for"),
         ]
         self.assert_cases("http", {}, cases)
 
@@ -30,13 +30,13 @@ class Surface(edition_routes.Case):
             self.assert_options(path, "input", {"answer_head_and_options": None if is_proxy else True})
             self.assert_options(path, "output", {"forward_method": is_proxy})
 
-    def test_an_upgrade_keeps_the_options(self):
-        inputs = [("input", options) for options in ({}, {"bearer_token": None}, {"mode": "poll", "interval_ms": 500, "format": "csv"})]
-        outputs = [("output", options) for options in ({}, {"method": "PUT", "format": "csv"}, {"basic_auth": ["ada", "sesame"]})]
-        self.assert_upgrades("http", ORIGIN, inputs + outputs)
 
+class Requests(option_routes.Case):
+    def test_username_and_password_are_basic_authentication(self):
+        api = self.stub()
+        self.drain_file(self.write_route(self.source_of("1"), {"http": {"url": api.url, "username": "ada", "password": "pass"}}))
+        self.assertEqual(api.requests[0].headers["authorization"], "Basic YWRhOnBhc3M=")
 
-class Requests(edition_routes.Case):
     def test_a_lookup_is_a_get_unless_it_has_a_payload_and_leaves_no_headers(self):
         api = self.stub(lambda request: request.reply(200, b"1"))
         customer = {"from": {"http": {"url": api.url + "/customers/${payload:id}"}}, "into": "customer"}
@@ -60,13 +60,6 @@ class Requests(edition_routes.Case):
         api = self.stub()
         self.drain_file(self.write_route(self.source_of('{"a":"=1+1"}'), {"http": {"url": api.url, "format": "csv"}}))
         self.assertIn("'=1+1", api.bodies()[0])
-
-    def test_a_listing_resumes_after_an_upgrade(self):
-        items = []
-        api = self.stub(lambda request: request.reply(200, json.dumps(items[int(request.path.partition("=")[2]) :]).encode()))
-        pages = {"items": "", "cursor": {"item": "/id", "start": "0"}, "payload": "/text"}
-        source = {"http": {"url": api.url + "/items?after={cursor}", "mode": "poll", "pages": pages}}
-        self.assert_resumes_after_upgrade(source, lambda text: items.append({"id": len(items) + 1, "text": text}))
 
 
 if __name__ == "__main__":
