@@ -43,7 +43,7 @@ class Table:
 
     def create(self, name: str) -> Config:
         self.server.sql(f"CREATE TABLE {name} (entry BIGSERIAL, id BIGINT, account TEXT, amount NUMERIC, token TEXT)")
-        return dict(self.server.table(name, columns="auto"))
+        return dict(self.server.table(name))
 
     def progress(self, name: str) -> int:
         self.cursor.execute(f"SELECT last_value FROM {name}_entry_seq")
@@ -107,11 +107,11 @@ class Benchmark:
 
     def command(self, name: str, route: Config) -> list[str]:
         path = self.folder / "routes.json"
-        path.write_text(json.dumps({name: route}))
+        path.write_text(json.dumps({"routes": {name: route}}))
         return [self.program, "run", str(path), "--log-level", "error", "--state-dir", str(self.folder / name)]
 
     def write_backlog(self, name: str) -> None:
-        route = {"input": {"file": {"path": str(self.folder / "backlog"), "format": "raw"}}, "output": self.source.output(name)}
+        route = {"input": {"file": {"path": str(self.folder / "backlog"), "format": "lines", "resume": False}}, "output": self.source.output(name)}
         subprocess.run([*self.command(name, route), "--drain"], check=True, capture_output=True)
 
     def wait(self, name: str, minimum: int, process: subprocess.Popen[bytes]) -> int:
@@ -133,7 +133,7 @@ class Benchmark:
         name = "q" + uuid.uuid4().hex[:12]
         route = {"require": requirements, "input": self.source.input(name), "output": self.output.create(name)}
         if requirements and self.source.type == "amqp":
-            route["input"]["middlewares"] = [{"unique_id": {"id": "${payload:id}"}}]
+            route["input"]["steps"] = [{"unique_id": {"id": "${payload:id}"}}]
         self.write_backlog(name)
         with subprocess.Popen(self.command(name, route), stdout=subprocess.DEVNULL) as process:
             try:

@@ -87,17 +87,17 @@ def until(holds):
 def ours(mqbridge, plugins, messages, work):
     """One run of a work: messages per CPU second and peaks."""
     def route(name, source, target):
-        return f"{name}:\n  batch_size: {BATCH}\n  input: {source}\n  output: {target}\n"
+        return f"  {name}:\n    batch_size: {BATCH}\n    input: {source}\n    output: {target}\n"
     with tempfile.TemporaryDirectory() as folder:
         topic = os.path.join(folder, "s.sock")
-        endpoint = "{memory: {topic: t}}" if work == "memory" else \
+        endpoint = "{memory: {topic: t, ack: false}}" if work == "memory" else \
             f"{{memory: {{topic: 'unix://{topic}', ack: {str(work == 'ipc ack').lower()}}}}}"
-        reader = route("reader", endpoint, "null")
+        reader = route("reader", endpoint, "{null: {}}")
         writer = route("writer", f"{{static: {{body: {BODY}, count: {messages}}}}}", endpoint)
         programs = Programs(folder)
         for name, text in [("both", reader + writer)] if work == "memory" else [("reader", reader), ("writer", writer)]:
             with open(os.path.join(folder, name + ".yaml"), "w", encoding="utf-8") as file:
-                file.write(text)
+                file.write("routes:\n" + text)
             programs.start(name, [mqbridge, "run", "--drain", "--state-dir", f"{folder}/state-{name}", "--plugin-dir", plugins, f"{name}.yaml"])
             if name == "reader":
                 until(lambda: os.path.exists(topic))

@@ -1,5 +1,4 @@
 # Two routes in one process, connected by a channel.
-edition: 2
 routes:
   orders:
     exit_on_empty: true

@@ -1,5 +1,4 @@
 # The writing process. If either process crashes, unsettled messages are sent again.
-edition: 2
 routes:
   export:
     exit_on_empty: true

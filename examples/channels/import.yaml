@@ -1,5 +1,4 @@
 # The reading process. It listens on the socket, and exits when the writer disconnects.
-edition: 2
 routes:
   import:
     exit_on_empty: true

@@ -1,5 +1,4 @@
 # Each order is sent as a request to another route. The responses are written in request order.
-edition: 2
 routes:
   orders:
     exit_on_empty: true

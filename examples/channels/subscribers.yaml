@@ -1,5 +1,4 @@
 # Every subscriber receives every message.
-edition: 2
 routes:
   orders:
     exit_on_empty: true

@@ -89,10 +89,10 @@ class Surfaces(bridge.Case):
         self.assert_rows(
             "grpc",
             {},
-            ("input", client | {"headers": {"a": "b"}}, {"consumer_id": "a.b"}),
-            ("input", client | {"resume": False}, {"consumer_id": None}),
+            ("input", client | {"headers": {"a": "b"}}, {"group": "a.b"}),
+            ("input", client | {"resume": False}, {"group": None}),
             ("input", client | {"resume": False, "group": "g"}, "cannot be combined with resume"),
-            ("input", server, {"server_mode": True, "consumer_id": None}),
+            ("input", server, {"server_mode": True, "group": None}),
             ("input", server | {"token": None}, "has no credentials"),
         )
 
@@ -101,8 +101,8 @@ class Surfaces(bridge.Case):
         self.assert_rows(
             "ibmmq",
             server,
-            ("input", {"topic": "t"}, {"subscription": "a.b"}),
-            ("input", {"topic": "t", "resume": False}, {"subscription": None}),
+            ("input", {"topic": "t"}, {"group": "a.b"}),
+            ("input", {"topic": "t", "resume": False}, {"group": None}),
             ("input", {"queue": "Q", "target": "mq"}, {"ebcdic_newline": "nel", "byte_order_mark": "keep"}),
             ("input", {"queue": "Q", "target": "mq", "convert": False}, {"ebcdic_newline": None, "reply_correlation": "report_options"}),
             ("input", {"queue": "Q", "target": "jms"}, {"reply_correlation": "correlation_id"}),

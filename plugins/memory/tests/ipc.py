@@ -1,6 +1,7 @@
 """ipc: routes from and to a socket, and peers that a test plays itself: MessagePack in frames of a length and a body."""
 import socket
 import struct
+import textwrap
 
 import bridge
 
@@ -33,16 +34,19 @@ class Case(bridge.Case):
     def reader(self, name="out.txt", more="", ack=False):
         """A route from the socket to a file."""
         return (f"reader:\n{more}  input: {{memory: {{url: 'unix://{self.path}', ack: {str(ack).lower()}}}}}\n"
-                f"  output: {{file: {{path: {name}, format: raw}}}}\n")
+                f"  output: {{file: {{path: {name}, format: lines}}}}\n")
 
-    def writer(self, lines, ack=False, more="", mode="mode: group_subscribe, group_id: g"):
+    def writer(self, lines, ack=True, more="", resume=True):
         """A route from a file to the socket."""
         (self.folder / "in.txt").write_bytes(lines)
-        return (f"writer:\n  reconnect_interval_ms: 200\n{more}  input: {{file: {{path: in.txt, format: raw, {mode}}}}}\n"
-                f"  output: {{memory: {{url: 'unix://{self.path}', ack: {str(ack).lower()}}}}}\n")
+        return (f"writer:\n  reconnect_interval: 200ms\n{more}  input: {{file: {{path: in.txt, format: lines{'' if resume else ', resume: false'}}}}}\n"
+                f"  output: {{memory: {{url: 'unix://{self.path}'{'' if ack else ', ack: false'}}}}}\n")
+
+    def write_routes(self, name, text_):
+        return self.write(name, "routes:\n" + textwrap.indent(text_, "  "))
 
     def run_routes(self, name, text_, state):
-        self.write(name, text_)
+        self.write_routes(name, text_)
         return self.start("run", name, "--state-dir", state)
 
     def lines(self, name="out.txt"):

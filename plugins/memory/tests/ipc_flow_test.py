@@ -57,7 +57,7 @@ class Users(ipc.Case):
 
     @unittest.skipIf(os.geteuid() != 0, "needs root, to be two users")
     def test_a_publisher_of_another_user_is_sent_away(self):
-        self.write("r.yaml", self.reader())
+        self.write_routes("r.yaml", self.reader())
         os.chown(self.folder, NOBODY, NOBODY)
         # From a copy in the scratch folder: the folders above the build may be closed to others.
         plugins = self.folder / "plugins"
@@ -111,8 +111,8 @@ class Serving(ipc.Case):
 
     def test_a_reader_whose_output_hangs_takes_as_much_as_its_capacity(self):
         self.write("never.json", '[{"answer": "never"}]')
-        reader = self.reader(more="  batch_size: 10\n  send_window: 1\n  shutdown_timeout_ms: 300\n").replace(
-            "{file: {path: out.txt, format: raw}}", "{scripted: {script: never.json, log: log.txt}}").replace("ack: false", "capacity: 4, capacity_bytes: 1 MiB")
+        reader = self.reader(more="  batch_size: 10\n  send_window: 1\n  shutdown_timeout: 300ms\n").replace(
+            "{file: {path: out.txt, format: lines}}", "{scripted: {script: never.json, log: log.txt}}").replace("ack: false", "capacity: 4, capacity_bytes: 1 MiB")
         running = self.run_routes("r.yaml", reader, "state")
         self.until_listening()
         peer = self.connect()
@@ -139,7 +139,7 @@ class Blocked(ipc.Case):
         listener.listen()
         listener.settimeout(bridge.PATIENCE)
         lines = [b"%07d" % n + b"x" * 200 for n in range(20_000)]
-        running = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", more="  exit_on_empty: true\n"), "state")
+        running = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack=False, more="  exit_on_empty: true\n"), "state")
         peer, _ = listener.accept()
         self.addCleanup(peer.close)
         self.assertTrue(running.wait_for(r"s\.sock: a send has been blocked for 5 s: the reader does not read; still waiting"))
@@ -155,7 +155,7 @@ class Blocked(ipc.Case):
         self.assertEqual(running.end(), 0, running.text)
 
     def test_a_writer_without_a_reader_fails_when_it_has_waited_long_enough(self):
-        running = self.run_routes("w.yaml", self.writer(b"1\n", more="  startup_timeout_ms: 300\n  exit_on_empty: true\n"), "state")
+        running = self.run_routes("w.yaml", self.writer(b"1\n", more="  startup_timeout: 300ms\n  exit_on_empty: true\n"), "state")
         self.assertEqual(running.end(), 1)
         self.assertRegex(running.text, r"no consumer is listening at .*s\.sock \(No such file or directory\): start the consumer")
         self.assertEqual(running.ledgers()["writer"]["state"], "failed")
@@ -168,16 +168,16 @@ class Subscribers(ipc.Case):
         for ack in ("false", "true"):
             with self.subTest(ack=ack):
                 topic = f"{{memory: {{topic: t, subscribe_mode: true, capacity: 10, ack: {ack}}}}}"
-                self.write("r.yaml", f"writer:\n  batch_size: 50\n  input: {{file: {{path: in.txt, format: raw}}}}\n  output: {topic}\n" + "".join(
-                    f"reader{k}:\n  input: {topic}\n  output: {{file: {{path: out{k}-{ack}.txt, format: raw}}}}\n" for k in range(3)))
+                self.write_routes("r.yaml", f"writer:\n  batch_size: 50\n  input: {{file: {{path: in.txt, resume: false}}}}\n  output: {topic}\n" + "".join(
+                    f"reader{k}:\n  input: {topic}\n  output: {{file: {{path: out{k}-{ack}.txt, format: lines}}}}\n" for k in range(3)))
                 done = self.bridge("run", "r.yaml", "--drain")
                 self.assertEqual(done.returncode, 0, done.stderr)
                 for k in range(3):
                     self.assertEqual(self.lines(f"out{k}-{ack}.txt"), lines)
 
     def test_a_name_with_and_without_subscribers_is_refused(self):
-        self.write("r.yaml", "a:\n  input: {memory: {topic: t, subscribe_mode: true}}\n  output: null\n"
-                   "b:\n  input: {memory: {topic: t}}\n  output: null\n")
+        self.write_routes("r.yaml", "a:\n  input: {memory: {topic: t, subscribe_mode: true}}\n  output: {null: {}}\n"
+                   "b:\n  input: {memory: {topic: t}}\n  output: {null: {}}\n")
         running = self.start("run", "r.yaml")
         self.assertTrue(running.wait_for('topic: "t" is used with and without subscribe_mode; the setting must be the same on all endpoints of a topic'))
         running.process.terminate()
@@ -187,8 +187,8 @@ class Subscribers(ipc.Case):
 
 class Pending(ipc.Case):
     def test_the_status_counts_what_the_route_has_not_taken(self):
-        reader = self.reader(more="  batch_size: 10\n  send_window: 1\n  shutdown_timeout_ms: 300\n")
-        self.run_routes("r.yaml", reader.replace("format: raw}", "format: raw}, middlewares: [{delay: {delay_ms: 600000}}]"), "state")
+        reader = self.reader(more="  batch_size: 10\n  send_window: 1\n  shutdown_timeout: 300ms\n")
+        self.run_routes("r.yaml", reader.replace("format: lines}", "format: lines}, steps: [{delay: {delay: 10m}}]"), "state")
         self.until_listening()
         self.connect().sendall(frame(*[message(UUID, b"x")] * 1000))
 
@@ -203,7 +203,7 @@ class Unconfirmed(ipc.Case):
     def test_a_writer_without_ack_loses_nothing_at_a_reader_with_ack(self):
         lines = [b"%d" % n for n in range(2000)]
         reader = self.run_routes("r.yaml", self.reader(ack=True), "state")
-        writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", more="  exit_on_empty: true\n"), "state2")
+        writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack=False, more="  exit_on_empty: true\n"), "state2")
         self.assertEqual(writer.end(), 0, writer.text)
         self.assertIn("at most once (output.memory does not confirm delivery)", writer.text)
         self.assertTrue(reader.wait_for("does not ask for confirmations.*set `ack: true` there too"))
@@ -211,11 +211,11 @@ class Unconfirmed(ipc.Case):
 
     def test_a_reader_that_is_stopped_reads_all_that_was_written_and_the_next_one_the_rest(self):
         lines = [b"%d" % n for n in range(200_000)]
-        slow = self.reader().replace("format: raw}", "format: raw}, middlewares: [{delay: {delay_ms: 200}}]")
+        slow = self.reader().replace("format: lines}", "format: lines}, steps: [{delay: {delay: 200ms}}]")
         for ack in (False, True):
             with self.subTest(ack=ack):
                 (self.folder / "out.txt").write_text("")
-                writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack, "  exit_on_empty: true\n", "mode: consume"), "state2")
+                writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack, "  exit_on_empty: true\n", resume=False), "state2")
                 reader = self.run_routes("r.yaml", slow, "state")
                 self.until(self.lines)
                 reader.process.terminate()

@@ -13,7 +13,7 @@ MESSAGES = (RECORDED / "messages.jsonl").read_bytes()
 
 class Peer(ipc.Case):
     def start_reader(self):
-        running = self.run_routes("r.yaml", self.reader().replace("format: raw", "format: normal"), "state")
+        running = self.run_routes("r.yaml", self.reader().replace("format: lines", "format: envelope"), "state")
         self.until_listening()
         return running
 
@@ -53,7 +53,7 @@ class Peer(ipc.Case):
         listener.bind(str(self.path))
         listener.listen()
         listener.settimeout(bridge.PATIENCE)
-        running = self.run_routes("w.yaml", self.writer(MESSAGES, more="  exit_on_empty: true\n", mode="mode: consume").replace("format: raw", "format: normal"),
+        running = self.run_routes("w.yaml", self.writer(MESSAGES, ack=False, more="  exit_on_empty: true\n", resume=False).replace("format: lines", "format: envelope"),
                                   "state")
         peer, _ = listener.accept()
         self.addCleanup(peer.close)

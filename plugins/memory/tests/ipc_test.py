@@ -2,6 +2,7 @@
 import os
 import pathlib
 import re
+import shutil
 import signal
 import socket
 import stat
@@ -36,7 +37,7 @@ class Listening(ipc.Case):
         peer = self.connect()
         peer.sendall(frame(message(UUID, b"one")))
         self.until(lambda: self.lines() == [b"one"])
-        second = self.run_routes("r2.yaml", self.reader("other.txt", "  reconnect_interval_ms: 50\n"), "state2")
+        second = self.run_routes("r2.yaml", self.reader("other.txt", "  reconnect_interval: 50ms\n"), "state2")
         self.assertTrue(second.wait_for("s.sock is in use: another consumer listens there"))
         peer.sendall(frame(message(UUID, b"two")))
         self.until(lambda: self.lines() == [b"one", b"two"])
@@ -63,7 +64,7 @@ class Listening(ipc.Case):
         self.assertRegex(running.text, r'x{120}" has \d+ bytes; a socket path has at most 107')
 
     def test_C071_of_two_that_start_at_once_one_listens(self):
-        routes = "  startup_timeout_ms: 60000\n  reconnect_interval_ms: 60000\n"
+        routes = "  startup_timeout: 60s\n  reconnect_interval: 60s\n"
         for turn in range(50 if os.environ.get("MQB_LONG") else 5):
             with self.subTest(turn):
                 both = [self.run_routes(f"r{k}.yaml", self.reader(f"out{k}.txt", routes), f"state{k}") for k in range(2)]
@@ -78,7 +79,7 @@ class Listening(ipc.Case):
 
 class Frames(ipc.Case):
     def test_E05_a_sender_that_stops_within_a_frame_is_closed_and_an_idle_one_stays(self):
-        running = self.run_routes("r.yaml", self.reader().replace("ack: false", "ack: false, frame_timeout_ms: 200"), "state")
+        running = self.run_routes("r.yaml", self.reader().replace("ack: false", "ack: false, frame_timeout: 200ms"), "state")
         self.until_listening()
         idle, stalled = self.connect(), self.connect()
         idle.sendall(frame(message(UUID, b"before")))
@@ -91,7 +92,7 @@ class Frames(ipc.Case):
         self.assertEqual(running.ledgers()["reader"]["counts"], {"frames_timed_out": 1})
 
     def test_frames_of_the_peer_are_read(self):
-        reader = self.reader().replace("format: raw", "format: normal")
+        reader = self.reader().replace("format: lines", "format: envelope")
         running = self.run_routes("r.yaml", reader, "state")
         self.until_listening()
         self.connect().sendall(frame(message(UUID, b'{"v":1}', {"order": "o1", "part": "a"}), message("7", b"x")) + struct.pack(">I", 0)
@@ -111,7 +112,7 @@ class Frames(ipc.Case):
         listener.listen()
         listener.settimeout(bridge.PATIENCE)
         lines = f'{{"message_id":"{UUID}","payload":"{{\\"v\\":1}}","metadata":{{"order":"o1"}}}}\n{{"message_id":"7","payload":"x"}}\n'
-        writer = self.writer(lines.encode(), more="  exit_on_empty: true\n").replace("format: raw", "format: normal")
+        writer = self.writer(lines.encode(), ack=False, more="  exit_on_empty: true\n").replace("format: lines", "format: envelope")
         running = self.run_routes("w.yaml", writer, "state")
         peer, _ = listener.accept()
         self.addCleanup(peer.close)
@@ -128,7 +129,7 @@ class Frames(ipc.Case):
             with self.subTest(ack=ack):
                 name = f"out-{ack}.txt"
                 reader = self.run_routes("r.yaml", self.reader(name), f"reader-{ack}")
-                writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack, mode="mode: consume"), f"writer-{ack}")
+                writer = self.run_routes("w.yaml", self.writer(b"\n".join(lines) + b"\n", ack, resume=False), f"writer-{ack}")
                 self.until(lambda: len(self.lines(name)) >= len(lines))
                 for running in (writer, reader):
                     running.process.terminate()
@@ -180,7 +181,7 @@ class Frames(ipc.Case):
 class Dying(ipc.Case):
     def test_C074_a_reader_that_is_killed_costs_nothing_with_confirmations(self):
         lines = [b"%d" % n for n in range(1, 1001)]
-        writer = self.run_routes("w.yaml", self.writer(b"".join(b"%s\n" % one for one in lines), ack=True, more="  batch_size: 20\n"), "state")
+        writer = self.run_routes("w.yaml", self.writer(b"".join(b"%s\n" % one for one in lines), more="  batch_size: 20\n"), "state")
         slow = "  batch_size: 10\n"
         for kill_at in (200, 600):
             reader = self.run_routes("r.yaml", self.reader(more=slow, ack=True), "state2")
@@ -202,9 +203,9 @@ class Dying(ipc.Case):
         lines = b"".join(b"%d\n" % n for n in range(100))
         self.write("stop.json", '[' + '{},' * 30 + '{"answer": "never"}]')
         output = "{scripted: {script: stop.json, log: log.txt}}"
-        reader = self.reader(ack=True, more="  batch_size: 10\n  shutdown_timeout_ms: 500\n").replace("{file: {path: out.txt, format: raw}}", output)
+        reader = self.reader(ack=True, more="  batch_size: 10\n  shutdown_timeout: 500ms\n").replace("{file: {path: out.txt, format: lines}}", output)
         first = self.run_routes("r.yaml", reader, "state2")
-        writer = self.run_routes("w.yaml", self.writer(lines, ack=True), "state")
+        writer = self.run_routes("w.yaml", self.writer(lines), "state")
         self.until(lambda: (self.folder / "log.txt").exists() and b" send 99" in (self.folder / "log.txt").read_bytes())
         first.process.terminate()
         first.end()
@@ -223,7 +224,7 @@ class Dying(ipc.Case):
         listener.bind(str(self.path))
         listener.listen()
         listener.settimeout(bridge.PATIENCE)
-        writer = self.run_routes("w.yaml", self.writer(b"1\n", ack=True, more="  shutdown_timeout_ms: 300\n"), "state")
+        writer = self.run_routes("w.yaml", self.writer(b"1\n", more="  shutdown_timeout: 300ms\n"), "state")
         peer, _ = listener.accept()
         peer.settimeout(bridge.PATIENCE)
         self.assertEqual(self.take(peer), HELLO)
@@ -246,7 +247,7 @@ class Channel(ipc.Case):
     """Between two routes of one process."""
 
     def routes(self, ack, output):
-        return (f"first:\n  shutdown_timeout_ms: 1000\n  input: {{file: {{path: in.txt, format: raw, mode: group_subscribe, group_id: g}}}}\n"
+        return (f"first:\n  shutdown_timeout: 1s\n  input: {{file: {{path: in.txt, format: lines}}}}\n"
                 f"  output: {{memory: {{topic: t, capacity: 10, ack: {str(ack).lower()}}}}}\n"
                 f"second:\n  batch_size: 50\n  input: {{memory: {{topic: t}}}}\n  output: {output}\n")
 
@@ -259,9 +260,9 @@ class Channel(ipc.Case):
     def test_C075_a_stop_loses_nothing(self):
         for ack in (False, True):
             with self.subTest(ack=ack):
-                (self.folder / "in.txt.g.offset").unlink(missing_ok=True)
+                shutil.rmtree(self.folder / "state", ignore_errors=True)
                 (self.folder / "out.txt").unlink(missing_ok=True)
-                self.write("r.yaml", self.routes(ack, "{file: {path: out.txt, format: raw}}"))
+                self.write_routes("r.yaml", self.routes(ack, "{file: {path: out.txt, format: lines}}"))
                 for _ in range(3):
                     running = self.start("run", "r.yaml")
                     self.assertTrue(running.wait_for("second: memory to file"))
@@ -275,8 +276,8 @@ class Channel(ipc.Case):
 
     def test_a_channel_that_cannot_be_emptied_in_time_is_left(self):
         self.write("slow.json", '[{"delay_ms": 1500}]')
-        self.write("r.yaml", self.routes(False, "{scripted: {script: slow.json, log: log.txt}}").replace(
-            "second:\n", "second:\n  shutdown_timeout_ms: 500\n  batch_size: 1\n").replace("  batch_size: 50\n", ""))
+        self.write_routes("r.yaml", self.routes(False, "{scripted: {script: slow.json, log: log.txt}}").replace(
+            "second:\n", "second:\n  shutdown_timeout: 500ms\n  batch_size: 1\n").replace("  batch_size: 50\n", ""))
         running = self.start("run", "r.yaml")
         self.until(lambda: (self.folder / "log.txt").exists())
         running.process.terminate()
@@ -285,7 +286,7 @@ class Channel(ipc.Case):
             self.assert_exact(ledger)
 
     def test_C075_a_kill_loses_nothing_when_senders_are_acknowledged_through_the_channel(self):
-        self.write("r.yaml", self.routes(True, "{file: {path: out.txt, format: raw}}"))
+        self.write_routes("r.yaml", self.routes(True, "{file: {path: out.txt, format: lines}}"))
         for turn in range(3):
             running = self.start("run", "r.yaml")
             self.until(lambda: len(self.lines()) > turn * 1000)
@@ -297,7 +298,7 @@ class Channel(ipc.Case):
 
     def test_C075_a_reader_that_fails_for_good_slows_the_writer_down(self):
         self.write("no.json", '[{"answer": "refused", "text": "never"}]')
-        self.write("r.yaml", self.routes(True, "{scripted: {script: no.json, log: log.txt}}").replace("second:\n", "second:\n  on_error: stop\n"))
+        self.write_routes("r.yaml", self.routes(True, "{scripted: {script: no.json, log: log.txt}}").replace("second:\n", "second:\n  on_error: stop\n"))
         running = self.start("run", "r.yaml")
         self.assertTrue(running.wait_for("second: failed"))
         running.process.terminate()

@@ -1,5 +1,6 @@
-"""kill -9 of the writing or the reading process at random moments, a reader that stands still, and bytes that are no frames: with `ack: true`
+"""kill -9 of the writing or the reading process at random moments, a reader that stands still, and bytes that are no frames:
 nothing is missing and nothing torn."""
+import json
 import os
 import pathlib
 import random
@@ -19,7 +20,7 @@ BATCH = 512
 WINDOW = 8
 WRITER = f"  batch_size: {BATCH}\n  send_window: {WINDOW}\n"
 # Slower than its writer, so that there is always something in the socket to lose.
-READER = "  batch_size: 16\n  reconnect_interval_ms: 200\n"
+READER = "  batch_size: 16\n  reconnect_interval: 200ms\n"
 
 
 def line(number):
@@ -35,9 +36,9 @@ class KillIpc(ipc.Case):
         self.random = random.Random(seed)
 
     def begin(self):
-        writer = self.writer(b"".join(map(line, range(LINES))), ack=True, more=WRITER + "  exit_on_empty: true\n")
-        self.write("w.yaml", writer)
-        self.write("r.yaml", self.reader(self.folder / "out.txt", ack=True, more=READER))
+        writer = self.writer(b"".join(map(line, range(LINES))), more=WRITER + "  exit_on_empty: true\n")
+        self.write_routes("w.yaml", writer)
+        self.write_routes("r.yaml", self.reader(self.folder / "out.txt", ack=True, more=READER))
         self.size = (self.folder / "in.txt").stat().st_size
 
     def start_writer(self):
@@ -70,7 +71,8 @@ class KillIpc(ipc.Case):
         ledger = writer.ledgers()["writer"]
         self.assert_exact(ledger)
         self.assertEqual((ledger["state"], ledger["received"]), ("completed", ledger["delivered"]))
-        self.assertEqual(int((self.folder / "in.txt.g.offset").read_text()), self.size)
+        shown = self.bridge("checkpoint", "show", "writer", "w.yaml", "--json", "--state-dir", "state-w")
+        self.assertEqual([one["position"] for one in json.loads(shown.stdout)["checkpoints"]], [str(self.size)])
         reader.process.terminate()
         self.assertEqual(reader.end(), 0, reader.text)
         self.assert_exact(reader.ledgers()["reader"])
@@ -163,7 +165,7 @@ class Garbage(ipc.Case):
     def test_what_is_no_frame_ends_its_own_connection_and_nothing_else(self):
         running = self.run_routes("r.yaml", self.reader(), "state")
         self.until_listening()
-        second = self.run_routes("r2.yaml", self.reader("other.txt", "  reconnect_interval_ms: 60000\n"), "state2")
+        second = self.run_routes("r2.yaml", self.reader("other.txt", "  reconnect_interval: 60s\n"), "state2")
         self.assertTrue(second.wait_for("s.sock is in use: another consumer listens there"))
         good = self.connect()
         sent = []

@@ -1,6 +1,7 @@
 """stream_buffer in routes: a partition for each correlation id, read by routes of its own."""
 import json
 import signal
+import textwrap
 
 import bridge
 
@@ -13,10 +14,10 @@ class StreamBuffer(bridge.Case):
         (self.folder / "in.jsonl").write_text("".join(json.dumps(line) + "\n" for line in lines))
 
     def write_routes(self, readers, settings="", more="  exit_on_empty: true\n"):
-        text = f"fill:\n{more}  input: {{file: {{path: in.jsonl}}}}\n  output: {{stream_buffer: {{topic: s{settings}}}}}\n"
+        text = f"fill:\n{more}  input: {{file: {{path: in.jsonl, format: envelope}}}}\n  output: {{stream_buffer: {{topic: s{settings}}}}}\n"
         for one in readers:
-            text += f"{one}:\n{more}  input: {{stream_buffer: {{topic: s, correlation_id: {one}{settings}}}}}\n  output: {{file: {{path: {one}.txt, format: raw}}}}\n"
-        self.write("routes.yaml", text)
+            text += f"{one}:\n{more}  input: {{stream_buffer: {{topic: s, correlation_id: {one}{settings}}}}}\n  output: {{file: {{path: {one}.txt, format: lines}}}}\n"
+        self.write("routes.yaml", "routes:\n" + textwrap.indent(text, "  "))
 
     def lines(self, name):
         path = self.folder / f"{name}.txt"
@@ -47,16 +48,16 @@ class StreamBuffer(bridge.Case):
 
     def test_what_nobody_reads_is_dropped_in_time_and_told(self):
         self.write_messages(["a"] * 3 + ["b"] * 5)
-        self.write_routes("a", ", capacity: 2, idle_ttl_secs: 1")
+        self.write_routes("a", ", capacity: 2, idle_ttl: 1s")
         running = self.start("run", "routes.yaml")
-        self.assertTrue(running.wait_for(r'stream_buffer "s": 2 messages are dropped: their partitions had no reader for idle_ttl_secs \(1 s\)'))
+        self.assertTrue(running.wait_for(r'stream_buffer "s": 2 messages are dropped: their partitions had no reader for idle_ttl \(1 s\)'))
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["fill"], 8)
         self.assertEqual(self.lines("a"), ["0", "1", "2"])
 
     def test_a_stop_reads_first_what_is_in_a_partition_and_ends_a_sender_that_waits(self):
         self.write_messages(["a"] * 50 + ["b"] * 5)
-        self.write_routes("a", ", capacity: 2", more="  shutdown_timeout_ms: 3000\n")
+        self.write_routes("a", ", capacity: 2", more="  shutdown_timeout: 3s\n")
         running = self.start("run", "routes.yaml")
         self.until(lambda: len(self.lines("a")) == 50)
         running.process.send_signal(signal.SIGTERM)
@@ -67,11 +68,11 @@ class StreamBuffer(bridge.Case):
         self.assertGreater(ledgers["fill"]["returned"], 0)
 
     def test_wrong_settings_are_named_with_their_place(self):
-        self.write("routes.yaml", "r:\n  input: {stream_buffer: {topic: s}}\n  output: {file: {path: out.txt}}\n")
+        self.write("routes.yaml", "routes:\n  r:\n    input: {stream_buffer: {topic: s}}\n    output: {file: {path: out.txt}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("routes.yaml:2:11: r.input.stream_buffer: correlation_id: is required on an input", done.stderr)
-        self.write("routes.yaml", "r:\n  input: {file: {path: in.jsonl}}\n  output: {stream_buffer: {topic: s, correlation_id: a}}\n")
+        self.assertIn("routes.yaml:3:13: routes.r.input.stream_buffer: correlation_id: is required on an input", done.stderr)
+        self.write("routes.yaml", "routes:\n  r:\n    input: {file: {path: in.jsonl}}\n    output: {stream_buffer: {topic: s, correlation_id: a}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
 

@@ -28,11 +28,11 @@ class Case(broker_faults.Case):
         self.until(lambda: grants)
         return client, messages
 
-    def edition_2_file(self, **routes: dict[str, Any]) -> str:
-        return str(self.write("routes.json", json.dumps({"edition": 2, "routes": routes})))
+    def routes_file(self, **routes: dict[str, Any]) -> str:
+        return str(self.write("routes.json", json.dumps({"routes": routes})))
 
-    def check_edition_2(self, *options: str, **routes: dict[str, Any]) -> subprocess.CompletedProcess[str]:
-        return self.bridge("check", self.edition_2_file(**routes), *options)
+    def check_routes(self, *options: str, **routes: dict[str, Any]) -> subprocess.CompletedProcess[str]:
+        return self.bridge("check", self.routes_file(**routes), *options)
 
     def assert_cannot_connect(self, source: Any, target: Any, pattern: str) -> None:
         done = self.check(source, target, "--connect")

@@ -24,7 +24,7 @@ def copy(source: str, filters: str | list[str], target: str, topic: str, **optio
 
 class Cycles(mqtt_case.Case):
     def warnings(self, **routes: Route) -> str:
-        done = self.check_edition_2(**routes)
+        done = self.check_routes(**routes)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stderr
 
@@ -63,7 +63,7 @@ class Cycles(mqtt_case.Case):
         self.server = self.enterContext(servers.Mosquitto())
         address = f"127.0.0.1:{self.server.port}"
         client, messages = self.paho_client("b")
-        running = self.start("run", self.edition_2_file(r=copy(address, "a", address, "b", protocol="v3") | GUARD))
+        running = self.start("run", self.routes_file(r=copy(address, "a", address, "b", protocol="v3") | GUARD))
         client.publish("a", "x", 1, retain=True)
         self.assertTrue(running.wait_for(BLIND))
         self.until(lambda: messages)

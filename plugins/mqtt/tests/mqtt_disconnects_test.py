@@ -52,7 +52,7 @@ class Mosquitto(Case):
         arrived = self.subscribe(self.server.port, self.name)
         self.link.rewrite = lambda data: b"\0\0" if data[0] == PUBACK else data
         target = self.server.output(self.name, url=self.url)
-        running = self.host("--drain", r=route(self.append(numbers(5)), target, max_deliveries=1, reconnect_interval_ms=20))
+        running = self.host("--drain", r=route(self.append(numbers(5)), target, max_deliveries=1, reconnect_interval="20ms"))
         self.until(lambda: self.link.accepted > 30 or running.process.poll() is not None)
         self.link.rewrite = bytes
         self.assertEqual((running.end(), self.dead_letters(running)), (0, []), running.text)
@@ -60,15 +60,15 @@ class Mosquitto(Case):
 
     def test_a_message_at_which_the_broker_disconnects_is_one_dead_letter(self):
         arrived = self.subscribe(self.server.port, self.name)
-        target = self.server.output(self.name, protocol="v3", envelope=False)
+        target = self.server.output(self.name, protocol="v3")
         running = self.send([*numbers(10), OVERSIZED, *numbers(10, 10)], target)
         self.assert_one_refusal(running, arrived, numbers(20))
 
     def test_an_ordered_route_waits_at_that_message_and_stops_repeating_the_earlier_ones(self):
         arrived = self.subscribe(self.server.port, self.name)
         source = self.append([*numbers(10), OVERSIZED, *numbers(10, 10)])
-        target = self.server.output(self.name, url=self.url, protocol="v3", envelope=False)
-        running = self.host(r=route(source, target, require=["ordered"], max_deliveries=1, reconnect_interval_ms=20))
+        target = self.server.output(self.name, url=self.url, protocol="v3")
+        running = self.host(r=route(source, target, require=["ordered"], max_deliveries=1, reconnect_interval="20ms"))
         self.until(lambda: self.link.accepted > 20 and set(arrived) >= set(numbers(10)))
         self.assertEqual((set(arrived), self.dead_letters(running)), (set(numbers(10)), []))
         self.assertLessEqual(max(collections.Counter(arrived).values()), 4, "copies of one message")
@@ -116,7 +116,7 @@ class RabbitMq(Case):
         lines = [json.dumps({"to": "closed" if n == 10 else "open", "n": n}) for n in range(21)]
         for protocol in ("v3", "v5") if servers.CURRENT else ("v3",):
             arrived = self.subscribe(port, f"+/{protocol}")
-            target = {"url": f"mqtt://127.0.0.1:{port}", "topic": "${payload:to}/" + protocol, "protocol": protocol, "envelope": False}
+            target = {"url": f"mqtt://127.0.0.1:{port}", "topic": "${payload:to}/" + protocol, "protocol": protocol}
             running = self.send(lines, {"mqtt": target})
             self.assert_one_refusal(running, arrived, lines[:10] + lines[11:])
 

@@ -21,7 +21,7 @@ class Mosquitto(broker_faults.Case):
         self.assertEqual(self.drain_again(source), ([], {}))
 
     def test_pending_messages_come_first_except_in_a_shared_subscription(self):
-        source, target = self.server.input(self.name), self.server.output(self.name, protocol="v3", envelope=False)
+        source, target = self.server.input(self.name), self.server.output(self.name, protocol="v3")
         self.drain_again(source)
         self.send(numbers(300), target, require=["ordered"])
         self.stall(source, 1).close()

@@ -29,7 +29,7 @@ class Permissions(mqtt_case.Case):
         login = {"url": self.server.url(), "password": servers.PASSWORD}
         source = {"mqtt": login | {"username": "bridge-in", "topic": "sensors/#"}}
         target = {"mqtt": login | {"username": "bridge-out", "topic": output_topic}}
-        return self.edition_2_file(r={"input": source, "output": target})
+        return self.routes_file(r={"input": source, "output": target})
 
     def copy_one_message(self, output_topic: str = "events/readings") -> bridge.Running:
         """The first drain creates the session."""

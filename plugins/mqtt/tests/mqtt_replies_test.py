@@ -66,9 +66,9 @@ class Mosquitto(reply_routes.Case):
         self.assert_ids_return()
         self.assert_dropped_replies(running, 1)
 
-    def assert_ids_cross(self, server, **fields):
+    def assert_ids_cross(self, server, output_fields=None, **fields):
         self.run_routes(
-            there=route(self.server.input(self.name), server.output(self.name + "-via", **fields)),
+            there=route(self.server.input(self.name), server.output(self.name + "-via", **fields | (output_fields or {}))),
             back=route(server.input(self.name + "-via", **fields), self.server.output(self.inbox)),
         )
         self.assert_ids_return()
@@ -77,7 +77,7 @@ class Mosquitto(reply_routes.Case):
         self.assert_ids_cross(self.enterContext(servers.Nats()))
 
     def test_binary_correlation_data_crosses_an_envelope(self):
-        self.assert_ids_cross(self.server, protocol="v3")
+        self.assert_ids_cross(self.server, {"envelope": True}, protocol="v3")
 
 
 if __name__ == "__main__":

@@ -139,7 +139,7 @@ class Capabilities(mqtt_case.Case):
         self.assertIn("shortens session_expiry from 3600 to 60 seconds", self.drain(source, None).text)
         done = self.check(source, None, "--connect")
         self.assertIn("shortens session_expiry", done.stdout + done.stderr)
-        self.assertNotIn("shortens", self.drain(self.server.input(self.name, url=self.url, session_expiry_interval=60), None).text)
+        self.assertNotIn("shortens", self.drain(self.server.input(self.name, url=self.url, session_expiry="1m"), None).text)
 
     def test_the_check_finds_a_qos_above_the_maximum(self) -> None:
         self.assert_cannot_connect({"static": "x"}, self.server.output(self.name, qos=2), "does not support qos: 2; set qos: 1")
@@ -206,7 +206,7 @@ class RabbitMq(mqtt_case.Case):
         server = servers.Rabbit(f"mqtt.listeners.tcp.1 = 127.0.0.1:{port}")
         server.environ = {"MQB_RABBITMQ_PLUGINS": "rabbitmq_mqtt"}
         self.enterContext(server)
-        options = {"url": f"mqtt://127.0.0.1:{port}", "topic": "site/#", "session_expiry_interval": 7 * 86400}
+        options = {"url": f"mqtt://127.0.0.1:{port}", "topic": "site/#", "session_expiry": "7d"}
         self.assert_cannot_connect({"mqtt": options | {"topic": "$share/g/site/#"}}, None, "does not support shared subscriptions")
         running = self.until_state(self.host(r=route({"mqtt": options}, file("out"))))
         self.assertTrue(running.wait_for("shortens session_expiry from 604800 to 86400 seconds"))

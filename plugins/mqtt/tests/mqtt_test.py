@@ -59,7 +59,7 @@ class Mqtt(contract.Contract, routes.Case):
 
     def test_the_broker_waits_for_longer_than_the_keep_alive(self):
         self.send(["x"], self.prepare()[1])
-        running = self.drain(self.server.input(self.name, keep_alive_seconds=5), self.scripted({"delay_ms": 15000}))
+        running = self.drain(self.server.input(self.name, keep_alive="5s"), self.scripted({"delay_ms": 15000}))
         self.assert_delivered(running.ledgers()["r"], 1)
 
     def test_C035_a_short_run_loses_nothing_at_its_end(self):
@@ -90,7 +90,7 @@ class Mqtt(contract.Contract, routes.Case):
         for name, value in (wanted | {"MessageExpiryInterval": 60}).items():
             setattr(sent, name, value)
         client.publish(self.name, "x", 1, properties=sent).wait_for_publish()
-        self.drain(source, self.server.output(self.name + "-out", message_id_header="never") | {"middlewares": [{"delay": {"delay_ms": 5000 if LONG else 2000}}]})
+        self.drain(source, self.server.output(self.name + "-out", message_id_header="never") | {"steps": [{"delay": {"delay": "5s" if LONG else "2s"}}]})
         self.until(lambda: client.got)
         self.assertEqual({name: getattr(client.got[0].properties, name) for name in wanted}, wanted)
         self.assertIn(client.got[0].properties.MessageExpiryInterval, range(50, 56 if LONG else 59))
@@ -122,15 +122,15 @@ class Mqtt(contract.Contract, routes.Case):
         once = self.server.input(self.name, client_id=self.name + "-once", ignore_stored=True)
         target = {"fanout": [second.output(self.name, retain="as_received"), file("out")]}
         for _ in range(3):
-            self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"mqtt.retain": "true"}])
+            self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "envelope_text")], [{"mqtt.retain": "true"}])
             self.drain(once, target)
-        self.assertEqual((self.lines(), self.received(second.input(self.name, clean_session=True))), (["v1"], ["v1"]))
+        self.assertEqual((self.lines(), self.received(second.input(self.name, resume=False))), (["v1"], ["v1"]))
         with second.down():
             running = self.host("--drain", r=route(once, target))
             client.publish(self.name, "", 1, retain=True).wait_for_publish()
         self.assertEqual(running.end(), 0, running.text)
         self.drain(once, target)
-        self.assertEqual(self.received(second.input(self.name, clean_session=True), "text"), [])
+        self.assertEqual(self.received(second.input(self.name, resume=False), "envelope_text"), [])
 
     def test_in_3_1_1_metadata_cross_in_an_envelope(self):
         source, client = self.server.input(self.name, protocol="v3"), self.client(self.name)
@@ -138,10 +138,10 @@ class Mqtt(contract.Contract, routes.Case):
         wrapped = {"message_id": "0199f3ab-0000-7000-8000-000000000001", "payload_base64": "/wA=", "metadata": {"a": "1"}}
         alike = '{"message_id":"1","payload":"x","more":1}'
         self.append(map(json.dumps, [wrapped, {"message_id": 2, "payload": alike}]))
-        self.drain(file("in", format="normal"), self.server.output(self.name, protocol="v3"))
+        self.drain(file("in", format="envelope"), self.server.output(self.name, protocol="v3", envelope=True))
         self.until(lambda: len(client.got) == 2)
         self.assertEqual([json.loads(one.payload) for one in client.got], [wrapped, json.loads(alike)])
-        first, second = self.received(source, "normal")
+        first, second = self.received(source, "envelope")
         self.assertEqual((first, second["payload"]), (wrapped, alike))
 
     def test_what_is_too_large_or_not_permitted_fails_alone(self):
@@ -204,8 +204,8 @@ class Mqtt(contract.Contract, routes.Case):
         other = self.enterContext(servers.Mosquitto())
         sides = {"up": (self.server, other), "down": (other, self.server)}
         plain = {name: route(source.input(self.name), target.output(self.name)) for name, (source, target) in sides.items()}
-        self.assertIn("the routes down, up form a cycle", self.bridge("check", self.write("plain.json", json.dumps(plain))).stderr)
-        guard = {"middlewares": [{"echo_guard": {"name": "sites"}}]}
+        self.assertIn("the routes down, up form a cycle", self.bridge("check", self.write("plain.json", json.dumps({"routes": plain}))).stderr)
+        guard = {"steps": [{"echo_guard": {"name": "sites"}}]}
         running = self.host(**{name: one | {"input": one["input"] | guard} for name, one in plain.items()})
         clients = [self.client(self.name, server) for server in (self.server, other)]
         for name in sides:
@@ -222,7 +222,7 @@ class Mqtt(contract.Contract, routes.Case):
         client = self.client(self.name)
         failing = {"null": {}, "steps": [{"dlq": {"endpoint": self.server.output(self.name)}}, {"transform": "error('no')"}]}
         wide = {f"{number:0100}": "int8" for number in range(700)}
-        for types, output in ({"a": "int8"}, self.server.output(self.name, plain_headers=True)), ({"a": "int8"}, failing), (wide, failing):
+        for types, output in ({"a": "int8"}, self.server.output(self.name)), ({"a": "int8"}, failing), (wide, failing):
             running = self.send(["{}"], output | {"steps": [{"types": types}, *output.get("steps", [])]})
         self.assertRegex(running.text, "mqb.types.*65535 bytes")
         self.until(lambda: len(client.got) == 3)
@@ -232,14 +232,12 @@ class Mqtt(contract.Contract, routes.Case):
     def test_F08_without_the_envelope_a_device_gets_the_payload(self):
         client = self.client(self.name)
         self.append([json.dumps({"message_id": 1, "payload": "ON", "metadata": {"key": "k", "timestamp": "t"}})])
-        running = self.drain(file("in", format="text"), self.server.output(self.name, protocol="v3", envelope=False))
+        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name, protocol="v3"))
         self.until(lambda: client.got)
         self.assertEqual((client.got[0].payload, self.counts(running)), (b"ON", {"headers_left_out": 2}))
-        self.assertNotIn("JSON envelope", running.text)
-        self.assertIn("JSON envelope", self.check({"static": "x"}, self.server.output(self.name, protocol="v3")).stderr)
 
     def test_several_filters_and_a_mirror_of_their_topics(self):
-        source = self.server.input(self.name, topic=[f"{self.name}/a/#", f"{self.name}/b"], source_metadata=True)
+        source = self.server.input(self.name, topic=[f"{self.name}/a/#", f"{self.name}/b"])
         self.received(source)
         client = self.client(f"copy/{self.name}/#")
         for topic in ("a/1", "c", "b"):
@@ -254,8 +252,8 @@ class Mqtt(contract.Contract, routes.Case):
         front = self.enterContext(proxy.Proxy())
         front.target = self.server.port
         slow = self.server.input(self.name, url=self.server.url(port=front.port))
-        for timeout, is_confirmed in ((20000, True), (1000, False)):
-            running = self.until_state(self.host(r=route(slow, file("out"), shutdown_timeout_ms=timeout)))
+        for timeout, is_confirmed in (("20s", True), ("1s", False)):
+            running = self.until_state(self.host(r=route(slow, file("out"), shutdown_timeout=timeout)))
             self.until(lambda: len(self.lines()) == 50)
             front.delay = 1.5
             running.process.terminate()
@@ -270,28 +268,28 @@ class Mqtt(contract.Contract, routes.Case):
         front, window = self.enterContext(proxy.Proxy()), b"\x21\0\5"  # Receive Maximum in CONNECT
         front.target, front.rewrite = self.server.port, lambda data: data.replace(window, b"\x21\1\0", 1) if b"MQTT" in data else data
         front.delay = 0.05  # the messages arrive together
-        running = self.drain(self.server.input(self.name, url=self.server.url(port=front.port), max_inflight=5), None)
-        self.assertIn("more unacknowledged messages than max_inflight allows (5)", running.text)
+        running = self.drain(self.server.input(self.name, url=self.server.url(port=front.port), max_in_flight=5), None)
+        self.assertIn("more unacknowledged messages than max_in_flight allows (5)", running.text)
 
     def test_E10_a_default_window_larger_than_a_batch_is_checked(self):
         _, target = self.prepare()
         front, window = self.enterContext(proxy.Proxy()), b"\x21\x03\x84"  # a Receive Maximum of 900
         front.target, front.rewrite = self.server.port, lambda data: data.replace(window, b"\x21\x10\0", 1) if b"MQTT" in data else data
         source = self.server.input(self.name, url=self.server.url(port=front.port))
-        slow = file("out") | {"middlewares": [{"delay": {"delay_ms": 200}}]}  # the socket fills meanwhile
+        slow = file("out") | {"steps": [{"delay": {"delay": "200ms"}}]}  # the socket fills meanwhile
         for count, is_exceeded in ((900, False), (4000, True)):
             self.send(numbers(count), target)
             running = self.drain(source, slow)
-            self.assertEqual("than max_inflight allows (900)" in running.text, is_exceeded, running.text)
+            self.assertEqual("than max_in_flight allows (900)" in running.text, is_exceeded, running.text)
 
     def test_E10_acknowledged_messages_do_not_count_towards_the_window(self):
         _, target = self.prepare()
-        running = self.until_state(self.host(r=route(self.server.input(self.name, max_inflight=10), file("out"), batch_size=2)))
+        running = self.until_state(self.host(r=route(self.server.input(self.name, max_in_flight=10), file("out"), batch_size=2)))
         for total in range(5, 30, 5):
             self.send(numbers(5), target)
             self.until(lambda total=total: len(self.lines()) == total)
         self.stop(running)
-        self.assertNotIn("than max_inflight allows", running.text)
+        self.assertNotIn("than max_in_flight allows", running.text)
 
     def test_E14_a_request_is_redelivered_until_its_reply_is_confirmed(self):
         self.prepare()
@@ -304,8 +302,8 @@ class Mqtt(contract.Contract, routes.Case):
         properties = paho.Properties(PacketTypes.PUBLISH)
         properties.ResponseTopic = self.name + "-replies"
         client.publish(self.name, "request", 1, properties=properties).wait_for_publish()
-        source = self.server.input(self.name, url=self.server.url(port=front.port), connect_timeout_ms=2000)
-        running = self.host(r=route(source, {"static": {"body": "the reply", "raw": True}}))
+        source = self.server.input(self.name, url=self.server.url(port=front.port), connect_timeout="2s")
+        running = self.host(r=route(source, {"static": {"body": "the reply"}}))
         self.until(lambda: running.wait_a_moment() and client.got)
         self.assertEqual((len(swallowed), client.got[0].payload), (1, b"the reply"))
 

@@ -29,7 +29,7 @@ class WebSocket(mqtt_case.Case):
         source, target = self.prepare()
         for options in (self.plain, self.secure, self.secure | {"protocol": "v3"}):
             with self.subTest(options):
-                self.send(payloads, self.server.output(self.name, envelope=False, **options), require=["ordered"])
+                self.send(payloads, self.server.output(self.name, **options), require=["ordered"])
                 self.assertEqual(self.received(source), payloads)
                 self.send(payloads, target)
                 self.assertEqual(self.received(self.server.input(self.name, **options)), payloads)
@@ -39,7 +39,7 @@ class WebSocket(mqtt_case.Case):
         """An idle Mosquitto 2.0 writes 4 KiB to a WebSocket every 100 ms."""
         _, target = self.prepare()
         self.send(["x" * 120_000], target)
-        self.assertEqual(self.received(self.server.input(self.name, connect_timeout_ms=2000, **self.plain)), ["x" * 120_000])
+        self.assertEqual(self.received(self.server.input(self.name, connect_timeout="2s", **self.plain)), ["x" * 120_000])
 
     def test_a_short_run_with_qos_0_loses_nothing_at_its_end(self) -> None:
         _, messages = self.paho_client(self.name)
@@ -118,7 +118,7 @@ class Connection(mqtt_case.Case):
         client, messages = self.paho_client(f"{self.name}/status")
         will = {"topic": f"{self.name}/status", "payload": "offline", "retain": True}
         source = self.server.input(self.name, last_will=will)
-        target = self.server.output(self.name + "-out", last_will=will | {"payload": "output offline"}, protocol="v3", envelope=False)
+        target = self.server.output(self.name + "-out", last_will=will | {"payload": "output offline"}, protocol="v3")
         self.assertEqual(self.check(source, target, "--connect").returncode, 0)
         self.stop(self.until_state(self.host(r=route(source, target))))
         client.publish(will["topic"], "marker", 1)
@@ -136,7 +136,7 @@ class Connection(mqtt_case.Case):
         silent = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         for options, reason in (
             ({"url": f"mqtt://127.0.0.1:{servers.free_port()}"}, "Connection refused"),
-            ({"url": f"mqtt://127.0.0.1:{silent.getsockname()[1]}", "connect_timeout_ms": 200}, "the server does not respond"),
+            ({"url": f"mqtt://127.0.0.1:{silent.getsockname()[1]}", "connect_timeout": "200ms"}, "the server does not respond"),
             ({"url": secured.url(port=secured.port)}, "Not authorized; check username and password"),
             ({"url": secured.url(port=secured.port), "protocol": "v3"}, "Not authorized; check username and password"),
             ({"url": f"mqtts://localhost:{secured.front}"}, "TLS: certificate verify failed"),

@@ -72,15 +72,15 @@ class Window(broker_faults.Case):
         self.assertGreater(self.peak_of_output(4000), 200)
 
     def test_an_output_obeys_its_options(self):
-        self.assertEqual(self.peak_of_output(200, max_inflight=30), 30)
+        self.assertEqual(self.peak_of_output(200, max_in_flight=30), 30)
         self.assertEqual(self.peak_of_output(600, queue_capacity=100), 100)
         self.assertEqual(self.peak_of_output(600, protocol="v3"), 100)
 
     def test_an_input_asks_for_a_large_window(self):
         self.assert_stalled_input_holds(900)
 
-    def test_an_input_obeys_max_inflight(self):
-        self.assert_stalled_input_holds(30, max_inflight=30)
+    def test_an_input_obeys_max_in_flight(self):
+        self.assert_stalled_input_holds(30, max_in_flight=30)
 
     def test_a_shared_subscription_keeps_a_small_window(self):
         self.assert_stalled_input_holds(100, topic=f"$share/g/{self.name}")
@@ -89,8 +89,8 @@ class Window(broker_faults.Case):
         self.drain_again(self.server.input(self.name))
         self.send(numbers(30), self.server.output(self.name))
         front, url = self.link()
-        source = self.server.input(self.name, url=url, keep_alive_seconds=5)
-        self.drain(source, file("out") | {"middlewares": [{"delay": {"delay_ms": 6000}}]}, batch_size=10)
+        source = self.server.input(self.name, url=url, keep_alive="5s")
+        self.drain(source, file("out") | {"steps": [{"delay": {"delay": "6s"}}]}, batch_size=10)
         self.assertEqual((self.lines(), front.accepted), (numbers(30), 1))
 
     def test_a_stalled_socket_does_not_block_the_route(self):
@@ -105,8 +105,8 @@ class Window(broker_faults.Case):
 
         front.rewrite = stall_at_first_message
         self.write("in", ("x" * 60_000 + "\n") * 400)
-        source = file("in") | {"middlewares": [{"delay": {"delay_ms": 1}}]}  # each send finds the output's thread idle
-        running = self.resume(source, self.server.output(self.name, url=url, max_inflight=400), "--drain", batch_size=1, send_window=400)
+        source = file("in") | {"steps": [{"delay": {"delay": "1ms"}}]}  # each send finds the output's thread idle
+        running = self.resume(source, self.server.output(self.name, url=url, max_in_flight=400), "--drain", batch_size=1, send_window=400)
         self.until(lambda: running.wait_a_moment() and self.status(running).get("in_flight", 0) == 400)
         resumed.set()
         self.assertEqual(running.end(), 0, running.text)

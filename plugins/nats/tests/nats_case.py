@@ -1,4 +1,4 @@
-"""A base for tests that run edition 2 routes against streams that an administrator has made with nats-py."""
+"""A base for tests that run routes against streams that an administrator has made with nats-py."""
 
 import asyncio
 import importlib
@@ -59,7 +59,7 @@ class Case(routes.Case):
 
     def route_file(self, source: Options, target: Options, **settings: Any) -> str:
         route = {"input": source, "output": target, **settings}
-        return str(self.write("billing.json", json.dumps({"edition": 2, "routes": {"billing": route}}).replace("$KV", "$$KV")))
+        return str(self.write("billing.json", json.dumps({"routes": {"billing": route}}).replace("$KV", "$$KV")))
 
     def finish(self, done: subprocess.CompletedProcess[str], code: int) -> str:
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)

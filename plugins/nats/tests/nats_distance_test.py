@@ -52,7 +52,7 @@ class Distance(broker_faults.Case):
 
     def backlog(self, payloads, **options):
         self.send(payloads, self.server.output(self.name))
-        return self.server.input(self.name, url=self.server.url(port=self.link.port), durable="d", **{"ack_wait_ms": 30_000} | options)
+        return self.server.input(self.name, url=self.server.url(port=self.link.port), group="d", **{"ack_wait": "30s"} | options)
 
     def assert_copies(self, source, payloads, **settings):
         running = self.drain(source, file("out"), batch_size=BATCH, **settings)
@@ -72,8 +72,8 @@ class Distance(broker_faults.Case):
         running = self.resume(self.backlog(numbers(6000)), batch_size=BATCH)
         self.assert_lag_omits_nothing(running, 6000)
 
-    def test_prefetch_count_limits_the_window(self):
-        self.assert_copies(self.backlog(numbers(300), prefetch_count=BATCH), numbers(300))
+    def test_max_in_flight_limits_the_window(self):
+        self.assert_copies(self.backlog(numbers(300), max_in_flight=BATCH), numbers(300))
         self.assertEqual(self.pulls_at_once, 1)
 
     def test_a_consumer_that_allows_one_pull_gets_one(self):
@@ -95,7 +95,7 @@ class Distance(broker_faults.Case):
         self.assert_copies(self.backlog(payloads), payloads)
 
     def test_an_output_that_fills_up_causes_neither_hoarding_nor_redelivery(self):
-        source = self.backlog(numbers(2000), ack_wait_ms=3000)
+        source = self.backlog(numbers(2000), ack_wait="3s")
         target = self.server.output(self.name + "full", stream_retention="work_queue", stream_max_messages=1000)
         self.resume(source, target, batch_size=BATCH)
         max_held = 11 * BATCH  # those of the route, and one batch
@@ -105,11 +105,11 @@ class Distance(broker_faults.Case):
         self.assertEqual(consumer.delivered.consumer_seq, consumer.delivered.stream_seq)
 
     def test_a_stop_returns_what_was_pulled_ahead(self):
-        source = self.backlog(numbers(10_000), ack_wait_ms=600_000)
+        source = self.backlog(numbers(10_000), ack_wait="10m")
         running = self.resume(source, batch_size=BATCH)
         self.until_delivered(running, "1000")
         self.stop(running)
-        self.assert_all(self.lines() + self.received(self.server.input(self.name, durable="d")), numbers(10_000))
+        self.assert_all(self.lines() + self.received(self.server.input(self.name, group="d")), numbers(10_000))
 
     def abandon(self, count, *, returns=False, **limits):
         """Another client fetches so many messages, and leaves without acknowledging them."""
@@ -169,9 +169,9 @@ class Distance(broker_faults.Case):
         return running
 
     def test_a_paused_route_leaves_all_but_one_batch_to_a_competitor(self):
-        self.pause_midway(self.backlog(numbers(10_000), ack_wait_ms=600_000))
-        competitor = {"r": route(self.server.input(self.name, durable="d"), file("other"))}
-        self.start("run", self.write("other.json", json.dumps(competitor)), "--state-dir", "other-state")
+        self.pause_midway(self.backlog(numbers(10_000), ack_wait="10m"))
+        competitor = {"r": route(self.server.input(self.name, group="d"), file("other"))}
+        self.start("run", self.write("other.json", json.dumps({"routes": competitor})), "--state-dir", "other-state")
         self.until(lambda: len(self.lines() + self.lines("other")) >= 10_000 - BATCH)
         self.command("resume", "r")
         self.until(lambda: len(self.lines() + self.lines("other")) >= 10_000)
@@ -188,7 +188,7 @@ class Distance(broker_faults.Case):
 
     def backlog_with_status(self):
         """nats.c takes the second message for the server's "no responders"."""
-        source = self.backlog(["before"], ack_wait_ms=1000)
+        source = self.backlog(["before"], ack_wait="1s")
         self.ask(lambda api: api.publish(f"{self.name}.all", b"", headers={"Status": "503"}))
         self.ask(lambda api: api.publish(f"{self.name}.all", b"after"))
         return source
@@ -204,7 +204,7 @@ class Distance(broker_faults.Case):
         self.assert_copies(source, ["before", "", "after"])
 
     def test_a_silent_link_is_reported_with_a_reason(self):
-        running = self.resume(self.backlog(numbers(1), connect_timeout_ms=1000))
+        running = self.resume(self.backlog(numbers(1), connect_timeout="1s"))
         self.until_delivered(running, numbers(1)[0])
         self.link.silence()
         self.until(lambda: running.wait_a_moment() and self.link.accepted > 1)

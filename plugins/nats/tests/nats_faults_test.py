@@ -41,11 +41,11 @@ class JetStream(broker_faults.Case):
         self.ask(publish_all)
 
     def source(self, **options):
-        return self.server.input(self.name, durable="d", ack_wait_ms=600_000, **options)
+        return self.server.input(self.name, group="d", ack_wait="10m", **options)
 
     def test_retention_overtakes_a_connected_reader(self):
         target = self.enterContext(servers.Nats())
-        running = self.resume(self.source(stream_max_messages=50, prefetch_count=5), target.output(self.name), max_in_flight_bytes=1)
+        running = self.resume(self.source(stream_max_messages=50, max_in_flight=5), target.output(self.name), max_in_flight_bytes=1)
         self.until_state(running)
         with target.down():
             self.publish(numbers(45))
@@ -222,7 +222,7 @@ class JetStream(broker_faults.Case):
 
     def test_messages_that_expire_while_the_host_is_suspended_do_not_follow_later_ones(self):
         target = self.enterContext(servers.Nats())
-        source = self.server.input(self.name, durable="d", ack_wait_ms=500, connect_timeout_ms=60_000)
+        source = self.server.input(self.name, group="d", ack_wait="500ms", connect_timeout="1m")
         running = self.until_state(self.resume(source, target.output(self.name), require=["ordered"]))
 
         def is_redelivered_after_a_suspension():

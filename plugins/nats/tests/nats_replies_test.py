@@ -45,7 +45,7 @@ class Case(reply_routes.Case):
         return asyncio.run_coroutine_threadsafe(coroutine, self.loop).result()
 
     def core(self, subject, **fields):
-        return {"nats": {"url": self.server.url(), "no_jetstream": True, "subject": subject} | fields}
+        return {"nats": {"url": self.server.url(), "jetstream": False, "subject": subject} | fields}
 
     def start_service(self, uses_header=False):
         requests = []

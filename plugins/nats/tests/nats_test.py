@@ -22,10 +22,10 @@ class Nats(contract.Contract, routes.Case):
         cls.server = cls.enterClassContext(servers.Nats())
 
     def subscriber(self, number):
-        return self.server.input(self.name, no_jetstream=True, subscriber_mode=True)
+        return self.server.input(self.name, jetstream=False, resume=False)
 
     def asker(self, **more):
-        return self.server.output(self.name, no_jetstream=True, **more)
+        return self.server.output(self.name, jetstream=False, **more)
 
     def request(self, subject, body="", headers=""):
         head = f"NATS/1.0\r\n{headers}\r\n" if headers else ""
@@ -38,7 +38,7 @@ class Nats(contract.Contract, routes.Case):
 
     def test_C018_nothing_counts_as_sent_before_the_server_has_answered(self):
         reader = self.until_state(self.host(r=route(self.subscriber(1), file("out"))))
-        running = self.until_state(self.host(r=route(self.append([]), self.asker(connect_timeout_ms=1000))))
+        running = self.until_state(self.host(r=route(self.append([]), self.asker(connect_timeout="1s"))))
         with self.server.frozen():
             self.append(numbers(3))
             self.assertEqual(self.status(self.until_state(running, "reconnecting"))["delivered"], 0)
@@ -46,22 +46,9 @@ class Nats(contract.Contract, routes.Case):
         self.stop(reader)
         self.assert_all(self.lines(), numbers(3), most_repeats=3)
 
-    def test_U27_a_replay_publishes_to_the_default_subject_of_its_route(self):
-        self.write("source", "123\n")
-        source = {"file": {"path": "source", "format": "raw"}}
-        self.write("replay.json", json.dumps({"orders": {"input": source, "output": {"file": {"path": "tiny", "max_message_bytes": 1}}}}))
-        self.assertEqual(self.bridge("run", "replay.json", "--drain", "--strict", "--state-dir", "letters").returncode, 3)
-        core = {"url": self.server.url(), "no_jetstream": True}
-        self.write("replay.json", json.dumps({"orders": {"input": source, "output": {"nats": core}}}))
-        reader = self.until_state(self.host(r=route({"nats": core | {"subject": "orders"}}, file("out"))))
-        done = self.bridge("dlq", "replay", "replay.json", "--state-dir", "letters")
-        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.until(lambda: self.status(reader)["delivered"] == 1)
-        self.stop(reader)
-
     def test_C020_deadlines_are_in_their_unit_and_are_extended(self):
         self.send(numbers(5), self.server.output(self.name))
-        source = self.server.input(self.name, durable="d", ack_wait_ms=20000)
+        source = self.server.input(self.name, group="d", ack_wait="20s")
         self.assertEqual(self.received(source), numbers(5))
         self.assertEqual(self.consumer()["config"]["ack_wait"], 20 * 10**9)
         self.request(f"$JS.API.CONSUMER.DELETE.{self.name}.d")
@@ -74,7 +61,7 @@ class Nats(contract.Contract, routes.Case):
     def test_C021_attempts_are_spaced_and_hold_nobody_up(self):
         self.send(numbers(6), self.server.output(self.name))
         target = {"switch": {"when": [{"if": "$root == 0", "to": self.scripted(*[{"answer": "again"}] * 9)}], "default": file("out")}}
-        running = self.drain(self.server.input(self.name, durable="d", source_metadata=True), target, max_deliveries=5)
+        running = self.drain(self.server.input(self.name, group="d", source_metadata=True), target, max_deliveries=5)
         times = [at for at, _ in self.sends()]
         self.assertEqual((len(times), self.lines()), (5, numbers(5, 1)))
         for n in range(4):
@@ -94,35 +81,35 @@ class Nats(contract.Contract, routes.Case):
 
     def test_deduplicate_and_headers_that_cannot_cross(self):
         self.append([json.dumps({"message_id": 7, "payload": "x", "metadata": {"a": "1", "b": "two\nlines", "c d": "3"}})] * 2)
-        running = self.drain(file("in", format="text"), self.server.output(self.name, deduplicate=True))
+        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name, deduplicate=True))
         self.assertEqual(running.ledgers()["r"]["duplicate"], 1)
         self.assertEqual(running.text.count("was dropped"), 1, running.text)
         self.assertEqual(running.ledgers()["r"]["counts"], {"headers_left_out": 4})
-        self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "text")], [{"a": "1", "nats.msg_id": f"{7:032}@{self.name}.all"}])
+        self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "envelope_text")], [{"a": "1", "timestamp": mock.ANY, "nats.msg_id": f"{7:032}@{self.name}.all"}])
 
     def test_a_copy_within_one_stream_is_no_duplicate_whatever_its_headers(self):
         source, _ = self.prepare()
         self.request(f"{self.name}.all", "a", "Nats-Msg-Id: 1\r\n")
         self.request(f"{self.name}.all", "b", ": no name\r\n")
         self.drain(source, {"fanout": [self.server.output(self.name, subject=f"{self.name}.to.{n}", deduplicate=n > 0) for n in range(3)]})
-        self.assertEqual(sorted(self.received(self.server.input(self.name, subject=f"{self.name}.to.*"))), list("aaabbb"))
+        self.assertEqual(sorted(self.received(self.server.input(self.name, group="copies", subject=f"{self.name}.to.*"))), list("aaabbb"))
 
     def test_a_durable_that_does_not_fit_says_why(self):
         self.send(["x" * 2000], self.server.output(self.name))
         config = {"durable_name": "d", "ack_policy": "explicit", "filter_subject": f"{self.name}.all", "max_bytes": 1000}
         self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", json.dumps({"stream_name": self.name, "config": config}))
-        self.assertIn("reads the subject", self.drain(self.server.input(self.name, durable="d", subject=f"{self.name}.other"), None, code=1).text)
-        self.assertTrue(self.host(r=route(self.server.input(self.name, durable="d"), None)).wait_for("larger than its max_bytes"))
+        self.assertIn("reads the subject", self.drain(self.server.input(self.name, group="d", subject=f"{self.name}.other"), None, code=1).text)
+        self.assertTrue(self.host(r=route(self.server.input(self.name, group="d"), None)).wait_for("larger than its max_bytes"))
 
     def test_a_reply_that_is_not_permitted_does_not_end_the_route(self):
         server = self.enterContext(servers.Nats('authorization {users: [{user: a, password: b, permissions: {publish: {deny: secret}}}]}\nno_auth_user: a'))
         self.append([json.dumps({"message_id": 1, "payload": "x", "metadata": {"reply_to": "secret"}})])
-        self.drain(file("in", format="text"), server.output(self.name))
+        self.drain(file("in", format="envelope_text"), server.output(self.name))
         self.assertIn("a reply is dropped: Permissions Violation", self.drain(server.input(self.name), {"response": {}}).text)
 
     def test_a_queue_group_shares_and_a_stop_keeps_what_has_come(self):
-        slow = {"middlewares": [{"delay": {"delay_ms": 5000}}]}
-        hosts = [self.until_state(self.host(r=route(self.server.input(self.name, no_jetstream=True), file(name) | slow, batch_size=10))) for name in "ab"]
+        slow = {"steps": [{"delay": {"delay": "5s"}}]}
+        hosts = [self.until_state(self.host(r=route(self.server.input(self.name, jetstream=False), file(name) | slow, batch_size=10))) for name in "ab"]
         self.send(numbers(5000), self.asker())
         for running in hosts:
             self.stop(running)
@@ -134,19 +121,19 @@ class Nats(contract.Contract, routes.Case):
                                      ('authorization {users: [{user: a, password: b, permissions: {publish: {deny: ">"}}}]}',
                                       {"username": "a", "password": "b"}, "Permissions Violation for Publish")):
             with servers.Nats(extra) as server:
-                running = self.send(["x"], server.output(self.name, no_jetstream=True, **fields), code=1 if error else 0)
+                running = self.send(["x"], server.output(self.name, jetstream=False, **fields), code=1 if error else 0)
                 self.assertIn(error or "", running.text)
                 self.assertEqual(running.ledgers()["r"]["delivered"], 0 if error else 1)
 
     def test_an_older_server_is_named(self):
         with servers.Nats("no_header_support: true") as server:
-            self.assertIn("need NATS 2.2", self.send(["x"], server.output(self.name, no_jetstream=True), code=1).text)
+            self.assertIn("need NATS 2.2", self.send(["x"], server.output(self.name, jetstream=False), code=1).text)
 
     def templated_output(self, **more):
         return self.server.output(self.name, subject=self.name + ".${payload:app}", **more)
 
     def prepare_destination(self, value):
-        return self.server.input(self.name, subject=f"{self.name}.{value}")
+        return self.server.input(self.name, group=value, subject=f"{self.name}.{value}")
 
     def create_stream(self, **config):
         self.assertNotIn("error", self.request(f"$JS.API.STREAM.CREATE.{self.name}", json.dumps({"name": self.name, "subjects": [self.name + ".>"]} | config)))
@@ -165,13 +152,13 @@ class Nats(contract.Contract, routes.Case):
     def test_P06_the_refusal_of_a_push_consumer_says_how_to_continue(self):
         self.create_stream()
         self.create_consumer(deliver_subject="pushed." + self.name)
-        self.assertIn("a new name with start: 1", self.drain(self.server.input(self.name, durable="d"), None, code=1).text)
+        self.assertIn("a new name with start: 1", self.drain(self.server.input(self.name, group="d"), None, code=1).text)
 
     def test_M06_a_consumer_without_payloads_is_refused(self):
         self.create_stream(retention="workqueue")
         self.create_consumer(headers_only=True)
         self.send(numbers(3), self.server.output(self.name))
-        self.assertIn("headers_only", self.drain(self.server.input(self.name, durable="d"), None, code=1).text)
+        self.assertIn("headers_only", self.drain(self.server.input(self.name, group="d"), None, code=1).text)
         self.assertEqual(self.request(f"$JS.API.STREAM.INFO.{self.name}")["state"]["messages"], 3)
 
     @routes.only_current
@@ -180,14 +167,14 @@ class Nats(contract.Contract, routes.Case):
         for token in "abc":
             self.request(f"{self.name}.{token}", token)
         self.create_consumer(filter_subjects=["stored.b", "stored.c"])
-        self.assertIn("reads the subject", self.drain(self.server.input(self.name, durable="d", subject="stored.a"), None, code=1).text)
-        self.assertEqual(self.received(self.server.input(self.name, durable="d", subject=["stored.c", "stored.b"])), ["b", "c"])
+        self.assertIn("reads the subject", self.drain(self.server.input(self.name, group="d", subject="stored.a"), None, code=1).text)
+        self.assertEqual(self.received(self.server.input(self.name, group="d", subject=["stored.c", "stored.b"])), ["b", "c"])
         self.assertEqual(self.received(self.server.input(self.name, subject=["stored.a", "stored.c"])), ["a", "c"])
-        self.assertIn('stores "stored.>"', self.drain(self.server.input(self.name, subject=self.name + ".a"), None, code=1).text)
+        self.assertIn('stores "stored.>"', self.drain(self.server.input(self.name, group="other", subject=self.name + ".a"), None, code=1).text)
 
     def test_several_subjects(self):
         subjects = [self.name + ".a", self.name + ".b"]
-        running = self.until_state(self.host(r=route(self.server.input(self.name, no_jetstream=True, subject=subjects), file("out"))))
+        running = self.until_state(self.host(r=route(self.server.input(self.name, jetstream=False, subject=subjects), file("out"))))
         self.send("acb", self.asker(subject=self.name + ".${message:payload}"))
         self.until(lambda: sorted(self.lines()) == ["a", "b"])
         self.stop(running)
@@ -202,13 +189,13 @@ class Nats(contract.Contract, routes.Case):
         running = self.drain(self.server.input(self.name), self.server.output(self.name + "-out"), require=["ordered"])
         self.assertEqual((self.counts(running), self.received(self.server.input(self.name + "-out"))), ({"headers_left_out": 1}, list("abc")))
         self.append([json.dumps({"message_id": 1, "payload": "x", "metadata": {"Nats-TTL": "soon"}})])
-        self.assertEqual(len(self.dead_letters(self.drain(file("in", format="text"), self.server.output(self.name)))), 1)
+        self.assertEqual(len(self.dead_letters(self.drain(file("in", format="envelope_text"), self.server.output(self.name)))), 1)
 
     def test_M13_a_tls_handshake_that_stalls_is_given_up(self):
         with socket.create_server(("127.0.0.1", 0)) as stub:
             stub.settimeout(bridge.PATIENCE)
             url = f"tls://127.0.0.1:{stub.getsockname()[1]}"
-            running = self.host(r=route(self.append([]), self.asker(url=url, connect_timeout_ms=1200)))
+            running = self.host(r=route(self.append([]), self.asker(url=url, connect_timeout="1200ms")))
             for _ in range(2):
                 self.enterContext(stub.accept()[0]).sendall(b'INFO {"tls_required":true,"max_payload":1000}\r\n')
             self.stop(running)
@@ -243,10 +230,9 @@ class Nats(contract.Contract, routes.Case):
         time.sleep(0.01)
         self.send(numbers(2, 3), self.server.output(self.name))
         for start, first in (("earliest", 0), (3, 2), (middle.isoformat(), 3), ("latest", 5)):
-            self.assertEqual(self.received(self.server.input(self.name, durable=f"d{first}", start=start)), numbers(5 - first, first))
-        stamped, plain = (self.received(self.server.input(self.name, durable=str(on), stream_timestamp=on), "text") for on in (True, False))
+            self.assertEqual(self.received(self.server.input(self.name, group=f"d{first}", start=start)), numbers(5 - first, first))
+        stamped = self.received(self.server.input(self.name), "envelope_text")
         self.assertEqual([datetime.datetime.fromisoformat(row["metadata"]["timestamp"]) > middle for row in stamped], [False] * 3 + [True] * 2)
-        self.assertNotIn("timestamp", plain[0]["metadata"])
 
     def test_E06_messages_that_a_limit_discarded_are_counted(self):
         self.create_stream(subjects=[self.name + ".all"], max_msgs=3)
@@ -260,7 +246,7 @@ class Nats(contract.Contract, routes.Case):
         self.create_stream(retention="interest")
         self.assert_weakened(self.append(["x"]), self.server.output(self.name), "interest retention and no consumer")
         self.create_consumer(max_deliver=3)
-        self.assert_weakened(self.server.input(self.name, durable="d"), None, "after 3 deliveries")
+        self.assert_weakened(self.server.input(self.name, group="d"), None, "after 3 deliveries")
         self.name += "m"
         self.create_stream(storage="memory")
         self.assert_weakened(self.server.input(self.name), None, "stored in memory")
@@ -273,7 +259,7 @@ class Nats(contract.Contract, routes.Case):
         self.assert_refused([("output", {"subject": "a.*"}, '"a.*" is not a valid subject'), ("input", {"subject": "a b"}, '"a b" is not a valid subject'),
                              ("input", {"stream": None}, "is required on an input"), ("input", {"url": "http://a"}, "nats:// tls://")])
         self.prepare()
-        self.assertIn(f'"other" is not in the stream "{self.name}"', self.drain(self.server.input(self.name, subject="other"), None, code=1).text)
+        self.assertIn(f'"other" is not in the stream "{self.name}"', self.drain(self.server.input(self.name, group="other", subject="other"), None, code=1).text)
         running = self.send(["x"], self.server.output(self.name, subject="other", stream=None), max_deliveries=1)
         self.assertIn('no stream stores the subject "other"', self.dead_letters(running)[0]["error"])
 

@@ -10,7 +10,7 @@ class Chaos(Case):
     def kill_both(self, source, target):
         """How many are missing."""
         count, kills = (200_000, 50) if LONG else (10_000, 4)
-        ends = [route(source, file("out")), route(self.append(f"{n:099}" for n in range(count)) | {"middlewares": [{"limiter": {"messages_per_second": 10000}}]}, target, batch_size=100)]
+        ends = [route(source, file("out")), route(self.append(f"{n:099}" for n in range(count)) | {"steps": [{"limiter": {"messages_per_second": 10000}}]}, target, batch_size=100)]
         hosts, out = [self.host(r=one) for one in ends], self.write("out", "")
         for n in range(kills):
             size = 100 * count * (n + random.random()) // kills // 2

@@ -47,7 +47,7 @@ class Peers(routes.Case):
         return socket
 
     def route_file(self, source: Options, target: Options, **settings: Any) -> Any:
-        return self.write("r.json", json.dumps({"edition": 2, "routes": {"r": {"input": source, "output": target, **settings}}}))
+        return self.write("r.json", json.dumps({"routes": {"r": {"input": source, "output": target, **settings}}}))
 
     def run_route(self, source: Options, target: Options, **settings: Any) -> Any:
         running = self.start("run", self.route_file(source, target, **settings), "--state-dir", "state")

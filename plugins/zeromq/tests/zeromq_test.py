@@ -80,14 +80,14 @@ class ZeroMq(Case):
     def test_C053_parts_are_neither_cut_nor_glued(self):
         out = f"ipc://{self.folder}/out.sock"
         reader, target = self.peer(zmq.PULL, True, out, rcvhwm=0), self.at("push", url=out, format="multipart")
-        running = self.host(r=route(self.at("pull", bind=True, format="multipart"), {"fanout": [target, file("out", format="normal")]}))
+        running = self.host(r=route(self.at("pull", bind=True, format="multipart"), {"fanout": [target, file("out", format="envelope")]}))
         senders = [self.peer(zmq.PUSH), self.peer(zmq.PUSH)]
         for parts in MULTIPART * 250:
             for sender in senders:
                 sender.send_multipart(parts)
         self.assertEqual(sorted(got := [reader.recv_multipart() for _ in range(2000)]), sorted(MULTIPART * 500))
         self.stop(running)
-        self.host(r=route(file("out", format="normal"), target))
+        self.host(r=route(file("out", format="envelope"), target))
         self.assertEqual([reader.recv_multipart() for _ in range(2000)], got)
 
     def test_the_formats_on_the_wire_and_a_drain_flushes(self):
@@ -95,14 +95,14 @@ class ZeroMq(Case):
         self.append([json.dumps(row)])
         with self.peer(zmq.PULL, True) as reader:
             for form, frames in (("raw_framed", [row["metadata"], {"v": [1, "]"]}]), ("raw", [{"v": [1, "]"]}]), ("json", [[row]])):
-                done = self.bridge("copy", "file:in?format=text", f"zmq://127.0.0.1:{self.server.port}?format={form}", "--drain")
+                done = self.bridge("transfer", "file:in?format=envelope_text", f"zmq://127.0.0.1:{self.server.port}?format={form}", "--drain")
                 self.assertEqual((done.returncode, list(map(json.loads, reader.recv_multipart()))), (0, frames))
         opened = row["payload"], row["metadata"]
         for form, sent, wanted in (("raw_framed", [['{"a":"1"}', "x"], ["y"], ["{}", "m", "z"]], [("x", {"a": "1"}), ("y", {}), ("z", {"zeromq.parts": "2", "zeromq.part.0": "m"})]),
                                    ("raw", [["a", "b"]], [("a", {}), ("b", {})]),
                                    ("json", [[json.dumps([row] * 5000)], ["[]"], [json.dumps(row)], ["[1,2]"]], [opened] * 5001 + [("[1,2]", {})])):
             self.write("out", "")
-            running = self.host(r=route(self.at("sub", bind=True, topic="t", format=form), file("out", format="text")))
+            running = self.host(r=route(self.at("sub", bind=True, topic="t", format=form), file("out", format="envelope_text")))
             with self.peer(zmq.XPUB) as writer:
                 self.assertEqual(writer.recv(), b"\1t")
                 for frames in sent:
@@ -111,13 +111,13 @@ class ZeroMq(Case):
             self.stop(running)
 
     def test_C106_req_and_rep_speak_with_those_of_libzmq_and_a_late_answer_reaches_nobody(self):
-        running = self.host(r=route(self.at("rep", bind=True) | {"middlewares": [{"filter": "n > 0"}]}, {"response": {}}))
+        running = self.host(r=route(self.at("rep", bind=True) | {"steps": [{"filter": "n > 0"}]}, {"response": {}}))
         with self.peer(zmq.REQ) as asker:
             for question, answers in (('{"n":1}', ['{"n":1}']), ('{"n":0}', [])):
                 asker.send_string(question)
                 self.assertEqual([one["payload"] for one in asker.recv_json()], answers)
         self.stop(running)
-        responder, ask = self.peer(zmq.REP, True), {"to": self.at("req", format="raw", request_timeout_ms=3000), "forward_to": file("out")}
+        responder, ask = self.peer(zmq.REP, True), {"to": self.at("req", format="raw", request_timeout="3s"), "forward_to": file("out")}
         running = self.host(r=route(self.append(numbers(3)), {"request": ask}))
         responder.send_json([{"message_id": "1", "payload": "re " + responder.recv_string()}])
         responder.send(b"plain " + responder.recv())
@@ -173,7 +173,7 @@ class ZeroMq(Case):
 
     def test_what_is_too_large_is_told_and_the_rest_goes_on(self):
         writer, megabyte = self.peer(zmq.PUSH, True), bytes(1 << 20)
-        running = self.host(r=route(self.at("pull", max_message_size="2 MiB"), file("out")))
+        running = self.host(r=route(self.at("pull", max_message_bytes="2 MiB"), file("out")))
         count = 1024 if LONG else 32
         for parts in ([megabyte] * count, [b""] * 2000, [megabyte * 3], [b"behind"]):
             writer.send_multipart(parts, copy=False)
@@ -185,7 +185,7 @@ class ZeroMq(Case):
 
     def test_the_end_waits_for_a_peer_that_reads_nothing_only_as_long_as_linger(self):
         self.peer(zmq.PULL, True, rcvhwm=1, rcvbuf=4096)
-        log = self.send(["x" * 100000] * 200, self.at("push", linger_ms=300)).text
+        log = self.send(["x" * 100000] * 200, self.at("push", linger="300ms")).text
         self.assertIn("within linger (300 ms) are lost", log)
         self.assertIn("raise linger and the route's shutdown_timeout", log)
 
