@@ -43,10 +43,7 @@ class Sql(Server):
             return [tuple(row) for row in cursor.fetchall()] if cursor.description else []
 
     def queue(self, name):
-        return {"table": name, "delete_after_read": True, "lease_seconds": 3, "auto_create_table": True}, {
-            "table": name,
-            "auto_create_table": True,
-        }
+        return {"table": name, "delete_after_read": True, "lease": "3s", "create": True}, {"table": name, "columns": None, "create": True}
 
     def table(self, name, **more):
         return {"sqlx": {"url": self.url(), "table": name} | more}
@@ -220,10 +217,10 @@ class Minio(Aws):
         return ""
 
     def output(self, name, **more):
-        return {self.type: {"url": f"s3://bucket/{name}"} | self.service_options() | more}
+        return {self.type: {"url": f"s3://bucket/{name}", "format": "envelope"} | self.service_options() | more}
 
     def input(self, name, **more):
-        saved = {"cursor_id": "c", "checkpoint_store": f"file://{self.folder}/{name}.json", "polling_interval_ms": 50}
+        saved = {"group": "c", "checkpoint_store": f"file://{self.folder}/{name}.json", "poll_interval": "50ms"}
         return self.output(name, **saved | more)
 
     def put(self, key, content):
