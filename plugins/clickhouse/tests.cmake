@@ -3,5 +3,5 @@ mqb_add_python_test(e2e.clickhouse_values clickhouse_values_test.py PLUGINS clic
 mqb_add_python_test(e2e.clickhouse_types clickhouse_types_test.py PLUGINS clickhouse)
 mqb_add_python_test(conformance.clickhouse clickhouse_kit_test.py PLUGINS clickhouse COST 10)
 mqb_add_python_test(e2e.clickhouse_sink_faults web/sink_faults_test.py ClickHouse PLUGINS clickhouse CONFIGURATIONS long)
-mqb_add_python_test(e2e.clickhouse_editions clickhouse_editions_test.py PLUGINS clickhouse)
+mqb_add_python_test(e2e.clickhouse_defaults clickhouse_defaults_test.py PLUGINS clickhouse)
 mqb_add_python_test(e2e.clickhouse_mirror clickhouse_mirror_test.py PLUGINS clickhouse sqlx COST 30)

@@ -12,7 +12,7 @@ mqb_add_python_test(e2e.mongodb_debezium mongodb_debezium_test.py PLUGINS mongod
 mqb_add_python_test(e2e.deletions deletions_test.py PLUGINS mongodb sqlx kafka mqtt cache redis_streams SHARED kafka)
 mqb_add_python_test(e2e.connect_mongodb brokers/connect_sinks_test.py MongoDb PLUGINS mongodb kafka connect SHARED kafka)
 mqb_add_python_test(e2e.connect_mongodb_peer brokers/connect_sinks_test.py MongoDbPeer PLUGINS mongodb kafka connect SHARED kafka CONFIGURATIONS long)
-mqb_add_python_test(e2e.mongodb_editions mongodb_editions_test.py PLUGINS mongodb)
+mqb_add_python_test(e2e.mongodb_defaults mongodb_defaults_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.mongodb_services mongodb_services_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.mongodb_keys mongodb_keys_test.py PLUGINS mongodb kafka)
 mqb_add_python_test(e2e.mongodb_permissions mongodb_permissions_test.py PLUGINS mongodb)

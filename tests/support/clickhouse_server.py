@@ -38,7 +38,7 @@ class ClickHouse(servers.Server):
 
     def queue(self, name):
         table = {"database": "mqb", "table": name}
-        return table | {"cursor_column": "id", "cursor_id": "c", "single_writer": True}, table
+        return table | {"cursor_column": "id", "single_writer": True}, table
 
     def post(self, path, body, headers=None):
         connection = http.client.HTTPConnection("127.0.0.1", self.own_port, timeout=bridge.PATIENCE)
@@ -117,11 +117,11 @@ class Case(bridge.Case):
 
     def route_file(self, **route):
         defaults = {
-            "input": {"file": {"path": "in.jsonl", "format": "raw", "mode": "group_subscribe", "group_id": "g"}},
-            "output": {"file": {"path": "out.jsonl", "format": "raw"}},
+            "input": {"file": {"path": "in.jsonl", "format": "lines"}},
+            "output": {"file": {"path": "out.jsonl", "format": "lines"}},
         }
         self.append([])
-        return self.write("routes.json", json.dumps({"r": defaults | route}))
+        return self.write("routes.json", json.dumps({"routes": {"r": defaults | route}}))
 
     def launch(self, *flags, **route):
         return self.start("run", self.route_file(**route), *flags)

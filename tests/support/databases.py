@@ -151,7 +151,7 @@ class Redis(Server):
         return f"redis://{host}:{port or self.front}"
 
     def queue(self, name):
-        return {"stream": name, "read_from_start": True, "redelivery_timeout_ms": 2000}, {"stream": name}
+        return {"stream": name, "redelivery_timeout": "2s"}, {"stream": name}
 
     def command(self, *words):
         import redis

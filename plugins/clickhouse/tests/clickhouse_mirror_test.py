@@ -33,7 +33,7 @@ class Mirror(clickhouse_server.Case):
         output = {name: value for name, value in (output | options).items() if value is not None}
         route = {"input": source or {"postgres_cdc": slot}, "steps": steps, "output": {"clickhouse": output}}
         route |= {"ordered": ordered, "reconnect_interval": "50ms"}
-        self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": route}}))
+        self.write("routes.json", json.dumps({"routes": {"r": route}}))
 
     def sql(self, statement):
         return [tuple(row) for row in self.server.sql(statement, database=self.table)]
@@ -300,8 +300,9 @@ class Mirror(clickhouse_server.Case):
 
     def test_a_child_that_arrives_after_the_delete_of_its_parent_is_in_doubt(self):
         self.source = self.enterContext(binlog_servers.LoggingServer())
-        capture = {"mysql_cdc": {"url": self.source.url(), "consume": "capture_all", "column_types": True}}
-        self.write("routes.json", json.dumps({"c": {"input": capture, "output": {"file": {"path": "changes", "format": "json"}}}}))
+        capture = {"mysql_cdc": {"url": self.source.url(), "column_types": True}}
+        recording = {"input": capture, "output": {"file": {"path": "changes", "format": "envelope_json"}}}
+        self.write("routes.json", json.dumps({"routes": {"c": recording}}))
         self.source.sql("CREATE TABLE p (id int PRIMARY KEY)")
         self.follow("CREATE TABLE t (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES p (id) ON DELETE CASCADE)")
         self.follow("INSERT INTO p VALUES (1)", "INSERT INTO t VALUES (1)", "DELETE FROM p")

@@ -56,7 +56,7 @@ class Endpoint(clickhouse_server.Case):
 
     def envelopes(self, *messages):
         lines = [json.dumps({"message_id": str(uuid.UUID(int=1)), "metadata": {}} | message) + "\n" for message in messages]
-        return {"file": {"path": str(self.write("envelopes.jsonl", "".join(lines))), "format": "json"}}
+        return {"file": {"path": str(self.write("envelopes.jsonl", "".join(lines))), "format": "envelope_json", "resume": False}}
 
     def read(self, **options):
         return self.drain(input=self.server.input(self.table, **options))
@@ -195,7 +195,7 @@ class Endpoint(clickhouse_server.Case):
 
     def test_the_output_follows_alter_table(self):
         self.create("id UInt16, old UInt8")
-        host = self.launch(output=self.output(skip_unknown_fields=True))
+        host = self.launch(output=self.output(on_unknown_field="ignore"))
         self.append([{"id": 1, "new": 5}])
         self.await_rows(host, [1])
         steps = [
@@ -258,13 +258,13 @@ class Endpoint(clickhouse_server.Case):
             self.assertEqual(report.returncode != 0, bool(error), report)
         self.assertEqual(self.stored(), [])
 
-    def test_copy_moves_a_table_unchanged(self):
+    def test_transfer_moves_a_table_unchanged(self):
         self.create("id UInt64, t DateTime64(6, 'Asia/Tokyo'), d Decimal(38, 9), f Float64, s String")
         self.sql("INSERT INTO $T SELECT bitNot(number), now64(6), '12345678901234567.5', 1 / number, repeat('\n/', 600000) FROM numbers(4)")
         self.sql("CREATE TABLE $T_copy AS $T")
         place = f"127.0.0.1:{self.server.port}/mqb?table={self.table}"
         source = f"clickhouse://reader:p%3Aw@{place}&cursor_column=id&max_response_bytes=4000000"
-        result = self.bridge("copy", "--drain", source, f"clickhouse://{place}_copy")
+        result = self.bridge("transfer", "--drain", source, f"clickhouse://{place}_copy")
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.sql("SELECT sum(sipHash64(*)) FROM $T_copy"), self.sql("SELECT sum(sipHash64(*)) FROM $T"))
 
@@ -329,7 +329,7 @@ class Endpoint(clickhouse_server.Case):
     def test_min_age_leaves_recent_rows(self):
         self.create("id DateTime, n UInt8")
         self.sql("INSERT INTO $T VALUES (now() - 7200, 1), (now(), 2)")
-        self.read(min_age_ms=3_600_000, select_columns="n")
+        self.read(min_age="1h", select_columns="n")
         self.assertEqual(self.lines(), [{"n": 1}])
 
     def test_trap5_a_result_that_fails_late_yields_no_rows(self):
@@ -351,13 +351,13 @@ class Endpoint(clickhouse_server.Case):
         query = f"SELECT id FROM {self.table} " + "WHERE name IN (${payload:who.0}) OR id = ${expr:id} -- it's a comment"
         self.append([{"who": ["O'Neil\t\\N&=%`"]}, {"id": 2**64 - 1}, {"who": ["') OR 1 --"]}, {"id": "x"}, {}])
         source = self.output(lookup_query=query, username="reader", password="p:w")
-        self.drain(output={"file": {"path": "out.jsonl", "format": "raw"}, "middlewares": [{"lookup": {"from": source, "into": "row"}}]})
+        self.drain(output={"file": {"path": "out.jsonl", "format": "lines"}, "steps": [{"lookup": {"from": source, "into": "row"}}]})
         self.assertEqual([line["row"] for line in self.lines()], [{"id": 2}, {"id": 2**64 - 1}, None, None])
         self.assert_reasons(self.reasons(), "TYPE_MISMATCH")
 
     def lookup_output(self, condition):
         source = self.output(lookup_query=f"SELECT id FROM {self.table} WHERE {condition}")
-        return {"file": {"path": "out.jsonl", "format": "raw"}, "middlewares": [{"lookup": {"from": source, "into": "row"}}]}
+        return {"file": {"path": "out.jsonl", "format": "lines"}, "steps": [{"lookup": {"from": source, "into": "row"}}]}
 
     def test_a_lookup_binds_long_decimals_and_arrays(self):
         self.create("id UInt8, d Decimal(30, 2)")

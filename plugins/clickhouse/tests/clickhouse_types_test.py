@@ -11,7 +11,7 @@ class Types(clickhouse_server.Case):
     def insert_typed(self, rows, **options):
         """Each row is a pair of types and a payload. Returns the reasons of all dead letters."""
         self.append({"payload": json.dumps(row), "metadata": {"mqb.types": json.dumps(types)}, "message_id": 1} for types, row in rows)
-        source = {"file": {"path": "in.jsonl", "mode": "group_subscribe", "group_id": "g"}}
+        source = {"file": {"path": "in.jsonl", "format": "envelope"}}
         self.log = self.drain(input=source, output=self.output(**options)).text
         return self.reasons()
 
@@ -23,7 +23,7 @@ class Types(clickhouse_server.Case):
         for pattern in patterns:
             self.assertRegex("\n".join(reasons), pattern)
 
-    def test_edition_2_copies_a_table_with_its_types(self):
+    def test_a_table_is_copied_with_its_types(self):
         columns = {
             "id": ("UInt64", "18446744073709551615", "UInt64"),
             "wide": ("Int128", "toInt128('-170141183460469231731687303715884105728')", "Nullable(Decimal(39, 0))"),
@@ -38,7 +38,7 @@ class Types(clickhouse_server.Case):
         self.sql(f"INSERT INTO $T VALUES ({', '.join(column[1] for column in columns.values())})")
         source = self.output(cursor_column="id", single_writer=True)
         target = self.server.output(self.table + "c", create=True, key="id")
-        path = self.write("copy.json", json.dumps({"edition": 2, "routes": {"r": {"input": source, "output": target}}}))
+        path = self.write("copy.json", json.dumps({"routes": {"r": {"input": source, "output": target}}}))
         for command in (("check", "--connect"), ("run", "--drain")):
             result = self.bridge(*command, path)
             self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
@@ -48,7 +48,7 @@ class Types(clickhouse_server.Case):
     def test_the_types_of_the_input_follow_the_table(self):
         self.create("id UInt8")
         self.sql("INSERT INTO $T VALUES (1)")
-        self.launch(input=self.server.input(self.table, source_types=True), output={"file": {"path": "out.jsonl"}})
+        self.launch(input=self.server.input(self.table, source_types=True), output={"file": {"path": "out.jsonl", "format": "envelope"}})
         self.until(self.lines)
         self.sql("ALTER TABLE $T ADD COLUMN t Nullable(DateTime)")
         self.sql("INSERT INTO $T VALUES (2, 0)")

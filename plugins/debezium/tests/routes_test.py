@@ -38,7 +38,7 @@ class Kills:
             "input": {"debezium": self.options | {"connect_schema": True}},
             "output": target.table("items", key="id", format="debezium"),
         }
-        path = self.write("routes.yaml", json.dumps({"edition": 2, "routes": {"items": route}}))
+        path = self.write("routes.yaml", json.dumps({"routes": {"items": route}}))
         running = self.start("run", path)
 
         def deliver(ids):
@@ -92,7 +92,7 @@ class Checks(connect_importing.Case):
         options = captured.options("sqlserver", listener.getsockname()[1])
         options["properties"]["column.exlcude.list"] = "dbo.items.price"
         route = {"input": {"debezium": options}, "output": {"file": {"path": "out.jsonl"}}}
-        path = self.write("routes.yaml", json.dumps({"edition": 2, "routes": {"items": route}}))
+        path = self.write("routes.yaml", json.dumps({"routes": {"items": route}}))
         for flags, text in ((["--drain"], "without --drain"), ([], "Did you mean column.exclude.list?")):
             done = self.bridge("run", path, *flags)
             self.assertNotEqual(done.returncode, 0, done.stderr)

@@ -53,11 +53,11 @@ class Deletions(Case):
         for form, source in sources.items():
             with self.subTest(form):
                 name = self.name + form
-                options = {"format": "debezium"} if form == "debezium" else {"on_delete": "delete"}
+                options = {"format": "debezium"} if form == "debezium" else {}
                 self.sqlite.sql(f"CREATE TABLE {name} ({key} INTEGER PRIMARY KEY, v TEXT)")
-                table = self.sqlite.table(name, columns="auto", key=key, **options)
+                table = self.sqlite.table(name, key=key, **options)
                 targets = [table, self.mongodb.output(name, **{"format": "raw"} | options), self.topic(name)]
-                running = self.drain(source, {"fanout": targets}, steps=[self.cache(name, on_delete="delete")], require=["ordered"])
+                running = self.drain(source, {"fanout": targets}, steps=[self.cache(name)], require=["ordered"])
                 self.assertEqual(running.ledgers()["r"]["dead_lettered"], 0, running.text)
                 self.assertEqual(self.sqlite.sql(f"SELECT * FROM {name}"), [(2, "b")])
                 self.assertEqual(list(self.documents[name].find()), [{"_id": 2, key: 2, "v": "b"}])
@@ -79,7 +79,7 @@ class Deletions(Case):
         server = self.enterContext(databases.MariaDb(BINLOG))
 
         def capture(name, **options):
-            position = {"cursor_id": name, "checkpoint_store": f"file://{self.folder}/{name}"}
+            position = {"group": name, "checkpoint_store": f"file://{self.folder}/{name}"}
             return {"mysql_cdc": {"url": server.url()} | position | options}
 
         self.assert_sql_deletes(server, capture)
@@ -87,7 +87,7 @@ class Deletions(Case):
     def test_a_delete_from_mongodb(self):
         operations = [pymongo.InsertOne({"_id": 1, "v": "a"}), pymongo.InsertOne({"_id": 2, "v": "b"}), pymongo.DeleteOne({"_id": 1})]
         self.assert_deletes_everywhere(
-            lambda name, **options: self.mongodb.input(self.name, cursor_id=name, **options),
+            lambda name, **options: self.mongodb.input(self.name, group=name, **options),
             lambda: self.documents[self.name].bulk_write(operations),
             "_id",
         )
@@ -108,9 +108,9 @@ class Deletions(Case):
         self.assertEqual(producer.flush(bridge.PATIENCE), 0)
         self.sqlite.sql(f"CREATE TABLE {self.name} (id INTEGER PRIMARY KEY)")
         targets = [
-            {"switch": {"when": [{"if": "$tombstone", "to": file("deleted", format="text")}], "default": file("out")}},
-            self.sqlite.table(self.name, columns="auto", key="id", on_delete="delete"),
-            self.mongodb.output(self.name, format="raw", id_field="id", on_delete="delete"),
+            {"switch": {"when": [{"if": "$tombstone", "to": file("deleted", format="envelope_text")}], "default": file("out")}},
+            self.sqlite.table(self.name, key="id"),
+            self.mongodb.output(self.name, format="raw", key="id"),
             self.mqtt.output(self.name + "/${metadata:key}", retain="always"),
         ]
         self.drain(self.kafka.input(self.name + ".t"), {"fanout": targets}, require=["ordered"])
@@ -130,11 +130,11 @@ class Deletions(Case):
     def test_a_cache_deletes_or_warns(self):
         marked, captured = ("", {"mqb.kafka.tombstone": "true"}), ('{"id":1}', {"mysql.operation": "delete"})
         condition = {"when": "${expr:v != null}", "field": "v"}
-        cases = ((marked, {}, 0), (marked, condition, 0), (captured, {}, 1), (captured, condition | {"on_delete": "delete"}, 0))
+        cases = ((marked, {}, 0), (marked, condition, 0), (captured, {}, 0), (captured, condition, 0), (captured, {"on_delete": None}, 1))
         for (payload, metadata), options, left in cases:
             self.redis.command("SET", self.name + ":1", "old")
             self.write("in", json.dumps({"message_id": 1, "payload": payload, "metadata": metadata | {"key": "1"}}) + "\n")
-            running = self.drain(file("in", format="text"), None, steps=[self.cache(self.name, **options)])
+            running = self.drain(file("in", format="envelope_text"), None, steps=[self.cache(self.name, **options)])
             self.assertEqual((self.redis.command("EXISTS", self.name + ":1"), running.text.count("its key stays")), (left, left))
 
 

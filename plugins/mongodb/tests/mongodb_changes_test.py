@@ -50,7 +50,7 @@ class Changes(Case):
 
     def apply(self, lines, code=0, **options):
         self.write("in", "\n".join(lines) + "\n")
-        return self.drain(file("in", format="text"), self.server.output(self.name, **options), code)
+        return self.drain(file("in", format="envelope_text"), self.server.output(self.name, **options), code)
 
     def documents(self):
         return list(self.collection.find({}, {"id": 0}).sort("_id"))
@@ -70,9 +70,9 @@ class Changes(Case):
         row = {"id": 1, "at": 1704164645000, "price": "BNI=", "doc": "[1]"}
         encodings = {"id": "plain", "at": "timestamp(3)", "price": "decimal(2)", "doc": "json"}
         lines = [message({"op": "c", "after": row}, key={"id": 1}, **{"cdc.encodings": encodings})]
-        self.assertIn("set decode_values: true", self.apply(lines, format="debezium").text)
+        self.assertIn("set decode_values: true", self.apply(lines, format="debezium", decode_values=False).text)
         self.assertEqual(self.collection.find_one({}, {"_id": 0}), row)
-        self.assertNotIn("of a Debezium event", self.apply(lines, format="debezium", decode_values=True).text)
+        self.assertNotIn("of a Debezium event", self.apply(lines, format="debezium").text)
         self.assertEqual(self.documents(), [{"_id": 1, "at": "2024-01-02 03:04:05", "price": 12.34, "doc": [1]}])
 
     def test_the_placeholder_in_a_flattened_record(self):
@@ -87,7 +87,7 @@ class Changes(Case):
         self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
         tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]
         self.assertIn("set on_delete", json.dumps(self.dead_letters(self.apply(tombstones, format="raw"))))
-        self.assertIn("set on_delete", self.apply(tombstones, code=1, mirror=True).text)
+        self.assertIn("set on_delete", self.apply(tombstones, code=1, mirror=True, on_delete=None).text)
         self.assertIn("set on_delete", self.apply(tombstones, format="debezium").text)
         self.apply([*tombstones, change("delete", 1)], format="raw", on_delete="ignore")
         self.assertEqual(len(self.documents()), 6)
@@ -98,14 +98,14 @@ class Changes(Case):
 
     def test_a_collection_follows_a_compacted_topic(self):
         lines = [message(value and {"id": key, "v": value}, key=key) for key, value in (("a", 1), ("b", 1), ("a", 2), ("b", None))]
-        for id_field in ("id", "${metadata:key}"):
+        for key in ("id", "${metadata:key}"):
             self.collection.drop()
-            self.apply(lines, format="raw", on_delete="delete", id_field=id_field)
+            self.apply(lines, format="raw", key=key)
             self.assertEqual(self.documents(), [{"_id": "a", "v": 2}])
 
-    def test_a_change_of_the_id_field_moves_the_document(self):
+    def test_a_change_of_the_key_field_moves_the_document(self):
         lines = [change("insert", 1, {"sku": "a"}), change("update", 1, {"sku": "b"}, old_row={"id": 1, "sku": "a"})]
-        self.apply(lines, mirror=True, id_field="sku")
+        self.apply(lines, mirror=True, key="sku")
         self.assertEqual(self.documents(), [{"_id": "b", "sku": "b"}])
 
     def test_an_unchanged_value_survives_updates_key_changes_and_replays(self):
@@ -189,13 +189,13 @@ class Changes(Case):
         self.assertEqual(self.documents(), [{"_id": 1, "v": [1.5, 9007199254740993, *decimals, "1e999", "1" * 35], "j": {"$date": 1}}])
 
     def test_a_collection_is_mirrored_in_each_format(self):
-        variants = [({}, {}), ({"deletes": "tombstone"}, {"on_delete": "delete"})]
+        variants = [({}, {}), ({"deletes": "tombstone"}, {})]
         variants += [({"format": "debezium", "connect_schema": schema}, {"format": "debezium"}) for schema in (False, True)]
         for step in (workload.fill, workload.change):
             step(self.collection)
             for number, (reading, writing) in enumerate(variants):
                 name = f"{self.name}_{number}"
-                source = self.server.input(self.name, consume="capture_all", cursor_id=name, **reading)
+                source = self.server.input(self.name, start="earliest", group=name, **reading)
                 self.drain(source, self.server.output(name, mirror=True, **writing), require=["effectively_once", "ordered"])
                 self.assertEqual(workload.contents(self.database[name]), workload.contents(self.collection), reading)
 
@@ -204,11 +204,11 @@ class Changes(Case):
         self.collection.insert_one({"_id": "a"})
         self.received(source)
         self.collection.delete_one({})
-        refusing = self.server.output("refusing", mirror=True)
+        refusing = self.server.output("refusing", mirror=True, on_delete=None)
         target = {"switch": {"when": [{"if": "$tombstone", "to": refusing}], "default": file("out")}}
         self.assertEqual(self.host("--drain", r=route(source, target, batch_size=1, send_window=1)).end(), 1)
         self.assertEqual([json.loads(line)["op"] for line in self.lines()], ["d"])
-        deletion, tombstone = self.received(source, "text")
+        deletion, tombstone = self.received(source, "envelope_text")
         self.assertNotEqual(deletion["message_id"], tombstone["message_id"])
         wanted = {"key": r'{"id":"\"a\""}', "cdc.topic": f"d.d.{self.name}", "mqb.kafka.tombstone": "true"}
         self.assertLessEqual(wanted.items(), tombstone["metadata"].items())
@@ -219,7 +219,7 @@ class Changes(Case):
         self.collection.insert_one({"_id": 1})
         self.received(source)
         self.collection.update_one({}, {"$set": {"v": b"x" * 8_500_000}})
-        steps = {"middlewares": [{"transform": "[op, updateDescription]"}]}
+        steps = {"steps": [{"transform": "[op, updateDescription]"}]}
         self.assertEqual(self.received(source | steps), ['["u",null]'])
 
     def test_options_without_an_effect_are_refused(self):

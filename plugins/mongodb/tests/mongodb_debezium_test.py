@@ -35,7 +35,7 @@ class Debezium(Case):
 
     def compare(self, has_schemas):
         collection, topic = self.database[self.name], f"shop.d.{self.name}"
-        source = self.server.input(self.name, consume="capture_all", format="debezium", topic_prefix="shop", connect_schema=has_schemas)
+        source = self.server.input(self.name, start="earliest", format="debezium", topic_prefix="shop", connect_schema=has_schemas)
         settings = {
             "connector.class": "io.debezium.connector.mongodb.MongoDbConnector",
             "mongodb.connection.string": f"mongodb://127.0.0.1:{self.server.port}/?replicaSet=tests",
@@ -51,17 +51,17 @@ class Debezium(Case):
         workload.fill(collection)
         self.connect.add(self.name, settings | debezium.converters(has_schemas))
         self.addCleanup(self.connect.remove, self.name)
-        ours = self.received(source, "text")
+        ours = self.received(source, "envelope_text")
         self.connect.until(lambda: len(theirs()) >= len(ours))
         workload.change(collection)
-        ours += self.received(source, "text")
+        ours += self.received(source, "envelope_text")
         self.connect.until(lambda: r"\"end\"" in theirs()[-1]["key"])
 
         for line, record in zip(ours, theirs(), strict=True):
             self.assertEqual(line["metadata"]["cdc.topic"], topic)
             wanted = comparable(record["key"], record["value"], record["headers"])
             self.assertEqual(comparable(line["metadata"]["key"], line["payload"], line["metadata"]), wanted)
-        self.drain(self.kafka.input(topic), self.server.output(self.name + "_copy", format="debezium", mirror=True, on_delete="delete"))
+        self.drain(self.kafka.input(topic), self.server.output(self.name + "_copy", format="debezium", mirror=True))
         self.assertEqual(workload.contents(self.database[self.name + "_copy"]), workload.contents(collection))
 
     def test_events_without_schemas_equal_those_of_debezium_and_are_applied(self):

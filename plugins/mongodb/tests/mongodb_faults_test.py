@@ -39,15 +39,15 @@ class Order(Case):
     def test_captured_changes_that_an_insert_discards_are_reported(self):
         for number, operation in enumerate(("insert", "insert", "update", "delete"), 1):
             self.append([json.dumps({"message_id": number, "metadata": {"mongodb.operation": operation}, "payload": '{"_id":1}'})])
-        running = self.drain(file("in", format="text"), self.server.output(self.name, format="raw", id_field="_id"))
+        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name, format="raw", key="_id", on_duplicate="ignore"))
         self.assertEqual(self.counts(running).get("changes_not_applied"), 2)
         self.assertIn("discarded as a duplicate", running.text)
 
     def test_a_raw_message_that_is_stored_with_its_metadata_is_reported(self):
         self.append([json.dumps({"message_id": 1, "metadata": {"correlation_id": "a"}, "payload": '{"n":1}'})])
-        source, target = file("in", format="text"), self.server.output(self.name, format="raw")
+        source, target = file("in", format="envelope_text"), self.server.output(self.name, format="raw")
         self.assertIn("despite format: raw", self.drain(source, target).text)
-        remedy = {"middlewares": [{"metadata": {"remove": ["correlation_id", "reply_to"]}}]}
+        remedy = {"steps": [{"metadata": {"remove": ["correlation_id", "reply_to"]}}]}
         self.assertNotIn("despite format: raw", self.drain(source, target | remedy).text)
         self.assertEqual(self.collection.count_documents({"n": 1}), 1)
 
@@ -69,7 +69,7 @@ class Order(Case):
         failure = {"failCommands": ["insert"], "appName": "mqbridge", "errorCode": 16500}
         self.database.client.admin.command("configureFailPoint", "failCommand", mode={"times": 2}, data=failure)
         before = self.insert_commands()
-        target = self.server.output(self.name, format="raw", id_field="n")
+        target = self.server.output(self.name, format="raw", key="n", on_duplicate="ignore")
         running = self.send([json.dumps({"n": n}) for n in range(300)], target, require=["ordered"], batch_size=50, max_deliveries=1)
         self.assertEqual([stored["_id"] for stored in self.collection.find()], [n for n in range(300) if n != 150])
         self.assertEqual((running.ledgers()["r"]["duplicate"], len(self.dead_letters(running))), (3, 1))
@@ -87,7 +87,7 @@ class Login(Case):
         self.assertIn("requires authentication", self.drain(self.append("x", "other"), anonymous, code=1).text)
         login = {"collection": "$${payload:to}", "username": "${file:" + str(self.write("user", "first")) + "}", "password": "secret"}
         routes = {"r": route(self.append(['{"to":"t"}']), {"mongodb": anonymous["mongodb"] | login})}
-        running = self.start("run", self.write("r.json", json.dumps(routes)))
+        running = self.start("run", self.write("r.json", json.dumps({"routes": routes})))
         self.until(lambda: client.d.t.count_documents({}) == 1)
         client.admin.command("dropUser", "first")
         self.append(['{"to":"t"}'])

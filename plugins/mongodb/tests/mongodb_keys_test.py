@@ -1,7 +1,7 @@
 """What `check` says about an ObjectId that becomes a Kafka key."""
 
 import bridge
-from database_editions import Case
+from database_options import Case
 
 
 class Keys(Case):

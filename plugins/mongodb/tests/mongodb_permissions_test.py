@@ -10,7 +10,7 @@ import bridge
 import permissions
 import pymongo
 import servers
-from database_editions import SOURCE, Case
+from database_options import SOURCE, Case
 
 
 def commands_in(block):

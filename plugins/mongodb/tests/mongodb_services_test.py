@@ -13,7 +13,7 @@ import bson
 import proxy
 import pymongo
 import servers
-from database_editions import SOURCE, Case
+from database_options import SOURCE, Case
 
 
 class WithServer(Case):
@@ -103,9 +103,9 @@ class Sources(WithServer):
         self.assertEqual(json.loads(message["payload"]), expected)
         self.assertEqual(json.loads(message["metadata"]["key"]), {"_id": str(key)})
 
-    def test_every_format_of_an_input_is_accepted_in_edition_1(self):
-        for name in ("normal", "json", "envelope", "raw"):
-            self.assert_check(self.route_file(self.endpoint(format=name), edition=1))
+    def test_every_format_of_an_input_is_accepted(self):
+        for name in ("envelope", "envelope_json", "envelope_text", "text", "raw", "payload"):
+            self.assert_check(self.route_file(self.endpoint(format=name)))
 
 
 class DocumentDb(WithServer):
@@ -137,7 +137,7 @@ class DocumentDb(WithServer):
         self.collection.insert_many({"_id": one} for one in ids)
         self.assertEqual(self.connect(self.capture())[0], 0)
         target = self.scripted({}, {}, {"answer": "refused"})
-        stopping = self.route_file(self.capture(cursor_id="r"), target, edition=1, batch_size=1, send_window=1, on_error="stop")
+        stopping = self.route_file(self.capture(), target, batch_size=1, send_window=1, on_error="stop")
         self.assertEqual(self.start("run", stopping, "--drain", "--state-dir", "state").end(), 1)
         path = self.route_file(self.capture())
         self.assertEqual([row["_id"] for row in self.run_file(path)], ids[2:])

@@ -30,10 +30,11 @@ class MongoDb(contract.Contract, routes.Case):
         self.own = self.db[self.name]
 
     def subscriber(self, number):
-        return self.capture("capture_new", cursor_id=None)
+        return self.capture("latest", resume=False)
 
-    def capture(self, how="capture_all", **more):
-        return self.server.input(self.name, **{"consume": how, "cursor_id": "c"} | more)
+    def capture(self, how=None, **more):
+        reading = {"consume": "snapshot"} if how == "snapshot" else {"consume": None, "start": how}
+        return self.server.input(self.name, **reading | more)
 
     def raw(self, suffix="", **more):
         return self.server.output(self.name + suffix, format="raw", **more)
@@ -56,10 +57,10 @@ class MongoDb(contract.Contract, routes.Case):
         self.fail_command("aggregate", errorCode=286)
         running = self.host("--drain", r=route(self.capture(), None), other=route(self.append(numbers(3)), file("other")))
         self.assertEqual((running.end(), self.lines("other")), (1, numbers(3)))
-        self.assertRegex(running.ledgers()["r"]["cause"], "on_history_lost: start_from_now.*286")
+        self.assertRegex(running.ledgers()["r"]["cause"], "on_gap: start_from_now.*286")
         self.own.insert_one({"_id": "in the gap"})
         self.fail_command("aggregate", errorCode=286)
-        running = self.host(r=route(self.capture(on_history_lost="start_from_now"), file("out")))
+        running = self.host(r=route(self.capture(on_gap="start_from_now"), file("out")))
         self.assertTrue(running.wait_for("there is a gap"))
         self.own.insert_one({"_id": 3})
         self.until(self.lines)
@@ -68,7 +69,7 @@ class MongoDb(contract.Contract, routes.Case):
         self.assertEqual(running.ledgers()["r"]["counts"], {"source_gaps": 1})
 
     def test_a_reconnect_releases_its_claims_without_scanning_the_queue(self):
-        source = self.server.input(self.name, lease_seconds=3600)
+        source = self.server.input(self.name, lease="1h")
         self.db.command("profile", 2)
         self.addCleanup(self.db.command, "profile", 0)
         applied_but_failed = {"writeConcernError": {"code": 91, "errmsg": "shutting down"}}
@@ -85,7 +86,7 @@ class MongoDb(contract.Contract, routes.Case):
         self.assertEqual({one["planSummary"] for one in releases}, {"IXSCAN { _id: 1 }"})
 
     def test_C045_a_change_that_holds_sixteen_megabytes_twice_arrives_whole(self):
-        source, large = self.capture("capture_new"), "x" * ((16 << 20) - 200)
+        source, large = self.capture("latest"), "x" * ((16 << 20) - 200)
         self.received(source)
         self.own.insert_many({"_id": n} for n in (1, 2, 3))
         self.own.replace_one({"_id": 3}, {"x": large})
@@ -100,7 +101,7 @@ class MongoDb(contract.Contract, routes.Case):
                              "regex": bson.Regex("a.", "i"), "null": None, "text": 'ë\0"', "": {"a": [[], {}]}, "ends": [bson.MinKey(), bson.MaxKey()], "code": [bson.Code("f"), bson.Code("g", {"a": 1})]})
         as_bytes = self.db.with_options(bson.CodecOptions(RawBSONDocument))
         for style in ("exact", "canonical"):
-            self.drain(self.capture("snapshot", cursor_id=None, extended_json=style), {"fanout": [file(style), self.raw(style + "1")]})
+            self.drain(self.capture("snapshot", resume=False, extended_json=style), {"fanout": [file(style), self.raw(style + "1")]})
             self.drain(file(style), self.raw(style + "2"))
             self.assertEqual([as_bytes[self.name + style + n].find_one().raw for n in "12"], [as_bytes[self.name].find_one().raw] * 2)
         self.assertIn('"small":{"$numberLong":"1"},"int":1,"reals":[1.0,0.1,', self.lines("exact")[0])
@@ -117,9 +118,9 @@ class MongoDb(contract.Contract, routes.Case):
         stored = [{"_id": bson.ObjectId(f"{n:024x}"), "text": "é" * (n * 37 % 50)} for n in range(8)]
         self.own.insert_many(stored)
         payloads = ['{"_id":{ "$oid" : "%s" },"text":"%s"}' % (one["_id"], one["text"]) for one in stored]
-        for name, source in (("snapshot", self.capture("snapshot", cursor_id=None)), ("queue", self.server.input(self.name))):
+        for name, source in (("snapshot", self.capture("snapshot", resume=False)), ("queue", self.server.input(self.name))):
             with self.subTest(name):
-                self.drain(source, {"file": {"path": name, "format": "text"}})
+                self.drain(source, {"file": {"path": name, "format": "envelope_text"}})
                 envelopes = map(json.loads, self.lines(name))
                 self.assertEqual([(one["payload"], one["message_id"]) for one in envelopes], [(one, id_of(one)) for one in payloads])
 
@@ -127,7 +128,7 @@ class MongoDb(contract.Contract, routes.Case):
         texts = ["x" * before + special + "y" * (40 - before) for special in '"\\\n\0\x1fé' for before in range(41)]
         self.own.insert_many({"_id": n, "text": text} for n, text in enumerate(texts))
         expected = [json.dumps({"_id": n, "text": text}, ensure_ascii=False, separators=(",", ":")) for n, text in enumerate(texts)]
-        self.assertEqual(self.received(self.capture("snapshot", cursor_id=None)), expected)
+        self.assertEqual(self.received(self.capture("snapshot", resume=False)), expected)
 
     def test_C047_a_duplicate_in_the_middle_of_a_batch_is_alone(self):
         lines = [json.dumps({"_id": n}) for n in range(1, 11)]
@@ -141,7 +142,7 @@ class MongoDb(contract.Contract, routes.Case):
 
     def test_C049_a_pool_that_is_used_up_says_so_and_a_stop_ends(self):
         target = self.server.output(self.name, url=self.server.url() + "&maxPoolSize=2&waitQueueTimeoutMS=2000")
-        running = self.host(**{name: route(self.append([], name), target, shutdown_timeout_ms=3000) for name in "abcdefgh"})
+        running = self.host(**{name: route(self.append([], name), target, shutdown_timeout="3s") for name in "abcdefgh"})
 
         def write(n):
             for name in "abcdefgh":
@@ -166,7 +167,7 @@ class MongoDb(contract.Contract, routes.Case):
     def test_C049_eight_writers_share_two_connections(self):
         """Under ThreadSanitizer a report is another exit code."""
         target = self.raw(url=self.server.url() + "&maxPoolSize=2&waitQueueTimeoutMS=60000")
-        source = {"static": {"body": "{}", "raw": True}, "middlewares": [{"limiter": {"messages_per_second": 50}}]}
+        source = {"static": {"body": "{}", "raw": True}, "steps": [{"limiter": {"messages_per_second": 50}}]}
         running = self.host(**{name: route(source, target, batch_size=10) for name in "abcdefgh"})
         for seconds in range(2, 302 if LONG else 3):
             self.until(lambda: running.wait_a_moment() and self.own.estimated_document_count() >= 400 * seconds or time.sleep(0.2))
@@ -176,14 +177,14 @@ class MongoDb(contract.Contract, routes.Case):
     def test_stored_forms(self):
         row = {"message_id": str(uuid.uuid4()), "payload": '{"a":1}', "metadata": {"k": "v"}}
         self.append([json.dumps(row)])
-        for form, payload, more in (("normal", b'{"a":1}', {}), ("json", {"a": 1}, {"type": "json"}), ("text", '{"a":1}', {"type": "text"})):
-            self.drain(file("in", format="text"), self.server.output(self.name, format=form, ttl_seconds=600))
+        for form, payload, more in (("envelope", b'{"a":1}', {}), ("envelope_json", {"a": 1}, {"type": "json"}), ("envelope_text", '{"a":1}', {"type": "text"})):
+            self.drain(file("in", format="envelope_text"), self.server.output(self.name, format=form, ttl="600s"))
             stored = self.own.find_one()
             self.assertEqual((type(stored.pop("insert_order")), type(stored.pop("created_at")), stored),
                              (uuid.UUID, datetime.datetime, {"_id": uuid.UUID(row["message_id"]), "payload": payload, "metadata": {"k": "v"} | more, "locked_until": None}))
-            self.assertEqual(self.received(self.server.input(self.name), "text"), [row | {"metadata": {"k": "v"} | more}])
+            self.assertEqual(self.received(self.server.input(self.name), "envelope_text"), [row | {"metadata": {"k": "v"} | more}])
         self.assertEqual(self.own.index_information()["created_at_1"]["expireAfterSeconds"], 600)
-        self.drain(file("in", format="text"), self.raw("-capped", capped_size_bytes=4096, id_field="${metadata:k}-${payload:a}"))
+        self.drain(file("in", format="envelope_text"), self.raw("-capped", capped_size_bytes=4096, key="${metadata:k}-${payload:a}"))
         self.assertEqual((self.db[self.name + "-capped"].options()["capped"], self.db[self.name + "-capped"].find_one()), (True, {"_id": "v-1", "a": 1}))
 
     def test_a_cap_that_an_existing_collection_lacks_is_reported(self):
@@ -199,13 +200,13 @@ class MongoDb(contract.Contract, routes.Case):
 
     def answers(self, lines, key, **fields):
         self.write("out", "")
-        self.send(lines, {"request": {"to": self.raw(**fields), "forward_to": file("out", format="text")}})
+        self.send(lines, {"request": {"to": self.raw(**fields), "on_error": "pass", "forward_to": file("out", format="envelope_text")}})
         return [(row["metadata"].get(key), row["payload"]) for row in map(json.loads, self.lines())]
 
     def test_outcomes_and_lookups_answer(self):
         self.own.create_index("u", unique=True)
         lines = ['{"id":"a","u":1}', '{"id":"a","u":1}', '{"id":"b","u":1}', '{"u":2}']
-        self.assertEqual(self.answers(lines, "mongodb.outcome", id_field="id", report_outcome=True), list(zip(["inserted", "existed", None, None], lines)))
+        self.assertEqual(self.answers(lines, "mongodb.outcome", key="id", report_outcome=True), list(zip(["inserted", "existed", None, None], lines)))
         keys, find = [json.dumps({"k": key}) for key in ("a", 'a","id":"a')], '{"_id": "${payload:k}"}'
         self.assertEqual(self.answers(keys, "mongodb.found", find=find), [("true", '{"_id":"a","id":"a","u":1}'), ("false", "")])
         self.assertEqual(self.answers(keys, "mongodb.found", aggregate_query=f'[{{"$match": {find}}}, {{"$count": "n"}}]'), [("true", '{"n":1}'), ("false", "")])
@@ -219,7 +220,7 @@ class MongoDb(contract.Contract, routes.Case):
                 source = self.capture(checkpoint_store=store, receive_query='{"$or": [{"v": {"$gt": 0}}]}')
                 self.drain(source, self.scripted({}, {}, {"answer": "refused"}), code=1, batch_size=1, send_window=1, on_error="stop")
                 self.own.update_one({"_id": 1}, {"$set": {"v": 2}}), self.own.insert_one({"_id": 0, "v": 0}), self.own.delete_one({"_id": 2})
-                self.assertEqual([(row["metadata"]["mongodb.operation"], json.loads(row["payload"])) for row in self.received(source, "text")],
+                self.assertEqual([(row["metadata"]["mongodb.operation"], json.loads(row["payload"])) for row in self.received(source, "envelope_text")],
                                  [("insert", {"_id": one, "v": 1}) for one in ids[2:]] + [("update", {"_id": 1, "v": 2}), ("delete", {"_id": 2})])
         self.own.drop(), self.own.insert_one({"_id": "anew", "v": 1})
         self.assertEqual((self.documents(source), self.documents(source)), ([{"_id": "anew", "v": 1}], []))
@@ -227,7 +228,7 @@ class MongoDb(contract.Contract, routes.Case):
     def test_a_lease_is_renewed_while_the_output_takes_long(self):
         self.own.insert_many([{"_id": 1, "for": "us"}, {"_id": 2}])
         source = self.server.input(self.name, receive_query='{"for": "us"}')
-        running = self.host("--drain", r=route(source, self.scripted({"delay_ms": 6000})))
+        running = self.host("--drain", r=route(source, self.scripted({"delay": "6s"})))
         self.until(self.sends)
         self.assertEqual((self.received(source), running.end(), self.sends()[0][1], list(self.own.find())), ([], 0, '{"_id":1,"for":"us"}', [{"_id": 2}]))
 
@@ -239,7 +240,7 @@ class MongoDb(contract.Contract, routes.Case):
 
     def test_another_payload_under_the_same_id_is_no_duplicate(self):
         self.append(json.dumps({"message_id": 1, "payload": text}) for text in "aab")
-        ledger = self.drain(file("in", format="text"), self.server.output(self.name)).ledgers()["r"]
+        ledger = self.drain(file("in", format="envelope_text"), self.server.output(self.name)).ledgers()["r"]
         self.assertEqual((ledger["delivered"], ledger["duplicate"], ledger["dead_lettered"]), (1, 1, 1))
 
     def test_a_document_that_takes_no_claim_holds_nobody_up(self):
@@ -257,7 +258,7 @@ class MongoDb(contract.Contract, routes.Case):
         wrong = ['{"a":18446744073709551617}', '{"a":{"$oid":"zzzzzzzzzzzzzzzzzzzzzzzz"}}', '{"a":{"$numberDecimal":"x"}}', '{"a":{"$date":"2025-02-31T00:00:00Z"}}',
                  '{"a":{"$regularExpression":{}}}', "[1]", "{", '{"a":1},"b":2', '{"a":1}}{"b":2', '{"_id":[1]}', '{"a":{"$date":"soon"}}', '{"a\\u0000":1}', '{"a":' * 999 + "1" + "}" * 999, json.dumps({"x": "x" * (16 << 20)})]
         self.append(['{"_id":1}', *wrong, '{"_id":3}'])
-        errors = [one["error"] for one in self.dead_letters(self.drain(file("in", max_record_bytes="32 MiB"), self.raw()))]
+        errors = [one["error"] for one in self.dead_letters(self.drain(file("in", max_message_bytes="32 MiB"), self.raw()))]
         self.assertEqual((len(errors), sum("the document limit of 16777216" in one for one in errors)), (len(wrong), 1), errors)
         self.own.insert_one(RawBSONDocument(struct.pack("<i5si3si3s", 23, b"\x10_id", 2, b"\2t", 2, b"\xff")))
         (letter,) = self.dead_letters(self.drain(self.server.input(self.name), file("out")))
@@ -287,7 +288,7 @@ class MongoDb(contract.Contract, routes.Case):
         self.own.insert_one({"_id": 1})
         for code in (261, 16500):
             self.fail_command("find", errorCode=code)
-            self.assertEqual(self.documents(self.capture("snapshot", cursor_id=None)), [{"_id": 1}])
+            self.assertEqual(self.documents(self.capture("snapshot", resume=False)), [{"_id": 1}])
 
     def test_M20_an_auth_mechanism_takes_its_user_from_the_options(self):
         self.db.client.admin.command("createUser", self.name, pwd=servers.PASSWORD, roles=["root"])
@@ -296,19 +297,18 @@ class MongoDb(contract.Contract, routes.Case):
             done = self.check({"static": "x"}, self.server.output(self.name, url=url, username=self.name, password=password), "--connect")
             self.assertEqual(done.returncode, code, done.stdout + done.stderr)
 
-    def test_a_change_has_its_time_on_request(self):
-        sources = [self.capture("capture_new", cursor_id=str(on), change_timestamp=on) for on in (True, False)]
-        self.assertEqual([self.received(source) for source in sources], [[], []])
+    def test_a_change_has_its_time(self):
+        source = self.capture("latest")
+        self.assertEqual(self.received(source), [])
         self.own.insert_one({"_id": 1})
-        stamped, plain = (self.received(source, "text")[0]["metadata"] for source in sources)
+        stamped = self.received(source, "envelope_text")[0]["metadata"]
         self.assertAlmostEqual(datetime.datetime.fromisoformat(stamped["timestamp"]).timestamp(), time.time(), delta=bridge.PATIENCE)
-        self.assertNotIn("timestamp", plain)
 
     def test_bad_input(self):
         self.assert_refused([("input", {"url": "http://a"}, "not a valid connection string"), ("output", {"url": "mongodb://a/?w=0"}, "w=0"), ("input", {"url": "mongodb://a/?tsl=true"}, "does not know"),
                              ("input", {"receive_query": "{a"}, "receive_query: it is not valid Extended JSON"), ("output", {"collection": "a$"}, "is not a valid collection name"),
-                             ("input", {"cursor_id": "c", "checkpoint_store": "s3://a/b/c"}, 'no plugin offers the store "s3"'),
-                             ("input", {"cursor_id": "c", "checkpoint_store": "mongodb://a/b"}, "checkpoint_store: must be"), ("output", {"update": "{}"}, "needs find")])
+                             ("input", {"group": "c", "checkpoint_store": "s3://a/b/c"}, 'no plugin offers the store "s3"'),
+                             ("input", {"group": "c", "checkpoint_store": "mongodb://a/b"}, "checkpoint_store: must be"), ("output", {"update": "{}"}, "needs find")])
         self.assertIn("unknown operator", self.drain(self.server.input(self.name, receive_query='{"a": {"$no": 1}}'), None, code=1).text)
 
 

@@ -14,9 +14,9 @@ from stateful import MORTAL, counted, counts, keyed, once, through
 
 
 class Kills(routes.Case):
-    def mortal(self, name, lines, middleware, real, **how):
+    def mortal(self, name, lines, make_step, real, **how):
         store = {"mortal": {"real": real} | how}
-        return route(through(self.append(lines, f"in{name}"), middleware(store)), file(f"out{name}"), batch_size=1, send_window=1)
+        return route(through(self.append(lines, f"in{name}"), make_step(store)), file(f"out{name}"), batch_size=1, send_window=1)
 
     def test_C099_kill_before_and_behind_every_reserve_and_confirm(self):
         """A send stands between them, and the acknowledgement behind. The restarts run side by side: leases in a shared file take 5 s."""

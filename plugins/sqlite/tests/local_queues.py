@@ -78,8 +78,8 @@ class LetterCase(routes.Case):
         self.database = self.folder / "state/letters.db"
 
     def routes(self, payloads):
-        rejecting = {"null": {}, "middlewares": [{"transform": {"expression": "amount + 1"}}]}
-        return self.write("routes.json", json.dumps({"r": route(self.append(payloads), rejecting, batch_size=20)}))
+        rejecting = {"null": {}, "steps": [{"transform": {"expression": "amount + 1"}}]}
+        return self.write("routes.json", json.dumps({"routes": {"r": route(self.append(payloads), rejecting, batch_size=20)}}))
 
     def reject(self, payloads):
         done = self.bridge("run", self.routes(payloads), "--drain")
@@ -129,7 +129,7 @@ class Case(routes.Case):
     def empty(self, **options):
         """The payloads, the counts and the log of a drain."""
         self.write("out", "")
-        running = self.drain(self.reader(**options), file("out"), batch_size=100, reconnect_interval_ms=50)
+        running = self.drain(self.reader(**options), file("out"), batch_size=100, reconnect_interval="50ms")
         return self.lines(), self.counts(running), running.text
 
     def save(self):

@@ -139,7 +139,7 @@ class Damage:
 
     def test_a_running_writer_moves_to_the_rebuilt_file(self):
         self.send(readings(COUNT), self.writer())
-        writer = self.host(r=route(self.append(["before"]), self.writer(), reconnect_interval_ms=50))
+        writer = self.host(r=route(self.append(["before"]), self.writer(), reconnect_interval="50ms"))
         self.until(lambda: self.status(writer).get("delivered") == 1)
         self.change_one_payload()
         self.assertEqual(self.assert_accounted_for([*readings(COUNT), "before"]), 1)
@@ -191,7 +191,7 @@ class Buffer(Damage, local_queues.Buffer, local_queues.Case):
     def test_the_forwarding_route_continues(self):
         self.send(readings(COUNT), self.writer())
         self.change_one_payload()
-        running = self.send(["new"], self.writer(to=file("out")), reconnect_interval_ms=50)
+        running = self.send(["new"], self.writer(to=file("out")), reconnect_interval="50ms")
         self.assertEqual(set(self.lines()), {*readings(COUNT), "new"} - set(readings(1, COUNT // 2)))
         self.assertEqual(running.ledgers()["r_buffer"]["counts"], {"source_gaps": 1, "messages_missed": 1})
 
@@ -224,7 +224,7 @@ class DeadLetters(local_queues.LetterCase):
         self.reject_300()
         self.database.rename(self.database.with_suffix(".rebuilt"))
         self.write("lines.txt", "one\n")
-        done = self.bridge("copy", "lines.txt", "copied.txt", "--state-dir", "state")
+        done = self.bridge("transfer", "lines.txt", "copied.txt", "--state-dir", "state")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertFalse(self.database.exists())
         self.assert_recovers(300, 300)

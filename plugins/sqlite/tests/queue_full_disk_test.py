@@ -110,7 +110,7 @@ class FullDisk(SmallDisk):
     def test_an_interrupted_move_continues_and_counts_its_loss_once(self):
         intact = self.fill_and_damage(1700, 10_000)
         overwrite(self.database, 0)
-        routes = self.write("reader.json", json.dumps({"r": route(self.reader(), file("out"))}))
+        routes = self.write("reader.json", json.dumps({"routes": {"r": route(self.reader(), file("out"))}}))
         for limit in (4 << 20, 9 << 20):
             reader = local_queues.start_with_size_limit(self, limit, "run", routes)
             self.assertTrue(reader.wait_for("cannot be rebuilt yet"))
@@ -123,7 +123,7 @@ class FullDisk(SmallDisk):
         self.send(sent, self.writer())
         overwrite(self.database, 0)
         self.take_the_rest()
-        reader = self.host(r=route(self.reader(), file("out"), reconnect_interval_ms=50))
+        reader = self.host(r=route(self.reader(), file("out"), reconnect_interval="50ms"))
         self.assertTrue(reader.wait_for("cannot be rebuilt yet: .* MiB; free space"))
         (self.disk / "other").unlink()
         self.until(lambda: self.status(reader).get("delivered") == len(sent))
@@ -163,7 +163,7 @@ class DeadLetters(SmallDisk, local_queues.LetterCase):
         self.assertGreater(self.free(), 3 << 20)
         running.close()
         self.write("lines.txt", "one\n")
-        copied = self.bridge("copy", "lines.txt", "copied.txt", "--state-dir", "state")  # another process knows of the damage too
+        copied = self.bridge("transfer", "lines.txt", "copied.txt", "--state-dir", "state")  # another process knows of the damage too
         self.assertEqual(copied.returncode, 0, copied.stderr)
         (self.disk / "other").unlink()
         self.assertIn("299 were recovered", self.reject([]))

@@ -65,14 +65,14 @@ class Embedded(stateful.Lasting, routes.Case):
         self.assertIn("is on a network file system (NFS)", self.refusal("nfs-mount/keys"))
 
     def test_a_full_store_holds_its_route_up_until_keys_expire(self):
-        running = self.drain(through(self.append(numbers(5000)), once("keys?max_bytes=64KiB", ttl_seconds=1)), file("out"), batch_size=100)
+        running = self.drain(through(self.append(numbers(5000)), once("keys?max_bytes=64KiB", ttl="1s")), file("out"), batch_size=100)
         self.assertIn("is full: free space on its disk, or raise max_bytes", running.text)
         self.assertEqual(self.lines(), numbers(5000))
         self.assertLessEqual((self.folder / "keys/store.sqlite").stat().st_size, 65536)
 
     def test_a_route_whose_store_stays_full_can_be_stopped_and_goes_on_with_more_room(self):
         source = self.append(numbers(9000))
-        running = self.host(r=route(through(source, once("keys?max_bytes=64KiB")), file("out"), batch_size=100, shutdown_timeout_ms=2000))
+        running = self.host(r=route(through(source, once("keys?max_bytes=64KiB")), file("out"), batch_size=100, shutdown_timeout="2s"))
         self.until(lambda: "is full" in (self.status(running).get("cause") or ""))
         running.process.terminate()
         code = running.end()
@@ -107,10 +107,10 @@ class Bounds(routes.Case):
         count = 600_000
         larger_code = 8 if os.environ.get("MQB_TEST_BUILD_TYPE") == "Debug" else 0  # MiB, without optimisation
         self.append(keyed(count, count))
-        for middleware in (once("memory://?max_bytes=8MiB"), once("keys?cache_bytes=8MiB"), counted("sums?cache_bytes=4MiB", max_bytes="4MiB"),
+        for step in (once("memory://?max_bytes=8MiB"), once("keys?cache_bytes=8MiB"), counted("sums?cache_bytes=4MiB", max_bytes="4MiB"),
                            counted(None, consistency="single_writer", max_bytes="8MiB")):
-            with self.subTest(middleware):
-                running = self.host(r=route(through(file("in"), middleware), None))
+            with self.subTest(step):
+                running = self.host(r=route(through(file("in"), step), None))
                 self.until(lambda: self.status(running).get("delivered") == count)
                 peak = int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{running.process.pid}/status").read_text())[1])
                 self.stop(running)
@@ -119,11 +119,11 @@ class Bounds(routes.Case):
     def test_no_output_writes_into_a_store(self):
         done = self.check(through(file("in"), once("sqlite://out")), file("./out"))
         self.assertEqual(done.returncode, 2)
-        self.assertIn('r.output.file.path: "./out" is the store of r.input.middlewares[0].deduplication.store.path', done.stderr)
+        self.assertIn('r.output.file.path: "./out" is the store of r.input.steps[0].deduplication.store.path', done.stderr)
 
     def test_check_names_the_place_and_opens_nothing(self):
         ask = {"from": {"static": "1"}, "into": "a"}
-        for middleware, text in (
+        for step, text in (
                 (once("memroy://"), 'deduplication.store: no plugin offers the store "memroy"; did you mean memory?'),
                 (once("keys?durabel=true"), 'store.durabel: unknown key (did you mean "durable"?)'),
                 (once("sled://"), "store.path: missing"), (once(None), "deduplication.store: missing"), (once([]), "a store must be a URL"),
@@ -134,10 +134,10 @@ class Bounds(routes.Case):
                 (counted("keys", expression="1"), 'needs either "expression" or "fields"'),
                 ({"lookup": ask | {"from": file("f")}}, "lookup.from: returns no responses"),
                 ({"lookup": ask | {"entries": [ask | {"into": "a.b"}]}}, 'entries[0].into: would overwrite "a"'),
-                ({"lookup": ask | {"cache_ttl_ms": 5}}, 'cache_ttl_ms: requires "payload"'),
-                ({"weak_join": {"group_by": "g", "expected_count": 2, "timeout_ms": 1, "required": ["a"]}}, "required: requires branch_by")):
+                ({"lookup": ask | {"cache_ttl": "5ms"}}, 'cache_ttl: requires "payload"'),
+                ({"weak_join": {"group_by": "g", "expected_count": 2, "timeout": "1ms", "required": ["a"]}}, "required: requires branch_by")):
             with self.subTest(text):
-                done = self.check(through(file("in"), middleware), None)
+                done = self.check(through(file("in"), step), None)
                 self.assertEqual((done.returncode, len(done.stderr.splitlines())), (2, 1), done.stderr)
                 self.assertIn(text, done.stderr)
         self.assertEqual(os.listdir(self.folder), ["check.json"])

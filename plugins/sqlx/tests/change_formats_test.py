@@ -7,6 +7,7 @@ import bridge
 import databases
 import debezium_comparison
 import debezium_workload
+import resolving
 import servers
 from routes import Case, file
 
@@ -21,7 +22,7 @@ class RecordedDebezium(debezium_comparison.Comparison):
         self.use(self.enterContext(server))
         for statements in self.workload:
             server.sql(*statements)
-            running = self.drain_captures(lambda prefix: file(prefix, format="json"))
+            running = self.drain_captures(lambda prefix: file(prefix, format="envelope_json"))
         ours, odd = collections.defaultdict(list), collections.defaultdict(list)
         for message in map(json.loads, self.lines(*self.variants)):
             headers = message["metadata"]
@@ -73,7 +74,7 @@ class Options(Case):
 
     def test_a_change_has_its_old_row_and_its_transaction(self):
         [(transaction,)] = self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL", "UPDATE {t} SET n = 2 RETURNING xmin::text")
-        [update] = self.received(self.source(old_row=True, transaction_id=True), "json")
+        [update] = self.received(self.source(old_row=True, transaction_id=True), "envelope_json")
         self.assertEqual(update["payload"], {"id": 1, "n": 2})
         self.assertEqual(update["metadata"]["postgres.old_row"], '{"id":1,"n":1.50}')
         self.assertEqual(update["metadata"]["postgres.transaction"], transaction)
@@ -84,13 +85,13 @@ class Options(Case):
 
     def test_a_deleted_key_and_a_replaced_key_become_tombstones(self):
         self.sql("UPDATE {t} SET id = 2", "DELETE FROM {t}")
-        messages = self.received(self.source(deletes="tombstone"), "json")
+        messages = self.received(self.source(deletes="tombstone"), "envelope_json")
         found = [(message["metadata"]["key"], is_tombstone(message)) for message in messages]
         self.assertEqual(found, [('{"id":1}', True), ('{"id":2}', False), ('{"id":2}', True)])
 
     def test_each_message_of_a_change_has_its_own_id_and_position(self):
         self.sql("UPDATE {t} SET id = 2", "DELETE FROM {t}")
-        messages = self.received(self.source(deletes="both"), "json")
+        messages = self.received(self.source(deletes="both"), "envelope_json")
         self.assertEqual(list(map(is_tombstone, messages)), [False, True, False, False, True])
         positions = [message["metadata"]["cdc.position"] for message in messages]
         self.assertEqual(positions, sorted(set(positions)))
@@ -98,7 +99,7 @@ class Options(Case):
 
     def mirror_events(self, code=0, **options):
         """Applies the new events to {t}_copy, and returns the log."""
-        target = self.server.table(self.name + "_copy", columns="auto", format="debezium", mirror=True)
+        target = self.server.table(self.name + "_copy", format="debezium", mirror=True, repair=False)
         return self.drain(self.source(format="debezium", column_types=True, **options), target, code).text
 
     def test_a_key_that_debeziums_format_cannot_hold_stops_the_route_at_its_position(self):
@@ -126,21 +127,19 @@ class Options(Case):
         self.assertIn("no effect with format: debezium", self.check(self.source(format="debezium", old_row=True), None).stderr)
 
 
-class KafkaWarnings(Case):
-    def warnings(self, kind, options, **output):
+class KafkaDefaults(Case):
+    def resolved(self, kind, options):
         address = f"127.0.0.1:{servers.free_port()}"
         source = {"url": f"mysql://{address}/d"} if kind == "mysql_cdc" else {"url": f"postgres://{address}/d", "publication": "p"}
-        done = self.check({kind: source | options}, {"kafka": {"url": address, "topic": "t"} | output})
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return [word for word in ("murmur2", "split_key_change") if word in done.stderr]
+        definition = {"input": {kind: source | options}, "output": {"kafka": {"url": address, "topic": "t"}}}
+        return resolving.resolved(self, self.write("r.json", json.dumps({"routes": {"r": definition}})))["routes"]["r"]
 
-    def test_check_names_the_setting_that_keeps_a_key_in_its_partition(self):
+    def test_a_key_stays_in_its_partition(self):
         for kind in ("postgres_cdc", "mysql_cdc"):
-            self.assertEqual(self.warnings(kind, {"format": "debezium"}), ["murmur2"])
-            self.assertEqual(self.warnings(kind, {"format": "debezium"}, partitioner="murmur2"), [])
-            self.assertEqual(self.warnings(kind, {"deletes": "tombstone"}), [])
-            for options in ({}, {"format": "row"}):
-                self.assertEqual(self.warnings(kind, options), ["split_key_change"])
+            for options, is_split in (({}, True), ({"format": "row"}, True), ({"format": "debezium"}, False)):
+                definition = self.resolved(kind, options)
+                self.assertEqual(definition["input"]["options"]["split_key_change"], is_split)
+                self.assertEqual(definition["output"]["options"]["partitioner"], "murmur2")
 
 
 if __name__ == "__main__":

@@ -119,7 +119,7 @@ class Rows(DatabaseCase):
     def test_each_pass_reads_the_current_rows_and_columns(self):
         for table, key in (("keyed", "PRIMARY KEY"), ("keyless", "")):
             self.postgres.sql(f"CREATE TABLE {table} (id int {key})", f"INSERT INTO {table} VALUES (1)")
-            source = self.postgres.table(table, read_once=True, reread_interval_ms=50, connect_record="without_schema")
+            source = self.postgres.table(table, read_once=True, reread_interval="50ms", connect_record="without_schema")
             self.assertEqual(self.received(source), ['{"id":1}'], "a drain makes one pass")
             running = self.host(r=route(source, file(table)))
             self.until(lambda table=table: self.lines(table).count('{"id":1}') > 1)

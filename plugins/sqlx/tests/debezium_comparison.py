@@ -67,7 +67,7 @@ class Comparison(Case):
         self.recording = HERE / "debezium_records" / f"{server.script}.json.xz"
 
     def capture(self, prefix):
-        options = {"url": self.server.url(), "consume": "capture_all", "format": "debezium", "topic_prefix": prefix}
+        options = {"url": self.server.url(), "format": "debezium", "topic_prefix": prefix}
         options |= self.variants[prefix].options
         if not self.is_postgres:
             return {"mysql_cdc": options}

@@ -67,7 +67,7 @@ class RealDebezium(debezium_comparison.Comparison):
         """Both take another snapshot, into topics with several partitions."""
         self.connect.capture(self.name, self.server, True, {"topic.creation.default.partitions": PARTITIONS})
         self.variants[self.name] = self.variants["schemas"]
-        output = self.kafka.output("spread.${metadata:cdc.topic}", partitions=PARTITIONS, partitioner="murmur2")
+        output = self.kafka.output("spread.${metadata:cdc.topic}", partitions=PARTITIONS)
         self.drain(self.capture(self.name), output)
 
         def partitions(prefix):
@@ -98,7 +98,7 @@ class RealDebezium(debezium_comparison.Comparison):
         self.target.sql(f"CREATE TABLE {self.name}plain ({columns})")
         for prefix in ("plain", "schemas"):
             output = self.target.table(
-                self.name + prefix, columns="auto", format="debezium", mirror=True, auto_create_table=prefix != "plain"
+                self.name + prefix, format="debezium", mirror=True, create=prefix != "plain"
             )
             self.drain(self.kafka.input(self.topic("their", f"{prefix}.{self.schema}.orders")), output)
             self.assert_orders(self.name + prefix)

@@ -29,7 +29,7 @@ class Takeover(Case):
         connect.until(lambda: not missing_keys())
         source = {"url": self.server.url(), "slot_name": name, "publication": "dbz_publication", "create_slot": False}
         source |= {"format": "debezium", "topic_prefix": name}
-        target = {"url": kafka.url(), "topic": "${metadata:cdc.topic}", "partitioner": "murmur2"}
+        target = {"url": kafka.url(), "topic": "${metadata:cdc.topic}"}
         running = self.host(r=route({"postgres_cdc": source}, {"kafka": target}, require=["at_least_once", "ordered"]))
         self.assertTrue(running.wait_for("is active"), running.text)
 

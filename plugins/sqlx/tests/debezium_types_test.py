@@ -26,8 +26,8 @@ class Case(routes.Case):
         super().setUp()
         self.server.sql(f"CREATE TABLE {self.name} (id int PRIMARY KEY, at timestamp, price numeric(12,4))")
 
-    def run_route(self, source, target, *steps, edition=1, code=0):
-        config = {"edition": edition, "routes": {"r": {"input": source, "steps": steps, "output": target}}}
+    def run_route(self, source, target, *steps, code=0):
+        config = {"routes": {"r": {"input": source, "steps": steps, "output": target}}}
         running = self.start("run", self.write("r.json", json.dumps(config)), "--drain", "--state-dir", f"state{next(self.hosts)}")
         self.assertEqual(running.end(), code, running.text)
         self.assertEqual(running.ledgers()["r"]["dead_lettered"], 0, running.text)
@@ -38,7 +38,7 @@ class Case(routes.Case):
         return {kind: {"url": server.url(), "tables": [table], "consume": "snapshot", "format": "debezium"} | options}
 
     def mirror(self, **options):
-        return {"sqlx": {"url": self.server.url(), "table": self.name, "columns": "auto", "format": "debezium", "mirror": True} | options}
+        return {"sqlx": {"url": self.server.url(), "table": self.name, "format": "debezium", "mirror": True} | options}
 
     def rows(self):
         return self.server.sql(f"SELECT * FROM {self.name} ORDER BY 1")
@@ -73,7 +73,7 @@ class OwnEvents(Case):
     def test_an_exact_mirror_of_intervals_and_bits_has_no_warning(self):
         self.server.sql("CREATE TABLE spans (id int PRIMARY KEY, i interval, b bit(9))", "INSERT INTO spans VALUES (1, '1s', '000000001')")
         source = self.snapshot(self.server, "spans", publication=self.name)
-        log = self.run_route(source, self.mirror(table="spans_copy", create=True), edition=2)
+        log = self.run_route(source, self.mirror(table="spans_copy", create=True))
         self.assertEqual(self.server.sql("TABLE spans EXCEPT TABLE spans_copy"), [])
         self.assertNotIn("an output without", log)
 
@@ -88,7 +88,7 @@ class OwnEvents(Case):
         self.server.sql(f"INSERT INTO {self.name} VALUES {ROW}")
         step = {"transform": "merge($root, {after: {id: after.id, moment: after.at}})"}
         source = self.snapshot(self.server, self.name, publication=self.name)
-        self.run_route(source, self.mirror(table="renamed", create=True), step, edition=2)
+        self.run_route(source, self.mirror(table="renamed", create=True), step)
         self.assertEqual(self.server.sql("SELECT moment FROM renamed"), [(MOMENT,)])
 
     def test_an_unwrapped_infinity_stays_infinite(self):
@@ -97,7 +97,7 @@ class OwnEvents(Case):
             "INSERT INTO ends SELECT d, d, d FROM unnest('{-infinity,infinity}'::date[]) d",
         )
         target = {"sqlx": {"url": self.server.url(), "table": "unwrapped", "create": True}}
-        self.run_route(self.snapshot(self.server, "ends", publication=self.name), target, {"transform": "after"}, edition=2)
+        self.run_route(self.snapshot(self.server, "ends", publication=self.name), target, {"transform": "after"})
         self.assertEqual(self.server.sql("TABLE ends EXCEPT TABLE unwrapped"), [])
 
 
@@ -116,18 +116,18 @@ class OtherProducers(Case):
         self.run_route(source, self.mirror(), {"types": {"after": {"at": "local_timestamp(ms) as ms"}}})
         self.assertEqual(self.rows(), [(1, MOMENT, None)])
 
-    def test_in_edition_2_a_mirror_guesses_nothing(self):
+    def test_a_mirror_guesses_only_on_request(self):
         for row in ({"at": MOMENT_MS * 1000}, {"price": "BNI="}):
-            self.assertIn("must be the source's", self.run_route(self.event(**row), self.mirror()))
-            self.assertIn("declare the source's type", self.run_route(self.event(**row), self.mirror(), edition=2, code=1))
-        self.run_route(self.event(price="BNI="), self.mirror(), {"types": {"after": {"price": "decimal(9,2) as unscaled"}}}, edition=2)
+            self.assertIn("must be the source's", self.run_route(self.event(**row), self.mirror(on_unknown_encoding="guess")))
+            self.assertIn("declare the source's type", self.run_route(self.event(**row), self.mirror(), code=1))
+        self.run_route(self.event(price="BNI="), self.mirror(), {"types": {"after": {"price": "decimal(9,2) as unscaled"}}})
         self.assertEqual(self.rows(), [(1, MOMENT, PRICE)])
 
     def test_a_created_table_has_the_declared_types(self):
         self.server.sql(f"DROP TABLE {self.name}")
         declared = {"id": "int32", "at": "local_timestamp(ms) as ms", "price": "decimal(9,2) as unscaled"}
         target = self.mirror(mirror=False, create=True, key="id")
-        self.run_route(self.event(at=MOMENT_MS, price="BNI="), target, {"types": {"after": declared}}, edition=2)
+        self.run_route(self.event(at=MOMENT_MS, price="BNI="), target, {"types": {"after": declared}})
         self.assertEqual(self.rows(), [(1, MOMENT, PRICE)])
 
     def test_the_placeholder_in_a_flattened_record(self):
@@ -145,8 +145,8 @@ class ThroughKafka(Case):
     def test_the_encodings_pass_with_plain_headers(self):
         kafka = self.enterContext(servers.Kafka.shared())
         self.create_source(self.server, "timestamp(0)")
-        self.run_route(self.snapshot(self.server, "source"), kafka.output(self.name, partitions=1, plain_headers=True))
-        self.run_route(kafka.input(self.name, plain_headers=True), self.mirror())
+        self.run_route(self.snapshot(self.server, "source"), kafka.output(self.name, partitions=1))
+        self.run_route(kafka.input(self.name), self.mirror())
         self.assertEqual(self.rows(), [(1, MOMENT, PRICE)])
 
 
@@ -161,8 +161,8 @@ class ToParquet(Case):
             ("jdbc", table, [], "timestamp(ms)"),
         ):
             with self.subTest(name):
-                self.run_route(source, {"file": {"path": f"{name}.parquet"}}, *steps, edition=2)
-                [row] = self.received(routes.file(f"{name}.parquet", format="parquet", source_types=True), "json")
+                self.run_route(source, {"file": {"path": f"{name}.parquet"}}, *steps)
+                [row] = self.received(routes.file(f"{name}.parquet", format="parquet", source_types=True), "envelope_json")
                 types = [text.split()[0] for text in json.loads(row["metadata"]["mqb.types"]).values()]
                 self.assertEqual(types, ["int32", time_type, "decimal(9,2)"])
                 self.assertEqual((row["payload"]["at"][:19], str(row["payload"]["price"])), (MOMENT.isoformat(), "12.34"))

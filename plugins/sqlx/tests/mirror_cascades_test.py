@@ -31,6 +31,7 @@ class Cascades:
         super().setUp()
         self.source.sql(f"CREATE DATABASE {self.name}")
         self.tables = []
+        self.options = {}
 
     def sql(self, *statements):
         return self.source.sql(f"USE {self.name}", *statements)
@@ -42,10 +43,11 @@ class Cascades:
         self.tables.append(table)
 
     def run_route(self, code=0):
-        capture = self.source.capture(consume="capture_all", column_types=True, tables=[f"{self.name}.*"])
-        output = self.target.table("${metadata:cdc.schema}.${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
+        capture = self.source.capture(tables=[f"{self.name}.*"])
+        table = "${metadata:cdc.schema}.${metadata:cdc.table}"
+        output = self.target.table(table, schemas=[self.name], mirror=True, create=True, **self.options)
         route = routes.route(capture, output, require=["effectively_once", "ordered"])
-        running = self.start("run", self.write("mirror.json", json.dumps({"r": route})), "--drain")
+        running = self.start("run", self.write("mirror.json", json.dumps({"routes": {"r": route}})), "--drain")
         self.assertEqual(running.end(), code, running.text)
         return running.text
 
@@ -106,6 +108,7 @@ class Cascades:
         self.assert_mirrored("UPDATE c SET b = 2", "DELETE FROM p WHERE id = 3", drop, "DELETE FROM p WHERE id = 4")
 
     def test_a_key_follows_a_renamed_parent(self):
+        self.options = {"repair": False}
         rows = "(1, 1, 0), (2, 2, 0)"
         self.create("p", rows=rows)
         self.create("c", link("p"), rows=rows)
@@ -127,6 +130,7 @@ class Cascades:
         self.assertCountEqual(self.target.sql(f"SELECT id, parent FROM {self.name}.c"), [(1, 2), (2, 2)])
 
     def test_keys_that_change_twice_give_a_warning(self):
+        self.options = {"repair": False}
         self.create("p", rows="(1, 0, 0)")
         self.create("c", rows="(1, 1, 0)")
         self.assert_mirrored()
@@ -134,6 +138,7 @@ class Cascades:
         self.assertIn("changed twice", self.run_route())
 
     def test_keys_that_change_between_connections_give_a_warning(self):
+        self.options = {"repair": False}
         self.create("p", rows="(1, 0, 0)")
         self.create("c", rows="(1, 1, 0)")
         self.assert_mirrored()
@@ -141,6 +146,7 @@ class Cascades:
         self.assertIn("changed before the capture connected", self.run_route())
 
     def test_only_a_renamed_column_gives_a_warning(self):
+        self.options = {"repair": False}
         self.create("p", rows="(1, 0, 0)")
         self.assert_mirrored()
         self.sql("ALTER TABLE p RENAME COLUMN a TO z", "ALTER TABLE p CHANGE b b BIGINT")
@@ -179,6 +185,7 @@ class IntoPostgres(Cascades, routes.Case):
     target_type = Postgres
 
     def test_duplicates_in_a_referenced_column_stop_the_route(self):
+        self.options = {"repair": False}
         self.create_parent_with_duplicates()
         self.assertIn("duplicate key", self.run_route(code=1))
 
@@ -195,6 +202,7 @@ class IntoMySql(Cascades, routes.Case):
         self.assert_mirrored()
 
     def test_the_route_resumes_once_the_columns_of_a_key_are_widened(self):
+        self.options = {"repair": False}
         statements = self.widen_the_key()
         query = f"SELECT constraint_name FROM information_schema.referential_constraints WHERE constraint_schema = '{self.name}'"
         [(name,)] = self.target.sql(query)

@@ -120,21 +120,21 @@ class KeyedByRow(Case):
         cls.source = cls.enterClassContext(MySql())
 
     def capture(self, *tables):
-        source = self.source.capture(tables=tables, consume="capture_all", format="debezium", truncates="event", column_types=True)
-        path = self.write("capture.json", json.dumps({"r": routes.route(source, routes.file("out", format="json"))}))
+        source = self.source.capture(tables=tables, format="debezium", truncates="event", column_types=True)
+        path = self.write("capture.json", json.dumps({"routes": {"r": routes.route(source, routes.file("out", format="envelope_json"))}}))
         result = self.bridge("run", path, "--drain", "--state-dir", "state")
         self.assertEqual(result.returncode, 0, result.stderr)
         return self.lines()
 
     def publish(self, lines, partition):
         self.write("records", "".join(line + "\n" for line in lines))
-        self.drain(routes.file("records", format="json"), self.kafka.output(self.name, partition=partition, message_id_header="never"))
+        self.drain(routes.file("records", format="envelope_json"), self.kafka.output(self.name, partition=partition, message_id_header="never"))
 
     def load(self, first, second, restarts=False):
         self.publish(first, 0)
-        target = self.target.table("${metadata:cdc.table}", columns="auto", format="debezium", mirror=True, auto_create_table=True)
-        route = routes.route(self.kafka.input(self.name, source_metadata=True), target, require=["ordered"])
-        path = self.write("load.json", json.dumps({"r": route}))
+        target = self.target.table("${metadata:cdc.table}", format="debezium", mirror=True, create=True)
+        route = routes.route(self.kafka.input(self.name), target, require=["ordered"])
+        path = self.write("load.json", json.dumps({"routes": {"r": route}}))
         running = self.start("run", path, "--state-dir", "load", "--on-route-failure", "exit")
         running.state = "load"
         self.until(lambda: running.wait_a_moment() and self.status(running).get("received") == len(first))

@@ -55,7 +55,7 @@ class Restores(mirror_maintenance_test.Mirror):
         source = {"postgres_cdc": capture | {"tables": []}} if self.source.is_postgres else {"mysql_cdc": capture}
         target = {"sqlx": {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True}}
         route = {"input": source, "output": target, "batch_size": 25, "reconnect_interval": "100ms"}
-        path = self.write("mirror.json", json.dumps({"edition": 2, "routes": {"r": route} | others}))
+        path = self.write("mirror.json", json.dumps({"routes": {"r": route} | others}))
         self.arguments = [path, "--state-dir", f"state{self.seed}"]
 
     def go_back(self, backup, layout):

@@ -95,7 +95,7 @@ class Maintenance(Mirror):
         source = {"postgres_cdc": {"url": self.source.url(), "tables": []}} if is_postgres else self.source.capture()
         target = self.target.table("${metadata:cdc.table}", mirror=True, create=True)
         route = {"input": source, "output": target, "require": ["ordered"], "batch_size": 25, "reconnect_interval": "100ms"}
-        path = self.write("mirror.json", json.dumps({"edition": 2, "routes": {f"r{seed}": route}}))
+        path = self.write("mirror.json", json.dumps({"routes": {f"r{seed}": route}}))
         self.arguments = [path, "--state-dir", f"state{seed}"]
         with self.noted_history():
             self.maintain(generator, has_damage=seed % 2 == 1)

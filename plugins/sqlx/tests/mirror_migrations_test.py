@@ -73,7 +73,7 @@ class Migrations:
         source = self.source.capture(**{"url": self.source.url(user="bob:not-secret")} | options)
         target = self.target.table("${metadata:cdc.table}", mirror=True, create=True, **output or {})
         route = {"input": source, "output": target, "require": ["ordered"]}
-        self.path = self.write("mirror.json", json.dumps({"edition": 2, "routes": {"r": route}}))
+        self.path = self.write("mirror.json", json.dumps({"routes": {"r": route}}))
 
     def launch(self, *options):
         return self.start("run", self.path, "--state-dir", "state", *options)
@@ -221,9 +221,9 @@ class Postgres(Migrations, routes.Case):
         self.source.start()
 
     def test_one_transaction_hides_no_rows_from_a_route_without_repair(self):
-        source = self.source.capture(consume="capture_all", column_types=True)
-        target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
-        self.write("mirror.json", json.dumps({"r": {"input": source, "output": target, "require": ["ordered"]}}))
+        source = self.source.capture()
+        target = self.target.table("${metadata:cdc.table}", mirror=True, create=True, repair=False)
+        self.write("mirror.json", json.dumps({"routes": {"r": {"input": source, "output": target, "require": ["ordered"]}}}))
         self.apply("t", *self.partitioned)
         self.apply("quiet", *self.partitioned, ALTER + "ALTER id SET DEFAULT 1, ALTER n SET DEFAULT 1")
         self.catch_up()

@@ -1,4 +1,4 @@
-"""A mirror of tables without a key, whose source fails over or whose target loses commits."""
+"""A mirror without `repair` of tables without a key, whose source fails over or whose target loses commits."""
 
 import contextlib
 import json
@@ -22,9 +22,9 @@ class Mirror(routes.Case):
         super().setUp()
         self.source = self.server
         self.target = self.enterContext(databases.Sqlite())
-        self.input_options = {}
+        self.input_options = {"start": "latest"}
         self.output_options = {}
-        self.middlewares = []
+        self.steps = []
         self.other_outputs = []
         self.written = 0
         self.create_tables(self.source)
@@ -38,14 +38,14 @@ class Mirror(routes.Case):
         self.written += count
 
     def mirror_into(self, target):
-        return target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True, **self.output_options)
+        return target.table("${metadata:cdc.table}", mirror=True, create=True, repair=False, **self.output_options)
 
     def launch(self, *options):
         output = self.mirror_into(self.target)
         if self.other_outputs:
             output = {"fanout": [output, *self.other_outputs]}
-        route = routes.route(self.capture() | {"middlewares": self.middlewares}, output, require=["ordered"], batch_size=50)
-        return self.start("run", self.write("r.json", json.dumps({"r": route})), "--state-dir", "state", *options)
+        route = routes.route(self.capture() | {"steps": self.steps}, output, require=["ordered"], batch_size=50)
+        return self.start("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--state-dir", "state", *options)
 
     def catch_up(self, code=0):
         running = self.launch("--drain")
@@ -105,7 +105,7 @@ class FromMySql(Mirror):
         cls.replica = cls.enterClassContext(LoggingServer(server_id=2))
 
     def capture(self):
-        return {"mysql_cdc": {"url": self.source.url(), "column_types": True} | self.input_options}
+        return {"mysql_cdc": {"url": self.source.url()} | self.input_options}
 
     def prepare_replica(self):
         self.create_tables(self.replica)
@@ -131,7 +131,7 @@ class FromMySql(Mirror):
         self.assertNotIn("records as applied", self.assert_in_step())
 
     def test_the_parts_of_a_change_are_written_once(self):
-        self.middlewares = [{"split": {"path": "items"}}, {"transform": {"expression": "{items: [{n: n}, {n: n + 10}]}"}}]
+        self.steps = [{"transform": {"expression": "{items: [{n: n}, {n: n + 10}]}"}}, {"split": {"path": "items"}}]
         self.prepare_replica()
         self.catch_up()
         self.target.sql("CREATE TABLE a (n INT)", "CREATE TRIGGER t BEFORE INSERT ON a WHEN new.n = 11 BEGIN SELECT raise(ABORT, ''); END")
@@ -173,7 +173,7 @@ class FromMySql(Mirror):
 
     def test_a_running_mirror_repairs_its_target(self):
         self.insert(10)
-        self.input_options["consume"] = "capture_all"
+        del self.input_options["start"]
         self.catch_up()
         with self.lost_in_target():
             running = self.launch()
@@ -217,13 +217,13 @@ class FromMySql(Mirror):
 
     def test_it_stops_if_snapshot_rows_are_lost(self):
         self.insert(10)
-        self.input_options["consume"] = "capture_all"
+        del self.input_options["start"]
         with self.lost_in_target():
             self.catch_up()
         self.assert_stops_before_writing("rows of a snapshot")
 
     def test_filtered_changes_and_deleted_table_positions_are_no_gap(self):
-        self.middlewares = [{"filter": "n % 3 == 1"}]
+        self.steps = [{"filter": "n % 3 == 1"}]
         for _ in range(3):
             self.assertNotIn(LOSS, self.catch_up())
             self.target.sql("DELETE FROM mqb_mirror_positions WHERE route = 'r'")
@@ -238,12 +238,12 @@ class FromPostgres(Mirror):
 
     def capture(self):
         names = {"slot_name": self.name, "publication": self.name}
-        return {"postgres_cdc": {"url": self.source.url(), "create_publication": True, "column_types": True} | names | self.input_options}
+        return {"postgres_cdc": {"url": self.source.url(), "create_publication": True} | names | self.input_options}
 
     def test_a_new_snapshot_fills_a_new_target(self):
         self.insert(5)
         for slot in ("first_copy", "second_copy"):
-            self.input_options = {"consume": "capture_all", "slot_name": slot}
+            self.input_options = {"slot_name": slot}
             self.target = self.enterContext(databases.Sqlite())
             self.assert_in_step()
         self.insert(5)
@@ -251,7 +251,7 @@ class FromPostgres(Mirror):
 
     def test_a_new_snapshot_into_a_restored_target_warns_of_lost_deletions(self):
         self.lose_changes()
-        self.input_options = {"consume": "capture_all", "slot_name": "later_copy"}
+        self.input_options = {"slot_name": "later_copy"}
         self.assertIn("does not remove what was deleted", self.catch_up())
 
     def test_a_host_without_marks_reports_the_range_that_it_cannot_verify(self):

@@ -297,19 +297,10 @@ class Direction(Mirror):
     def setUp(self):
         super().setUp()
         self.target = Database(self.source_type, f"{self.name}_mirror", is_target=False)
-        self.edition = 2
 
-    def arguments(self):
-        if self.edition == 2:
-            return super().arguments()
-        capture = {"url": self.source.url(), "consume": "capture_all"}
-        publication = {"slot_name": self.source.name, "publication": "p", "create_publication": True, "publication_tables": ["a"]}
-        source = {"postgres_cdc": capture | publication} if self.source.is_postgres else {"mysql_cdc": capture | {"tables": ["a"]}}
-        target = {"sqlx": {"url": self.target.url(), "table": "a", "columns": "auto", "key": "id", "mirror": True}}
-        return [self.write("r.json", json.dumps({"r": {"input": source, "output": target}})), "--state-dir", "state"]
-
-    def use_edition_1(self):
-        self.edition = 1
+    def mirror_one_table_without_repair(self):
+        self.options = {"table": "a", "key": "id", "create": False, "repair": False}
+        self.capture_options = {"tables": ["a"]}
         self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT)")
 
     def swap(self):
@@ -328,8 +319,8 @@ class Direction(Mirror):
     def test_swapped_urls_are_refused(self):
         self.assert_refused()
 
-    def test_swapped_urls_are_refused_in_edition_1(self):
-        self.use_edition_1()
+    def test_swapped_urls_are_refused_without_repair(self):
+        self.mirror_one_table_without_repair()
         self.assert_refused()
 
     def test_a_mirror_may_be_reversed_after_its_cut_over(self):
@@ -349,8 +340,8 @@ class Direction(Mirror):
         self.catch_up()
         self.assertEqual(self.rows(), BACKED_UP)
 
-    def test_a_mirror_of_edition_1_can_be_repaired(self):
-        self.use_edition_1()
+    def test_an_operator_can_repair_a_mirror_without_repair(self):
+        self.mirror_one_table_without_repair()
         self.catch_up()
         self.target.sql("DELETE FROM a WHERE id = 1", "UPDATE a SET n = 1 WHERE id = 2", "INSERT INTO a VALUES (11, 1)")
         self.command(0, "verify", "--repair")

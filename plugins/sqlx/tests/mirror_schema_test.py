@@ -45,7 +45,7 @@ class Mirror(routes.Case):
             capture = self.source.capture(tables=[f"{self.name}.*"])
         output = self.target.table(self.name + "_${metadata:cdc.table}", **{"mirror": True, "create": True} | self.options)
         route = {"input": capture, "steps": self.steps, "output": output}
-        done = self.bridge(name, self.write("mirror.json", json.dumps({"edition": 2, "routes": {self.name: route}})), *flags)
+        done = self.bridge(name, self.write("mirror.json", json.dumps({"routes": {self.name: route}})), *flags)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr
 

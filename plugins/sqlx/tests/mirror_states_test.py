@@ -51,10 +51,10 @@ class Mirror(routes.Case):
 
     def arguments(self):
         capture = {"url": self.source.url()} | self.capture_options
-        source = {"postgres_cdc": capture | {"tables": []}} if self.source.is_postgres else {"mysql_cdc": capture}
+        source = {"postgres_cdc": {"tables": []} | capture} if self.source.is_postgres else {"mysql_cdc": capture}
         target = {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True} | self.options
         route = {"input": source, "steps": self.steps, "output": {"sqlx": target}, "reconnect_interval": "100ms"} | self.route_options
-        return [self.write("r.json", json.dumps({"edition": 2, "routes": {self.route_name: route}})), "--state-dir", "state"]
+        return [self.write("r.json", json.dumps({"routes": {self.route_name: route}})), "--state-dir", "state"]
 
     def command(self, code, name, *options):
         done = self.bridge(name, *self.arguments(), *options)

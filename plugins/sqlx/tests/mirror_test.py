@@ -124,12 +124,12 @@ class Mirror(routes.Case):
         self.workload.populate()
         self.initial_snapshot = self.random.choice(["before_changes", "beside_changes"])
 
-    def start_bridge(self, *options, middlewares=()):
-        source = self.source.capture(consume="capture_all", initial_snapshot=self.initial_snapshot, column_types=True)
-        source["middlewares"] = middlewares
-        target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True, **self.output_options)
-        route = routes.route(source, target, require=["effectively_once", "ordered"], batch_size=50, reconnect_interval_ms=200)
-        self.running = self.start("run", self.write("mirror.json", json.dumps({"r": route})), *options)
+    def start_bridge(self, *options, steps=()):
+        source = self.source.capture(initial_snapshot=self.initial_snapshot)
+        source["steps"] = steps
+        target = self.target.table("${metadata:cdc.table}", mirror=True, create=True, **self.output_options)
+        route = routes.route(source, target, require=["effectively_once", "ordered"], batch_size=50, reconnect_interval="200ms")
+        self.running = self.start("run", self.write("mirror.json", json.dumps({"routes": {"r": route}})), *options)
 
     def mirrored_count(self, table, condition="true"):
         self.running.wait_a_moment()
@@ -148,7 +148,7 @@ class Mirror(routes.Case):
 
         early_kills = 0
         for kill in range(SNAPSHOT_KILLS):
-            self.start_bridge(middlewares=[{"limiter": {"messages_per_second": 3000}}])
+            self.start_bridge(steps=[{"limiter": {"messages_per_second": 3000}}])
             share = 0.8 * (kill + self.random.random()) / SNAPSHOT_KILLS
             self.until(lambda share=share: has_copied(share))
             early_kills += self.snapshot_progress() < 0.9

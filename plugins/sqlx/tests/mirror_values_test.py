@@ -13,9 +13,9 @@ class Values(routes.Case):
         values = source.workload.values
         columns = {"id": "INT"} | {f"c{number}": declared for number, declared in enumerate(values)}
         source.sql(f"CREATE TABLE t ({', '.join(map(' '.join, columns.items()))}, PRIMARY KEY (id))")
-        capture = source.capture(consume="capture_all", column_types=True)
-        output = target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
-        config = self.write("mirror.json", json.dumps({"r": routes.route(capture, output)}))
+        capture = source.capture()
+        output = target.table("${metadata:cdc.table}", mirror=True, create=True)
+        config = self.write("mirror.json", json.dumps({"routes": {"r": routes.route(capture, output)}}))
         count = max(map(len, values.values()))
         for keys in (range(count), range(count, 2 * count)):
             source.sql(

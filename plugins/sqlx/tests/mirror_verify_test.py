@@ -69,12 +69,12 @@ class Case(routes.Case):
             self.source.sql(f"ALTER TABLE {name} REPLICA IDENTITY FULL")
 
     def mirror(self, steps=(), **options):
-        capture = {"url": self.source.url(), "consume": "capture_all", "column_types": True}
+        capture = {"url": self.source.url()}
         slot = {"slot_name": self.name, "publication": "mirror", "create_publication": True}
         source = {"postgres_cdc": capture | slot} if self.source.is_postgres else {"mysql_cdc": capture}
-        output = {"url": self.target.url(), "table": "${metadata:cdc.table}", "columns": "auto", "mirror": True, "auto_create_table": True}
-        route = routes.route(source | {"middlewares": list(steps)}, {"sqlx": output | options}, require=["ordered"])
-        self.config = self.write("mirror.json", json.dumps({"r": route}))
+        output = {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True}
+        route = routes.route(source | {"steps": list(steps)}, {"sqlx": output | options}, require=["ordered"])
+        self.config = self.write("mirror.json", json.dumps({"routes": {"r": route}}))
         self.catch_up()
 
     def catch_up(self):
@@ -176,7 +176,7 @@ class AnyTarget(AnyTypes):
 
     def test_the_own_columns_survive_a_new_key(self):
         self.create("t", "code INT PRIMARY KEY", rows(10, "({0})"))
-        self.mirror(repair=True)
+        self.mirror()
         self.target.sql("ALTER TABLE t ADD own INT", "UPDATE t SET own = code")
         old_key = "CONSTRAINT t_pkey" if self.source.is_postgres else "PRIMARY KEY"
         self.source.sql(f"ALTER TABLE t DROP {old_key}, ADD id SERIAL PRIMARY KEY")

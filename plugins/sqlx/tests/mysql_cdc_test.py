@@ -109,7 +109,7 @@ class Capture(Case):
     def launch(self, source, *flags):
         self.write("out", "")
         running = self.start(
-            "run", self.write("r.json", json.dumps({"r": route(source, file("out", format="json"))})), "--state-dir", "state", *flags
+            "run", self.write("r.json", json.dumps({"routes": {"r": route(source, file("out", format="envelope_json"))}})), "--state-dir", "state", *flags
         )
         running.state = "state"
         return running
@@ -140,7 +140,7 @@ class Capture(Case):
 
     def connect_check(self, **options):
         routes = {"r": route(self.source(**options), None, require=["at_least_once"])}
-        done = self.bridge("check", self.write("check.json", json.dumps(routes)), "--connect")
+        done = self.bridge("check", self.write("check.json", json.dumps({"routes": routes})), "--connect")
         return done.returncode != 0, done.stdout + done.stderr
 
     def assert_stops(self, cause, reason):
@@ -180,22 +180,22 @@ class Capture(Case):
 
     def test_a_snapshot_is_followed_by_the_changes_once(self):
         self.sql("INSERT INTO t VALUES (1, 'old')")
-        (row,) = self.messages(consume="capture_all")
+        (row,) = self.messages()
         self.assertEqual((row["payload"], row["metadata"]["mysql.snapshot"]), ({"id": 1, "v": "old"}, "true"))
         self.sql("INSERT INTO t VALUES (2, NULL)", "UPDATE t SET id = 3 WHERE id = 1", "DELETE FROM t WHERE id = 2", "TRUNCATE t")
-        changes = self.messages(consume="capture_all")
+        changes = self.messages()
         self.assertEqual([change["payload"] for change in changes], [{"id": 2, "v": None}, {"id": 3, "v": "old"}, {"id": 2, "v": None}, {}])
         self.assertEqual([change["metadata"]["mysql.operation"] for change in changes], ["insert", "update", "delete", "truncate"])
         wanted = {"mysql.schema": self.name, "mysql.table": "t", "mysql.key": '{"id":3}', "mysql.old_key": '{"id":1}'}
         self.assertEqual({name: changes[1]["metadata"][name] for name in wanted}, wanted)
         positions = [message["metadata"]["cdc.position"] for message in (row, *changes)]
         self.assertEqual(positions, sorted(set(positions)))
-        self.assertEqual(self.messages(consume="capture_all"), [])
+        self.assertEqual(self.messages(), [])
 
     def test_every_type_has_the_value_of_the_snapshot(self):
         values = self.assert_stream_equals_snapshot(EDGE_VALUES)
         self.assertEqual(values["TIME(1)"][:3], ["-01:02:03.5", "838:59:59.0", "-00:00:00.1"])
-        self.assertEqual(values["TIMESTAMP(3) NULL"][1], "2038-01-18 21:29:07.012")
+        self.assertEqual(values["TIMESTAMP(3) NULL"][1], "2038-01-18T21:29:07.012Z")
         self.assertEqual(values["FLOAT"][:2], [1234567, "52.520008"])
         self.assertEqual(values["DOUBLE"][:5], ["0.30000000000000004", "-1e300", "1e15", "0.000000000000001", "5e-324"])
 
@@ -288,7 +288,7 @@ class Capture(Case):
     def test_a_stop_inside_a_transaction_resumes_at_the_next_row(self):
         self.messages()
         self.insert(*range(5000))
-        running = self.launch(self.source() | {"middlewares": [{"limiter": {"messages_per_second": 500}}]})
+        running = self.launch(self.source() | {"steps": [{"limiter": {"messages_per_second": 500}}]})
         self.until(self.lines)
         self.stop(running)
         first = [message["payload"]["id"] for message in self.delivered()]
@@ -366,7 +366,7 @@ class Capture(Case):
         for warning in ["keyless has no primary key", "ON UPDATE SET NULL"] + ["history is not captured"] * (not IS_MYSQL):
             self.assertIn(warning, text)
         self.insert(1)
-        self.assertIn(1, self.ids(user="ada", consume="capture_all"))
+        self.assertIn(1, self.ids(user="ada"))
 
     def test_invalid_options_are_refused(self):
         for name, value in (("start_gtids", "bin.000001:4"), ("tables", ["order*"]), ("url", "postgres://127.0.0.1/d")):
@@ -390,19 +390,18 @@ class Capture(Case):
         self.assertEqual([message["metadata"]["mysql.table"] for message in self.messages()], ["ü `x"] * 3)
 
     def test_only_an_alter_that_changes_rows_repeats_the_snapshot(self):
-        mirror = {"consume": "capture_all", "column_types": True}
         self.insert(1)
-        self.messages(**mirror)
+        self.messages()
         self.sql(
             "ALTER TABLE t ADD a DECIMAL(5,2) DEFAULT NULL COMMENT 'NOT NULL', ADD INDEX (a, id)", "ANALYZE TABLE t", "OPTIMIZE TABLE t"
         )
         self.sql("CREATE TABLE IF NOT EXISTS t (id INT)", "CREATE VIEW w AS SELECT 1")
-        self.assertEqual(self.rows(**mirror), [])
+        self.assertEqual(self.rows(), [])
         self.sql("ALTER TABLE t DROP INDEX a, ADD b INT DEFAULT 42")
-        self.assertEqual(self.rows(code=1, on_schema_change="fail", **mirror), [])
-        self.assertEqual(self.rows(**mirror), [{"id": 1, "v": None, "a": None, "b": 42}])
+        self.assertEqual(self.rows(code=1, on_schema_change="fail"), [])
+        self.assertEqual(self.rows(), [{"id": 1, "v": None, "a": None, "b": 42}])
         self.sql("RENAME TABLE t TO u")
-        self.assertEqual({message["metadata"]["cdc.table"] for message in self.messages(**mirror)}, {"u"})
+        self.assertEqual({message["metadata"]["cdc.table"] for message in self.messages()}, {"u"})
 
     def test_a_column_with_the_name_of_a_former_one_repeats_the_snapshot(self):
         self.insert(1)
@@ -415,7 +414,7 @@ class Capture(Case):
             ("ADD COLUMN b INT", [1]),
         ):
             self.sql("ALTER TABLE t " + alteration)
-            self.assertEqual(self.ids(on_schema_change="snapshot"), ids, alteration)
+            self.assertEqual(self.ids(), ids, alteration)
 
     def test_a_change_that_a_snapshot_cannot_repair_stops_a_mirror(self):
         self.sql("ALTER TABLE t PARTITION BY HASH (id) PARTITIONS 2", "CREATE TABLE gone (id INT)")
@@ -436,7 +435,7 @@ class Capture(Case):
 
     def test_a_route_starts_after_a_given_gtid_set_without_a_snapshot(self):
         self.insert(1)
-        takeover = {"start_gtids": self.server.gtids(), "consume": "capture_all"}
+        takeover = {"start_gtids": self.server.gtids(), "start": "earliest"}
         self.insert(2)
         self.assertEqual((self.ids(**takeover), self.ids(**takeover)), ([2], []))
 
@@ -450,23 +449,23 @@ class Capture(Case):
 
     def test_the_checkpoint_can_be_shown_set_and_reset(self):
         self.insert(1)
-        self.messages(consume="capture_all")
+        self.messages()
         (saved,) = json.loads(self.checkpoint("show", "--json"))["checkpoints"]
         self.insert(2)
-        first = self.messages(consume="capture_all")
+        first = self.messages()
         self.checkpoint("set", "--to", "yesterday", code=2)
         self.checkpoint("set", "--to", saved["position"])
-        self.assertEqual(self.messages(consume="capture_all"), first)
+        self.assertEqual(self.messages(), first)
         self.checkpoint("reset")
-        self.assertEqual(self.ids(consume="capture_all"), [1, 2])
+        self.assertEqual(self.ids(), [1, 2])
 
     def test_check_saves_no_position_and_a_store_on_the_source_is_not_captured(self):
-        store = self.source()["mysql_cdc"]["url"]
-        self.assertFalse(self.connect_check(checkpoint_store=store)[0])
+        options = {"checkpoint_store": self.source()["mysql_cdc"]["url"], "start": "latest"}
+        self.assertFalse(self.connect_check(**options)[0])
         self.insert(1)
-        self.assertEqual(self.ids(checkpoint_store=store), [])
+        self.assertEqual(self.ids(**options), [])
         self.insert(2)
-        self.assertEqual((self.ids(checkpoint_store=store), self.ids(checkpoint_store=store)), ([2], []))
+        self.assertEqual((self.ids(**options), self.ids(**options)), ([2], []))
 
     def test_an_expired_log_stops_the_route_until_the_gap_is_accepted(self):
         self.messages()
@@ -479,8 +478,8 @@ class Capture(Case):
         self.insert(3)
         for _ in range(2):
             self.assertEqual(self.ids(code=1), [])
-            self.assertIn("on_history_lost", self.log)
-        self.assertEqual(self.ids(on_history_lost="start_from_now", consume="capture_all"), [1, 2, 3])
+            self.assertIn("on_gap", self.log)
+        self.assertEqual(self.ids(on_gap="start_from_now"), [1, 2, 3])
         self.assertIn("changes are missing", self.log)
 
     def test_a_log_that_repeats_the_saved_gtids_is_not_continued(self):

@@ -28,11 +28,11 @@ class Passes:
         self.sql(f"CREATE TABLE {{t}} (id INT {key}, v INT)", "INSERT INTO {t} VALUES " + rows)
 
     def run_route(self, *flags, suffixes=("",), target=None, rate=None, **options):
-        source = self.capture([self.name + suffix for suffix in suffixes], **{"consume": "capture_all"} | options)
+        source = self.capture([self.name + suffix for suffix in suffixes], **options)
         if rate:
-            source["middlewares"] = [{"limiter": {"messages_per_second": rate}}]
-        route = routes.route(source, target or routes.file("out", format="json"), batch_size=50, require=["ordered"])
-        running = self.start("run", self.write("r.json", json.dumps({"r": route})), "--state-dir", "state", *flags)
+            source["steps"] = [{"limiter": {"messages_per_second": rate}}]
+        route = routes.route(source, target or routes.file("out", format="envelope_json"), batch_size=50, require=["ordered"])
+        running = self.start("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--state-dir", "state", *flags)
         running.state = "state"
         return running
 
@@ -74,9 +74,9 @@ class Passes:
         running.close()
         self.finish(repair=True)
 
-    def mirror(self, **options):
+    def mirror(self):
         self.target = self.enterContext(databases.Sqlite())
-        return self.target.table("t", columns="auto", mirror=True, auto_create_table=True, **options)
+        return self.target.table("t", mirror=True, create=True)
 
     def test_each_table_is_announced_once_and_after_its_parent(self):
         self.sql("CREATE TABLE {t}a (id INT PRIMARY KEY)", "CREATE TABLE {t}b (id INT PRIMARY KEY)")
@@ -88,12 +88,12 @@ class Passes:
         positions = [metadata["cdc.position"] for _, metadata, _ in self.messages()]
         self.assertEqual(positions, sorted(set(positions)))
 
-    def test_without_column_types_a_migration_leaves_a_doubt_until_a_snapshot(self):
+    def test_a_migration_that_only_warns_leaves_a_doubt_until_a_snapshot(self):
         self.create(2)
         self.finish()
         self.sql("ALTER TABLE {t} ADD c INT NOT NULL DEFAULT 7")
-        self.finish()
-        running = self.run_route()
+        self.finish(on_schema_change="warn")
+        running = self.run_route(on_schema_change="warn")
         self.until(lambda: self.table_status(running).get("state") == "in_doubt")
         self.assertIn("on_schema_change: snapshot", self.table_status(running)["reason"])
         self.request(running)
@@ -156,7 +156,7 @@ class Passes:
 
     def test_a_lost_state_directory_leaves_no_deleted_row(self):
         self.create(100)
-        target = self.mirror(repair=True)
+        target = self.mirror()
         self.finish(target=target)
         shutil.rmtree(self.folder / "state")
         self.sql("DELETE FROM {t} WHERE id < 10")
@@ -166,7 +166,7 @@ class Passes:
 
     def test_a_schedule_outlasts_restarts_and_repairs(self):
         self.create(10)
-        options = {"target": self.mirror(repair=True), "verify_interval": "1s"}
+        options = {"target": self.mirror(), "verify_interval": "1s"}
         self.finish(**options)
         self.target.sql("DELETE FROM t WHERE id = 1")
 
@@ -178,7 +178,7 @@ class Passes:
 
     def test_a_comparison_does_not_count_as_the_first_snapshot(self):
         self.create(1)
-        running = self.run_route(consume="capture_new", verify_interval="1s")
+        running = self.run_route(start="latest", verify_interval="1s")
         self.until(lambda: self.markers("end"))
         self.stop(running)
         self.finish()
@@ -199,7 +199,7 @@ class Postgres(Passes, routes.Case):
     full_identity = "ALTER TABLE {t} REPLICA IDENTITY FULL"
 
     def capture(self, tables, **options):
-        return self.server.capture(slot_name=self.name, publication=self.name, publication_tables=tables, **options)
+        return self.server.capture(slot_name=self.name, publication=self.name, tables=tables, **options)
 
     def test_a_snapshot_forms_no_deadlock_with_a_migration_of_two_tables(self):
         for suffix in "ab":

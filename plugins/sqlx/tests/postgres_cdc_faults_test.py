@@ -27,7 +27,7 @@ class Capture(Faults, Case):
         return {"postgres_cdc": {"url": self.server.url(), "publication": self.name, "slot_name": self.name} | options}
 
     def capture_first_row(self, **options):
-        running = self.until_state(self.host(r=route(self.source(**options), file("out"), reconnect_interval_ms=100)))
+        running = self.until_state(self.host(r=route(self.source(**options), file("out"), reconnect_interval="100ms")))
         self.sql("INSERT INTO {t} VALUES (1)")
         self.until(lambda: self.status(running).get("delivered") == 1)
         return running
@@ -57,10 +57,10 @@ class Capture(Faults, Case):
     def test_a_replaced_server_is_a_lost_slot(self):
         self.replace_server()
         self.sql("INSERT INTO {t} VALUES (2)")
-        self.assertRegex(self.resume(self.source(), code=1).text, "upgraded.*on_slot_lost: recreate.*mqbridge checkpoint reset r")
-        self.assertEqual(self.gaps(self.resume(self.source(on_slot_lost="recreate"))), 1)
+        self.assertRegex(self.resume(self.source(), code=1).text, "upgraded.*on_gap: recreate.*mqbridge checkpoint reset r")
+        self.assertEqual(self.gaps(self.resume(self.source(on_gap="recreate"))), 1)
         self.sql("INSERT INTO {t} VALUES (3)")
-        self.assertEqual((self.gaps(self.resume(self.source())), self.delivered()), (0, [3]))
+        self.assertEqual((self.gaps(self.resume(self.source())), self.delivered()), (0, [2, 3]))
 
     def drop_slot(self):
         self.until(lambda: not self.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
@@ -73,7 +73,7 @@ class Capture(Faults, Case):
         self.assertEqual(([self.gaps(self.resume(self.source())) for _ in range(2)], self.delivered()), ([1, 0], [2]))
 
     def test_check_connect_does_not_hide_a_lost_slot(self):
-        source = self.source(checkpoint_store="slots.json", on_slot_lost="recreate")
+        source = self.source(checkpoint_store="slots.json", on_gap="recreate")
         self.resume(source)
         self.drop_slot()
         self.assertEqual(self.check(source, None, "--connect").returncode, 0)
@@ -110,7 +110,7 @@ class Capture(Faults, Case):
         self.sql("DROP PUBLICATION {t}")
         with contextlib.closing(self.server.session()) as other:
             other.cursor().execute(f"BEGIN; LOCK pg_publication IN SHARE MODE; CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
-            running = self.host(r=route(self.source(create_publication=True, publication_tables=[self.name]), file("out")))
+            running = self.host(r=route(self.source(tables=[self.name]), file("out")))
             self.until(lambda: self.server.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query ~ '^CREATE PUB'"))
             other.cursor().execute("COMMIT")
         self.until_state(running)
@@ -124,15 +124,15 @@ class Capture(Faults, Case):
         self.addCleanup(self.sql, "DROP TABLE mqb_mirror_positions")
         with contextlib.closing(self.server.session()) as other:
             other.cursor().execute("BEGIN; LOCK mqb_mirror_positions")
-            running = self.host(r=route(self.source(query_timeout_ms=2000), file("out"), reconnect_interval_ms=100))
+            running = self.host(r=route(self.source(request_timeout="2s"), file("out"), reconnect_interval="100ms"))
             self.assertTrue(running.wait_for(r"r\.input\.postgres_cdc: .*\n"))
-            self.assertIn("did not respond within query_timeout_ms", running.text)
+            self.assertIn("did not respond within request_timeout (2s)", running.text)
         self.sql("INSERT INTO {t} VALUES (1)")
         self.until(lambda: self.delivered() == [1])
         self.stop(running)
 
     def test_a_table_that_a_migration_replaces_is_one_gap(self):
-        running = self.capture_first_row(create_publication=True, publication_tables=[self.name])
+        running = self.capture_first_row(tables=[self.name], on_schema_change="warn")
         self.sql("CREATE TABLE {t}_new (LIKE {t} INCLUDING ALL)", "DROP TABLE {t}", "ALTER TABLE {t}_new RENAME TO {t}")
         self.assertTrue(running.wait_for("is no longer in the publication"))
         self.sql("ALTER PUBLICATION {t} ADD TABLE {t}", "INSERT INTO {t} VALUES (2)")
@@ -152,19 +152,19 @@ class Capture(Faults, Case):
         self.sql("INSERT INTO {t}_other VALUES (1), (2)")
         sources = [
             self.server.table(self.name, publication=self.name, slot_name=self.name + "_a"),
-            self.source(slot_name=self.name + "_b", create_publication=True, publication_tables=[self.name], consume="capture_all"),
+            self.source(slot_name=self.name + "_b", tables=[self.name]),
         ]
-        self.assertEqual([self.received(source) for source in (*sources, self.source())], [[], [], []])
+        self.assertEqual([self.received(source) for source in (*sources, self.source(start="latest"))], [[], [], []])
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "DELETE FROM {t}_other WHERE id = 1", "UPDATE {t}_other SET v = 'x'")
         self.sql("TRUNCATE {t}_other")
         replica = self.enterContext(databases.Sqlite())
-        mirror = replica.table("mirror", columns="auto", key="id", on_truncate="delete")
+        mirror = replica.table("mirror", key="id", on_truncate="delete")
         for source in sources:
             replica.sql("DROP TABLE IF EXISTS mirror", "CREATE TABLE mirror (id INT PRIMARY KEY, v TEXT)")
             running = self.drain(source, mirror)
             self.assertEqual(replica.sql("SELECT * FROM mirror ORDER BY id"), [(1, "a"), (2, "b")])
             self.assertIn("are skipped, because the route names only", running.text)
-        self.assertIn("can overwrite or delete each other's rows", self.drain(self.source(), mirror).text)
+        self.assertIn("can overwrite or delete each other's rows", self.drain(self.source(start="latest"), mirror).text)
 
     def test_a_named_table_includes_its_partitions(self):
         partition = "CREATE TABLE {t}_p%d PARTITION OF {t}_p FOR VALUES IN (%d)"
@@ -172,7 +172,7 @@ class Capture(Faults, Case):
         source = self.server.table(self.name + "_p", publication=self.name, slot_name=self.name)
         self.assertIn("does not list", self.drain(source, None, code=1).text)
         self.sql("ALTER PUBLICATION {t} ADD TABLE {t}_p")
-        running = self.until_state(self.host(r=route(source, file("out", format="json"))))
+        running = self.until_state(self.host(r=route(source, file("out", format="envelope_json"))))
         self.sql(partition % (2, 2), "INSERT INTO {t} VALUES (9)", "INSERT INTO {t}_p VALUES (1), (2)")
         self.until(lambda: len(self.lines()) >= 2)
         self.stop(running)

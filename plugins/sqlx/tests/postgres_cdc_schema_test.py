@@ -24,7 +24,7 @@ class Capturing(Faults):
     def read(self, code=0, **options):
         """The new messages. `self.log` is the log of the run."""
         self.write("out", "")
-        self.log = self.drain(self.source(checkpoint_store="saved.json", **options), file("out", format="json"), code).text
+        self.log = self.drain(self.source(checkpoint_store="saved.json", **options), file("out", format="envelope_json"), code).text
         return [json.loads(line) for line in self.lines()]
 
     def payloads(self, **options):
@@ -54,9 +54,9 @@ class Capture(Capturing, Case):
             "ALTER TABLE {t} ADD e {t}_e[], ADD d {t}_dd, ALTER v TYPE VARCHAR(9), ALTER v SET DEFAULT 'it''s'",
             "ALTER TABLE {t} DROP CONSTRAINT {t}_pkey, ADD PRIMARY KEY (v, id); INSERT INTO {t} VALUES (1)",
         )
-        messages = self.read(consume="capture_all", column_types=True)
+        messages = self.read(column_types=True)
         self.sql("INSERT INTO {t} VALUES (2)", "ALTER TABLE {t} DROP d")
-        messages += self.read(consume="capture_all", column_types=True)
+        messages += self.read(column_types=True)
         copied, streamed = (json.loads(message["metadata"]["cdc.columns"].replace(self.name, "t")) for message in messages)
         self.assertEqual((copied, copied["key"]), (streamed, ["v", "id"]))
         wanted = [
@@ -69,9 +69,9 @@ class Capture(Capturing, Case):
 
     def test_message_ids_are_those_that_deduplication_stores_hold(self):
         self.sql("ALTER TABLE {t} DROP CONSTRAINT {t}_pkey, ADD PRIMARY KEY (v, id); INSERT INTO {t} VALUES (1, 'a')")
-        [copied] = self.read(consume="capture_all", id_hash="sha256")
+        [copied] = self.read(id_hash="sha256")
         self.sql("DELETE FROM {t}")
-        [deleted] = self.read(consume="capture_all", id_hash="sha256")
+        [deleted] = self.read(id_hash="sha256")
         row = b'{"id":1,"v":"a"}'
         commit_us = round(datetime.datetime.fromisoformat(deleted["metadata"]["timestamp"]).timestamp() * 1e6)
         for message, ending in ((copied, row), (deleted, struct.pack("<qq", 0, commit_us))):
@@ -103,10 +103,10 @@ class Capture(Capturing, Case):
         self.assertEqual(self.read(**options), [])
 
     def test_only_the_added_table_gets_a_snapshot(self):
-        options = {"consume": "capture_all", "create_publication": True, "publication_tables": [self.name]}
+        options = {"tables": [self.name]}
         self.sql("INSERT INTO {t} VALUES (9); CREATE TABLE {t}_b (id INT PRIMARY KEY); INSERT INTO {t}_b VALUES (1), (2), (3)")
         self.read(**options)
-        options["publication_tables"].append(self.name + "_b")
+        options["tables"].append(self.name + "_b")
         self.assertIn('does not list "t_b"', self.findings(**options))
         self.sql("INSERT INTO {t}_b VALUES (4)", "ALTER PUBLICATION {t} ADD TABLE {t}_b", "INSERT INTO {t}_b VALUES (5)")
         self.assertEqual({row["id"] for row in self.payloads(**options)}, {1, 2, 3, 4, 5})
@@ -114,12 +114,12 @@ class Capture(Capturing, Case):
 
     def test_a_table_is_read_unless_the_stream_had_it_from_its_creation(self):
         self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} SET TABLES IN SCHEMA {t}; INSERT INTO {t} VALUES (1)")
-        self.read(consume="capture_all")
+        self.read()
         self.sql("CREATE TABLE {t}.new (id INT PRIMARY KEY)", "INSERT INTO {t}.new VALUES (2)", "ALTER TABLE {t} SET SCHEMA {t}")
-        self.assertCountEqual([row["id"] for row in self.payloads(consume="capture_all")], [1, 2])
+        self.assertCountEqual([row["id"] for row in self.payloads()], [1, 2])
 
     def test_an_existing_slot_needs_no_snapshot_and_a_later_table_waits_for_its_privilege(self):
-        options = {"url": self.create_user("REPLICATION"), "consume": "capture_all"}
+        options = {"url": self.create_user("REPLICATION")}
         self.sql("INSERT INTO {t} VALUES (1); CREATE TABLE {t}_b (id INT PRIMARY KEY); INSERT INTO {t}_b VALUES (3)")
         self.sql("SELECT pg_create_logical_replication_slot('{t}', 'pgoutput')")
         for statement, ids in (
@@ -132,7 +132,7 @@ class Capture(Capturing, Case):
             self.assertEqual("_b; grant SELECT" in self.log, ids == [4], self.log)
 
     def test_check_connect_names_what_is_left_out(self):
-        self.assertNotIn("warning", self.findings(create_publication=True, publication_tables=[self.name]))
+        self.assertNotIn("warning", self.findings(tables=[self.name]))
         self.sql(
             "ALTER TABLE {t} ADD g INT GENERATED ALWAYS AS (id) STORED; CREATE TABLE {t}_keyless (v INT); CREATE TABLE {t}_other ()",
             "CREATE TABLE {t}_p (id INT PRIMARY KEY) PARTITION BY LIST (id); CREATE UNLOGGED TABLE {t}_u PARTITION OF {t}_p DEFAULT",
@@ -146,7 +146,7 @@ class Capture(Capturing, Case):
             self.assertRegex(findings, pattern)
 
     def test_check_connect_names_missing_privileges(self):
-        options = {"url": self.create_user(""), "consume": "capture_all"}
+        options = {"url": self.create_user("")}
         self.assertRegex(self.findings(False, **options), "replication role|REPLICATION attribute")
         self.sql("ALTER USER bob REPLICATION")
         self.assertIn("run CREATE PUBLICATION", self.findings(False, publication="new", create_publication=True, **options))
@@ -160,11 +160,11 @@ class Capture(Capturing, Case):
         self.assertIn("max_wal_senders is 0, but must be", self.findings(False))
 
     def test_the_settings_of_a_role_change_no_value(self):
-        options = {"url": self.create_user("REPLICATION"), "consume": "capture_all", "column_types": True}
+        options = {"url": self.create_user("REPLICATION"), "column_types": True}
         settings = "intervalstyle=iso_8601 datestyle=german timezone=japan bytea_output=escape extra_float_digits=-9 search_path=''"
         settings += " default_transaction_read_only=on quote_all_identifiers=on idle_in_transaction_session_timeout=1"
         self.sql(*(f"ALTER USER bob SET {setting}" for setting in settings.split()), "GRANT SELECT ON {t} TO bob")
-        row = {"id": 1, "v": "x", "i": "-1 days +02:00:00", "at": "2026-01-02 03:00:00+00", "b": "AP8=", "f": 0.123456789012}
+        row = {"id": 1, "v": "x", "i": "-1 days +02:00:00", "at": "2026-01-02T03:00:00Z", "b": "AP8=", "f": 0.123456789012}
         insert = "INSERT INTO {t} VALUES (%d, 'x', '-1 days +2 hours', '2026-01-02 03:00Z', '\\x00ff', 0.123456789012)"
         self.sql("ALTER TABLE {t} ADD i INTERVAL, ADD at TIMESTAMPTZ, ADD b BYTEA, ADD f FLOAT8")
         for key in (1, 2):
@@ -173,7 +173,7 @@ class Capture(Capturing, Case):
 
     def test_a_table_is_read_again_if_a_statement_changes_its_rows_without_logging_them(self):
         self.sql("CREATE TYPE {t}_e AS ENUM ('a'); INSERT INTO {t} VALUES (1, 'x')")
-        self.read(consume="capture_all", column_types=True)
+        self.read(column_types=True)
         for statement, rows in (
             ("ALTER TABLE {t} ALTER v TYPE TEXT USING upper(v), ALTER id TYPE BIGINT", [{"id": 1, "v": "X"}]),
             ("ALTER TABLE {t} RENAME v TO w", [{"id": 1, "w": "X"}]),
@@ -185,16 +185,16 @@ class Capture(Capturing, Case):
             ("ALTER TABLE {t} DROP e, ADD s SERIAL", [{"id": 1, "s": 1}]),
         ):
             self.sql(statement)
-            self.assertEqual(self.payloads(consume="capture_all", column_types=True), rows, statement)
+            self.assertEqual(self.payloads(), rows, statement)
 
     def test_the_rows_of_an_attached_partition_are_read(self):
         self.sql("CREATE TABLE {t}_p (LIKE {t} INCLUDING ALL) PARTITION BY LIST (id); INSERT INTO {t} VALUES (1, 'a')")
         self.sql("ALTER PUBLICATION {t} SET TABLE {t}_p; ALTER PUBLICATION {t} SET (publish_via_partition_root)")
-        self.read(on_schema_change="snapshot")
+        self.read()
         self.sql("ALTER TABLE {t}_p ATTACH PARTITION {t} FOR VALUES IN (1)")
-        self.assertEqual(self.payloads(on_schema_change="snapshot"), [{"id": 1, "v": "a"}])
+        self.assertEqual(self.payloads(), [{"id": 1, "v": "a"}])
         self.sql("CREATE TABLE {t}_2 PARTITION OF {t}_p FOR VALUES IN (2)")
-        self.assertEqual(self.read(on_schema_change="snapshot"), [])
+        self.assertEqual(self.read(), [])
 
     def test_a_schema_change_that_cannot_be_followed_stops_the_route_at_its_position(self):
         self.read()
@@ -202,7 +202,7 @@ class Capture(Capturing, Case):
         for policy in ("snapshot", "fail"):
             self.assertEqual(self.read(code=1, on_schema_change=policy), [])
             self.assertRegex(self.log, "id.* was rewritten.*position is kept")
-        self.assertEqual(self.payloads(), [{"id": 1, "v": "a"}])
+        self.assertEqual(self.payloads(on_schema_change="warn"), [{"id": 1, "v": "a"}])
         self.assertIn("out of date", self.log)
         self.assertEqual(self.read(on_schema_change="fail"), [])
 
@@ -211,37 +211,37 @@ class Capture(Capturing, Case):
         self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} SET TABLES IN SCHEMA {t}")
         self.read()
         self.sql(create, "INSERT INTO {t}.a VALUES (1)", "DROP TABLE {t}.a", create)
-        self.assertEqual(self.payloads(column_types=True), [{"id": 1}])
+        self.assertEqual(self.payloads(column_types=True, on_schema_change="warn"), [{"id": 1}])
         self.assertIn("was dropped or renamed", self.log)
         self.sql("DROP TABLE {t}.a", create)
-        self.read(code=1, on_schema_change="snapshot")
+        self.read(code=1)
         self.assertIn("replaced by another table", self.log)
 
     def test_a_migration_that_is_undone_and_repeated_between_two_runs_is_noticed(self):
         self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} ADD TABLES IN SCHEMA {t}")
         self.read()
         self.sql("ALTER TABLE {t} ADD y INT", "INSERT INTO {t} VALUES (1, 'a', 1)", "ALTER TABLE {t} DROP y, ADD y INT")
-        self.assertEqual([row["y"] for row in self.payloads(on_schema_change="snapshot")], [1, None])
+        self.assertEqual([row["y"] for row in self.payloads()], [1, None])
         create = "CREATE TABLE {t}.a (id INT PRIMARY KEY)"
         self.sql(create, "INSERT INTO {t}.a VALUES (1)", "DROP TABLE {t}.a", create)
-        self.assertEqual(self.read(code=1, on_schema_change="snapshot"), [])
+        self.assertEqual(self.read(code=1), [])
         self.assertIn("replaced by another table", self.log)
         self.assertEqual(self.payloads(on_schema_change="warn"), [{"id": 1}])
-        self.assertEqual(self.read(on_schema_change="snapshot"), [])
+        self.assertEqual(self.read(), [])
 
     def test_a_table_that_returns_to_its_name_stops_the_route(self):
         self.read()
         self.sql("ALTER TABLE {t} RENAME TO {t}_b")
-        self.read(on_schema_change="snapshot")
+        self.read()
         self.sql("ALTER TABLE {t}_b RENAME TO {t}")
-        self.read(code=1, on_schema_change="snapshot")
+        self.read(code=1)
         self.assertIn("had another name", self.log)
 
     def test_a_table_that_may_have_been_unlogged_is_reported(self):
         self.sql("CREATE SCHEMA {t}; ALTER PUBLICATION {t} ADD TABLES IN SCHEMA {t}; CREATE TABLE {t}.a (id INT PRIMARY KEY)")
         self.read()
         self.sql("ALTER TABLE {t}.a SET UNLOGGED; INSERT INTO {t}.a VALUES (1); ALTER TABLE {t}.a SET LOGGED; TRUNCATE {t}")
-        self.read(on_schema_change="snapshot")
+        self.read()
         self.assertEqual(re.findall(r"(\w+) has changed.*SET UNLOGGED", self.log), ["a"])
 
     def test_check_connect_names_a_table_with_keys_only_on_partitions(self):
@@ -256,12 +256,12 @@ class Capture(Capturing, Case):
 
     def test_a_locked_table_does_not_hold_back_the_others(self):
         self.sql("CREATE TABLE {t}_b (id INT PRIMARY KEY); ALTER PUBLICATION {t} ADD TABLE {t}_b")
-        self.read(consume="capture_all")
+        self.read()
         self.sql("INSERT INTO {t} VALUES (1, 'a')")
         migration = self.server.session()
         self.addCleanup(migration.close)
         migration.cursor().execute(f"BEGIN; LOCK {self.name}_b")
-        self.assertEqual(self.payloads(consume="capture_all"), [{"id": 1, "v": "a"}])
+        self.assertEqual(self.payloads(), [{"id": 1, "v": "a"}])
 
     def test_an_unknown_event_stops_the_route_at_its_position(self):
         self.read()
@@ -276,9 +276,9 @@ class Capture(Capturing, Case):
     def test_a_slot_that_was_left_during_its_snapshot_needs_no_checkpoint(self):
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "SELECT pg_create_logical_replication_slot('{t}_snapshot', 'pgoutput')")
         self.sql("DELETE FROM {t} WHERE id = 1")
-        self.assertCountEqual(self.payloads(consume="capture_all"), [{"id": 1}, {"id": 2, "v": "b"}])
+        self.assertCountEqual(self.payloads(), [{"id": 1}, {"id": 2, "v": "b"}])
         self.assertEqual(self.sql("SELECT slot_name FROM pg_replication_slots WHERE slot_name LIKE '{t}%'"), [(self.name,)])
-        self.assertEqual(self.read(consume="capture_all"), [])
+        self.assertEqual(self.read(), [])
 
 
 class Capture18(Capture):
@@ -289,13 +289,13 @@ class Capture18(Capture):
         self.sql("ALTER PUBLICATION {t} SET (publish_generated_columns = stored)")
         for key in (1, 2):
             self.sql(f"INSERT INTO {{t}} VALUES ({key})")
-            self.assertEqual(self.payloads(consume="capture_all"), [{"id": key, "g": 2 * key}])
+            self.assertEqual(self.payloads(), [{"id": key, "g": 2 * key}])
         self.assertIn(f"generated columns {self.name}.h;", self.log)
 
     def test_a_transaction_timeout_does_not_end_a_snapshot(self):
-        source = self.source(url=self.create_user("SUPERUSER"), consume="capture_all")
+        source = self.source(url=self.create_user("SUPERUSER"))
         self.sql("ALTER USER bob SET transaction_timeout = '1s'; INSERT INTO {t} SELECT generate_series(1, 9000)")
-        self.drain(source | {"middlewares": [{"limiter": {"messages_per_second": 3000}}]}, file("out"), batch_size=50)
+        self.drain(source | {"steps": [{"limiter": {"messages_per_second": 3000}}]}, file("out"), batch_size=50)
         self.assertEqual(len(self.lines()), 9000)
         self.assertEqual(self.delivered(), list(range(1, 9001)))
 
@@ -310,11 +310,11 @@ class Standby18(Capturing, Case):
             settings.write("primary_slot_name = standby\nhot_standby_feedback = on\nsync_replication_slots = on\n")
         self.enterContext(standby)
         self.assertEqual(self.payloads(consume="snapshot", url=standby.url()), [{"id": 1, "v": None}])
-        options = {"consume": "capture_all", "url": f"{standby.url()},{self.server.url()}"}
+        options = {"url": f"{standby.url()},{self.server.url()}"}
         messages = self.read(**options)
         self.assertEqual(self.sql("SELECT failover FROM pg_replication_slots WHERE slot_name = '{t}'"), [(True,)])
 
-        running = self.until_state(self.host(r=route(self.source(status_interval_ms=100), None)))
+        running = self.until_state(self.host(r=route(self.source(status_interval="100ms"), None)))
         synchronized = f"SELECT 1 FROM pg_replication_slots WHERE slot_name = '{self.name}' AND synced AND NOT temporary"
         self.until(lambda: self.sql("SELECT pg_log_standby_snapshot()") and standby.sql(synchronized))
         self.stop(running)

@@ -14,7 +14,7 @@ LARGE = "(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 400) n)"  
 
 
 class Capture(Case):
-    copy, assert_fails = durable.Queue.copy, durable.Queue.assert_fails
+    transfer, assert_fails = durable.Queue.transfer, durable.Queue.assert_fails
 
     @classmethod
     def setUpClass(cls):
@@ -31,27 +31,27 @@ class Capture(Case):
         return {"postgres_cdc": {"url": self.server.url(), "publication": self.name, "slot_name": self.name} | more}
 
     def changes(self, **more):
-        return [(one["metadata"]["postgres.operation"], one["payload"]) for one in self.received(self.source(**more), "json")]
+        return [(one["metadata"]["postgres.operation"], one["payload"]) for one in self.received(self.source(**more), "envelope_json")]
 
     def slots(self):
         return [name[len(self.name) :] for (name,) in self.sql("SELECT slot_name FROM pg_replication_slots WHERE slot_name LIKE '{t}%'")]
 
     def mirror(self, **more):
-        return self.server.table(self.name + "_copy", columns="auto", key="id", **more)
+        return self.server.table(self.name + "_copy", key="id", **more)
 
     def assert_mirrored(self):
         self.assertEqual(self.sql("SELECT * FROM {t}_copy ORDER BY id"), self.sql("SELECT * FROM {t} ORDER BY id"))
 
     def test_a_snapshot_is_followed_by_the_changes_once(self):
         self.sql("INSERT INTO {t} VALUES (1, 'old')")
-        self.assertEqual(self.changes(consume="capture_all"), [("insert", {"id": 1, "v": "old"})])
+        self.assertEqual(self.changes(), [("insert", {"id": 1, "v": "old"})])
         self.sql("INSERT INTO {t} VALUES (2, NULL)", "UPDATE {t} SET id = 3 WHERE id = 1", "DELETE FROM {t} WHERE id = 2", "TRUNCATE {t}")
-        got = self.received(self.source(consume="capture_all"), "json")
+        got = self.received(self.source(), "envelope_json")
         self.assertEqual([one["payload"] for one in got], [{"id": 2, "v": None}, {"id": 3, "v": "old"}, {"id": 2}, {}])
         self.assertEqual([one["metadata"]["postgres.operation"] for one in got], ["insert", "update", "delete", "truncate"])
         wanted = {"postgres.schema": "public", "postgres.table": self.name, "postgres.key": '{"id":3}', "postgres.old_key": '{"id":1}'}
         self.assertEqual({name: got[1]["metadata"][name] for name in wanted}, wanted)
-        self.assertEqual((self.changes(consume="capture_all"), self.slots()), ([], [""]))
+        self.assertEqual((self.changes(), self.slots()), ([], [""]))
 
     def test_the_snapshot_and_the_changes_have_the_same_form(self):
         self.sql(
@@ -65,18 +65,18 @@ class Capture(Case):
         self.sql(f"INSERT INTO {{t}} VALUES (1, {row}), (10, {row})")
         wanted = '{"id":1,"v":"é","a":12345678901234567890.120,"b":"AP8=","j":{"k": 1},'
         wanted += '"f":true,"at":"2026-01-31T10:00:00.5Z","l":"{1,2}","x":"NaN"}'
-        for mode in ("capture_new", "snapshot"):
-            self.assertEqual(self.received(self.source(consume=mode, timestamps="rfc3339")), [wanted])
+        for options in ({}, {"consume": "snapshot"}):
+            self.assertEqual(self.received(self.source(**options)), [wanted])
 
     def test_a_delete_during_an_interrupted_snapshot_reaches_the_mirror(self):
         self.sql("CREATE TABLE {t}_copy (LIKE {t} INCLUDING ALL)", "INSERT INTO {t} SELECT n, 'x' FROM generate_series(1, 2000) n")
-        slow = self.source(consume="capture_all") | {"middlewares": [{"limiter": {"messages_per_second": 50}}]}
+        slow = self.source() | {"steps": [{"limiter": {"messages_per_second": 50}}]}
         running = self.host(r=route(slow, self.mirror(), batch_size=5))
         self.until(lambda: self.sql("SELECT 1 FROM {t}_copy WHERE id = 1"))
         running.close()
         self.assertEqual(self.slots(), ["_snapshot"])
         self.sql("DELETE FROM {t} WHERE id = 1", "UPDATE {t} SET v = 'y' WHERE id % 2 = 0")
-        self.drain(self.source(consume="capture_all"), self.mirror())
+        self.drain(self.source(), self.mirror())
         self.assert_mirrored()
 
     def test_O09_the_lag_is_known_before_the_output_connects(self):
@@ -89,11 +89,11 @@ class Capture(Case):
         self.changes()
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "SELECT pg_copy_logical_replication_slot('{t}', '{t}_again')")
         ((end,),) = self.sql("SELECT pg_current_wal_flush_lsn()")
-        running = self.host(r=route(self.source(status_interval_ms=10), self.scripted(*[{"answer": "again"}] * 1000)))
+        running = self.host(r=route(self.source(status_interval="10ms"), self.scripted(*[{"answer": "again"}] * 1000)))
         self.until(lambda: self.sql(f"SELECT 1 FROM pg_stat_replication WHERE write_lsn >= '{end}'"))
         self.until(lambda: "bytes" in (self.status(running)["lag"] or {}))
         running.close()
-        first, second = (self.received(self.source(slot_name=self.name + suffix), "json") for suffix in ("", "_again"))
+        first, second = (self.received(self.source(slot_name=self.name + suffix), "envelope_json") for suffix in ("", "_again"))
         for message in second:
             message["metadata"]["cdc.source"] = message["metadata"]["cdc.source"].removesuffix("_again")
         self.assertEqual((len({one["message_id"] for one in first}), first), (2, second))
@@ -104,14 +104,14 @@ class Capture(Case):
         self.sql("INSERT INTO {t} SELECT generate_series(1, 3000)")
         for _ in range(2):
             before = len(self.lines())
-            running = self.host(r=route(source, file("out") | {"middlewares": [{"delay": {"delay_ms": 50}}]}, batch_size=20))
+            running = self.host(r=route(source, file("out") | {"steps": [{"delay": {"delay": "50ms"}}]}, batch_size=20))
             self.until(lambda count=before: len(self.lines()) > count)
             self.stop(running)
         self.assertLess(len(self.lines()), 3000)
         self.assertEqual([json.loads(line)["id"] for line in self.lines() + self.received(source)], list(range(1, 3001)))
 
     def test_an_idle_table_does_not_retain_wal(self):
-        self.until_state(self.host(r=route(self.source(status_interval_ms=100), file("out"))))
+        self.until_state(self.host(r=route(self.source(status_interval="100ms"), file("out"))))
         self.sql("CREATE TABLE {t}_other AS SELECT generate_series(1, 20000)")
         position = self.sql("SELECT pg_current_wal_lsn()")[0][0]
         self.until(
@@ -126,7 +126,7 @@ class Capture(Case):
         self.sql("UPDATE {t} SET id = 3 WHERE id = 2", "UPDATE {t} SET id = 4 WHERE id = 3")
         self.assertEqual(self.dead_letters(self.drain(self.source(unchanged_values="omit"), self.mirror())), [])
         self.assert_mirrored()
-        omitted = self.received(self.source(slot_name=self.name + "_omit", unchanged_values="omit"), "json")[2]
+        omitted = self.received(self.source(slot_name=self.name + "_omit", unchanged_values="omit"), "envelope_json")[2]
         self.assertEqual((omitted["payload"], omitted["metadata"]["postgres.unchanged"]), ({"id": 1, "n": 1}, '["v"]'))
         self.assertEqual(len(self.changes(slot_name=self.name + "_fetch")[2][1]["v"]), 12800)
 
@@ -151,11 +151,11 @@ class Capture(Case):
         )
         with contextlib.closing(self.server.session()) as holder:
             holder.cursor().execute(take_free_slots)
-            running = self.host(r=route(self.source(), None))
+            running = self.host(r=route(self.source(start="latest"), None))
             self.assertTrue(running.wait_for("drop an unused slot, or raise max_replication_slots"))
             self.stop(running)
             holder.cursor().execute("SELECT pg_drop_replication_slot('taken_1')")
-            self.assert_fails(self.source(consume="capture_all"), None, "needs a second replication slot")
+            self.assert_fails(self.source(), None, "needs a second replication slot")
 
     def test_a_full_replica_identity_keeps_the_primary_key_and_a_key_change_can_be_split(self):
         self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL", "INSERT INTO {t} VALUES (1, 'a')")
@@ -192,8 +192,8 @@ class Capture(Case):
         self.changes(**record)
         self.until(lambda: not self.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
         self.sql("SELECT pg_drop_replication_slot('{t}')")
-        self.assert_fails(self.source(**record), None, "was dropped.*on_slot_lost: recreate to continue")
-        self.assertEqual(self.counts(self.drain(self.source(**record, on_slot_lost="recreate"), None)), {"source_gaps": 1})
+        self.assert_fails(self.source(**record), None, "was dropped.*on_gap: recreate to continue")
+        self.assertEqual(self.counts(self.drain(self.source(**record, on_gap="recreate"), None)), {"source_gaps": 1})
         running = self.until_state(self.host(r=route(self.source(), None)))
         with self.server.down(), contextlib.suppress(FileNotFoundError):
             slot = self.server.folder / "private/data/pg_replslot" / self.name
@@ -202,8 +202,8 @@ class Capture(Case):
         self.assertEqual((running.end(), "was dropped" in running.text), (1, True), running.text)
 
     def test_check_connect_leaves_no_slot_and_mistakes_are_named(self):
-        for mode in ("capture_new", "capture_all"):
-            done = self.check(self.source(consume=mode), None, "--connect")
+        for start in ("latest", "earliest"):
+            done = self.check(self.source(start=start), None, "--connect")
             self.assertEqual((done.returncode, self.slots()), (0, []), done.stdout + done.stderr)
         self.assertEqual(self.check(self.source(publication="none", create_publication=True), None, "--connect").returncode, 0)
         self.assert_fails(self.source(publication="none"), None, 'publication "none" does not exist')
@@ -216,8 +216,8 @@ class Capture(Case):
         self.sql(
             parted, "ALTER TABLE {t} ADD FOREIGN KEY (id) REFERENCES {t}_p", "INSERT INTO {t}_p VALUES (1); INSERT INTO {t} VALUES (1)"
         )
-        options = {"publication": self.name + "_b", "create_publication": True, "publication_tables": [f"{self.name},{self.name}_p"]}
-        got = self.received(self.source(consume="capture_all", **options), "json")
+        options = {"publication": self.name + "_b", "tables": [f"{self.name},{self.name}_p"]}
+        got = self.received(self.source(**options), "envelope_json")
         self.assertEqual([one["metadata"]["postgres.table"] for one in got], [self.name + "_p", self.name])
         self.assert_fails(self.source(**options | {"publication": "new"}), None, "give each route a slot of its own")
         self.assertIn("does not list", self.drain(self.source(**options | {"publication": self.name}), None).text)
@@ -225,7 +225,7 @@ class Capture(Case):
         self.assertRegex(self.dead_letters(self.drain(self.source(), self.mirror(on_truncate="delete")))[0]["error"], "a partition")
 
     def test_a_created_publication_is_logged_once(self):
-        source = self.source(publication=self.name + "_new", create_publication=True, publication_tables=[self.name])
+        source = self.source(publication=self.name + "_new", tables=[self.name])
         for count in (1, 0):
             self.assertEqual(self.drain(source, None).text.count(f'created the publication "{self.name}_new"'), count)
 
@@ -240,7 +240,7 @@ class Capture(Case):
         self.received(source)
         self.sql("INSERT INTO {t} VALUES (1, 'a')")
         uri = self.server.url().replace("postgres:", "postgres-cdc:") + f"?publication={self.name}_p&slot_name={self.name}"
-        self.assertEqual([json.loads(line) for line in self.copy(uri, "-?format=raw")], [{"id": 1, "v": "a"}])
+        self.assertEqual([json.loads(line) for line in self.transfer(uri, "-")], [{"id": 1, "v": "a"}])
 
 
 if __name__ == "__main__":

@@ -34,9 +34,9 @@ class Snapshots:
 
     def run_route(self, source, *options, rate=None, target=None, **more):
         if rate:
-            source = source | {"middlewares": [{"limiter": {"messages_per_second": rate}}]}
-        route = routes.route(source, target or routes.file("out", format="json"), batch_size=50, **more)
-        running = self.start("run", self.write("r.json", json.dumps({"r": route})), "--state-dir", "state", *options)
+            source = source | {"steps": [{"limiter": {"messages_per_second": rate}}]}
+        route = routes.route(source, target or routes.file("out", format="envelope_json"), batch_size=50, **more)
+        running = self.start("run", self.write("r.json", json.dumps({"routes": {"r": route}})), "--state-dir", "state", *options)
         running.state = "state"
         return running
 
@@ -148,7 +148,7 @@ class Snapshots:
             yield generator.choice(["UPDATE {t} SET id = -id", "DELETE FROM {t}"]) + f" WHERE id = {key + 1}"
 
         self.create("", 5000)
-        source = self.source("", initial_snapshot="beside_changes")
+        source = self.source("")
         with self.writers(statements):
             running = self.run_route(source, rate=1500)
             running.wait_for("the snapshot has read")
@@ -196,7 +196,7 @@ class Snapshots:
         self.create("a", 2)
         self.create("b", 2, "id INT, v INT")
         for isolate, options, count in ((False, ["--table", self.name + "b"], 2), (True, [], 6)):
-            running = self.until_state(self.run_route(self.source("a", "b", consume="capture_new"), isolate=isolate))
+            running = self.until_state(self.run_route(self.source("a", "b", start="latest"), isolate=isolate))
             refused = self.bridge("snapshot", "r", "--state-dir", "state", "--table", "absent")
             self.assertNotEqual(refused.returncode, 0)
             self.assertRegex(refused.stderr, "does not capture a table .absent.")
@@ -228,8 +228,8 @@ class Postgres(Snapshots, routes.Case):
         cls.server.sql("CREATE TYPE mood AS ENUM ('sad', 'ok')", "CREATE TYPE pair AS (n int, t text)")
 
     def source(self, *suffixes, **more):
-        options = {"url": self.server.url(), "slot_name": self.name, "publication": self.name, "create_publication": True}
-        return {"postgres_cdc": options | {"publication_tables": self.tables(suffixes), "consume": "capture_all"} | more}
+        options = {"url": self.server.url(), "slot_name": self.name, "publication": self.name}
+        return {"postgres_cdc": options | {"tables": self.tables(suffixes)} | more}
 
     def publish(self, suffix):
         self.sql("ALTER PUBLICATION {t} ADD TABLE {t}" + suffix)
@@ -270,7 +270,7 @@ class Postgres(Snapshots, routes.Case):
     def test_a_commit_that_is_streamed_before_it_is_visible_is_not_overwritten(self):
         self.create("", 3000, "id INT PRIMARY KEY, v INT, large TEXT", "({0}, 0, '')")
         self.sql("ALTER TABLE {t} ALTER large SET STORAGE EXTERNAL", "UPDATE {t} SET large = repeat('x', 3000) WHERE id % 100 = 0")
-        source = self.source("", initial_snapshot="beside_changes", unchanged_values="omit")
+        source = self.source("", unchanged_values="omit")
         self.commit_invisibly_during_the_snapshot(source, "UPDATE {t} SET v = 1 WHERE id % 50 = 0; DELETE FROM {t} WHERE id % 50 = 1")
         self.assert_replays_to_the_source()
         self.assertEqual({row["id"] for row, _ in self.messages() if row.get("large")}, set(range(0, 3000, 100)))
@@ -280,7 +280,7 @@ class Postgres(Snapshots, routes.Case):
         self.create("a", 3000, "id INT, v INT")
         self.create("", 2, "id INT, v INT", "({0}, 0), ({0}, 0)")
         self.sql("ALTER TABLE {t} REPLICA IDENTITY FULL")
-        source = self.source("a", "", initial_snapshot="beside_changes")
+        source = self.source("a", "")
         self.commit_invisibly_during_the_snapshot(source, "INSERT INTO {t} VALUES (1, 0), (2, 0); DELETE FROM {t} WHERE ctid = '(0,1)'")
         self.assert_replays_without_a_key()
 
@@ -288,8 +288,8 @@ class Postgres(Snapshots, routes.Case):
         self.create("", 3000, "id INT PRIMARY KEY, large TEXT NOT NULL", "({0}, '')")
         self.sql("ALTER TABLE {t} ALTER large SET STORAGE EXTERNAL", "UPDATE {t} SET large = repeat(id::text, 800) WHERE id > 2990")
         self.sql("CREATE TABLE {t}_copy (LIKE {t} INCLUDING ALL)")
-        source = self.source("", column_types=True, format=payload_format)
-        target = self.server.table(self.name + "_copy", columns="auto", mirror=True, format=payload_format)
+        source = self.source("", format=payload_format)
+        target = self.server.table(self.name + "_copy", mirror=True, format=payload_format)
         running = self.run_route(source, rate=300, target=target)
         self.until(lambda: self.sql("SELECT 1 FROM {t}_copy WHERE id = 200"))
         self.stop(running)
@@ -340,7 +340,7 @@ class MySql(Snapshots, routes.Case):
         cls.server = cls.enterClassContext(server)
 
     def source(self, *suffixes, **more):
-        return {"mysql_cdc": {"url": self.server.url(), "tables": self.tables(suffixes), "consume": "capture_all"} | more}
+        return {"mysql_cdc": {"url": self.server.url(), "tables": self.tables(suffixes)} | more}
 
     def publish(self, _suffix):
         """The binlog has all tables."""

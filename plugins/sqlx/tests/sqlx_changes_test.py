@@ -47,7 +47,7 @@ class Changes:
         return self.sql(f'SELECT * FROM "{{t}}{suffix}" ORDER BY 1')
 
     def table(self, name=None, **options):
-        return self.server.table(name or self.name, columns="auto", **options)
+        return self.server.table(name or self.name, **options)
 
     def apply(self, changes, target):
         running = self.send_envelopes(changes, target)
@@ -102,11 +102,11 @@ class Changes:
         self.send(['{"sku":1,"v":3}'], self.table(self.name + "-items", key="sku"))
         self.assertEqual(self.rows("-items"), [(1, 3)])
 
-    def test_a_tombstone_deletes_only_with_on_delete(self):
+    def test_a_tombstone_deletes_unless_on_delete_is_null_or_ignore(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)")
-        self.apply([tombstone(1)], self.table(key="id", on_delete="delete"))
-        self.assertIn("on_delete: delete", self.errors(self.send_envelopes([tombstone(2)], self.table(key="id")))[0])
-        self.assertIn("set on_delete", self.apply([tombstone(2)], self.table(mirror=True, format="debezium")).text)
+        self.apply([tombstone(1)], self.table(key="id"))
+        self.assertIn("on_delete: delete", self.errors(self.send_envelopes([tombstone(2)], self.table(key="id", on_delete=None)))[0])
+        self.assertIn("set on_delete", self.apply([tombstone(2)], self.table(mirror=True, format="debezium", on_delete=None)).text)
         self.apply([tombstone(2)], self.table(key="id", on_delete="ignore"))
         self.assertEqual(self.rows(), [(2,)])
 
@@ -255,18 +255,22 @@ class PostgreSql(ServerChanges, Case):
         self.apply([change("delete", "t", {"id": 1}), change("truncate", "t", {})], self.table(mirror=True))
         self.assertEqual((self.sql("TABLE ONLY {t}"), self.rows("c")), ([], [(1,)]))
 
+    def plain_mirror(self, name, **options):
+        """Without repair, only the changes and their positions decide what the table holds."""
+        return self.table(name, mirror=True, repair=False, **options)
+
     def test_a_mirror_finds_rows_by_the_replica_identity(self):
         self.publish_table("id INT PRIMARY KEY, v TEXT NOT NULL UNIQUE")
         self.sql("ALTER TABLE {t} REPLICA IDENTITY USING INDEX {t}_v_key", "CREATE TABLE m{t} (LIKE {t} INCLUDING ALL)")
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')", "DELETE FROM {t} WHERE id = 2")
         self.sql("UPDATE {t} SET id = 5", "UPDATE {t} SET v = 'x'")
-        self.drain(self.capture(), self.table("m" + self.name, mirror=True), require=["ordered"])
+        self.drain(self.capture(), self.plain_mirror("m" + self.name), require=["ordered"])
         self.assertEqual(self.sql("TABLE m{t}"), [(5, "x")])
 
     def test_a_mirror_stops_at_a_restored_target(self):
         self.publish_table()
-        target = self.table("m" + self.name, mirror=True, auto_create_table=True)
-        routes = self.write("r.json", json.dumps({"r": route(self.capture(), target, require=["ordered"])}))
+        target = self.plain_mirror("m" + self.name, create=True)
+        routes = self.write("r.json", json.dumps({"routes": {"r": route(self.capture(), target, require=["ordered"])}}))
         steps = [
             ("INSERT INTO {t} VALUES (1)", False),
             ("CREATE TABLE {t}backup AS TABLE mqb_mirror_positions; DELETE FROM {t}", False),
@@ -280,8 +284,8 @@ class PostgreSql(ServerChanges, Case):
     def test_a_mirror_stops_at_a_target_that_was_replaced_after_its_snapshot(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1)", "CREATE PUBLICATION {t} FOR TABLE {t}")
         self.addCleanup(self.drop_slot)
-        target = self.table("m" + self.name, mirror=True, auto_create_table=True)
-        routes = self.write("r.json", json.dumps({"r": route(self.capture(consume="capture_all"), target, require=["ordered"])}))
+        target = self.plain_mirror("m" + self.name, create=True)
+        routes = self.write("r.json", json.dumps({"routes": {"r": route(self.capture(), target, require=["ordered"])}}))
         self.assertNotIn("has lost commits", self.bridge("run", routes, "--drain").stderr)
         self.sql("DROP TABLE m{t}, mqb_mirror_positions")
         self.assertIn("rows of a snapshot", self.bridge("run", routes, "--drain").stderr)
@@ -289,7 +293,7 @@ class PostgreSql(ServerChanges, Case):
     def test_a_mirror_remembers_the_source_of_a_table(self):
         self.publish_table()
         self.sql("INSERT INTO {t} VALUES (1)")
-        target = self.table("m" + ANY_TABLE, mirror=True, auto_create_table=True)
+        target = self.plain_mirror("m" + ANY_TABLE, create=True)
         self.drain(self.capture(), target, require=["ordered"])
         self.assertIn("another server, slot", self.drain(self.capture(slot_name=self.name + "old"), target, require=["ordered"]).text)
         self.sql("CREATE SCHEMA {t} CREATE TABLE {t} (id INT PRIMARY KEY)", "ALTER PUBLICATION {t} ADD TABLE {t}.{t}")
@@ -320,8 +324,8 @@ class PostgreSql(ServerChanges, Case):
         """The filter stands for a send that a later one has overtaken before a crash."""
         self.publish_table()
         self.sql("INSERT INTO {t} VALUES (1), (2)")
-        target = self.table("m" + self.name, mirror=True, auto_create_table=True)
-        self.drain(self.capture() | {"middlewares": [{"filter": "id == 2"}]}, target, order_by="${metadata:key}")
+        target = self.plain_mirror("m" + self.name, create=True)
+        self.drain(self.capture() | {"steps": [{"filter": "id == 2"}]}, target, order_by="${metadata:key}")
         self.rewind_slot()
         running = self.drain(self.capture(), target, order_by="${metadata:key}")
         self.assertCountEqual(self.sql("TABLE m{t}"), [(1,), (2,)])
@@ -330,8 +334,8 @@ class PostgreSql(ServerChanges, Case):
     def test_two_mirrors_get_each_element_of_a_split_change_once(self):
         self.publish_table("items JSON")
         self.sql("CREATE TABLE a{t} (n INT)", "CREATE TABLE b{t} (n INT)", """INSERT INTO {t} VALUES ('[{"n":1},{"n":1},{"n":2}]')""")
-        source = self.capture() | {"middlewares": [{"split": {"path": "items"}}]}
-        targets = {"fanout": [self.table(prefix + self.name, mirror=True) for prefix in "ab"]}
+        source = self.capture() | {"steps": [{"split": {"path": "items"}}]}
+        targets = {"fanout": [self.plain_mirror(prefix + self.name) for prefix in "ab"]}
         for _ in range(2):
             self.drain(source, targets, require=["ordered"], batch_size=2)
             self.assertEqual([self.sql(f"TABLE {prefix}{{t}}") for prefix in "ab"], [[(1,), (1,), (2,)]] * 2)
@@ -341,14 +345,14 @@ class PostgreSql(ServerChanges, Case):
         self.publish_table()
         self.sql("INSERT INTO {t} VALUES (1), (2)")
         for prefix, was_dropped in (("a", False), ("a", True), ("b", False)):
-            running = self.drain(self.capture(), self.table(prefix + self.name, mirror=True, auto_create_table=True), require=["ordered"])
+            running = self.drain(self.capture(), self.plain_mirror(prefix + self.name, create=True), require=["ordered"])
             self.assertEqual((self.sql(f"TABLE {prefix}{{t}}"), "was dropped" in running.text), ([(1,), (2,)], was_dropped))
             self.sql(f"DROP TABLE {prefix}{{t}}")
             self.rewind_slot()
 
     def test_a_snapshot_behind_the_stored_position_survives_a_lost_connection(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)", "CREATE PUBLICATION {t} FOR TABLE {t}")
-        source, target = self.capture(consume="capture_all"), self.table("m" + self.name, mirror=True, auto_create_table=True)
+        source, target = self.capture(), self.plain_mirror("m" + self.name, create=True)
         self.drain(source, target, require=["ordered"])
         self.drop_slot()
         self.sql(
@@ -357,14 +361,14 @@ class PostgreSql(ServerChanges, Case):
             "CREATE SEQUENCE {t}n",
             "ALTER TABLE m{t} ADD CHECK (nextval('{t}n') > 1 OR pg_terminate_backend(pg_backend_pid()))",
         )
-        self.drain(source, target, require=["ordered"], reconnect_interval_ms=50)
+        self.drain(source, target, require=["ordered"], reconnect_interval="50ms")
         self.assertEqual(self.sql("TABLE m{t}"), [(1,), (2,)])
 
     def test_a_mirror_resumes_between_the_halves_of_a_key_change(self):
         self.publish_table("id INT PRIMARY KEY, v INT")
         self.sql("CREATE TABLE m{t} (id INT PRIMARY KEY, v INT CONSTRAINT low CHECK (v < 2), own SERIAL)")
         self.sql("INSERT INTO {t} VALUES (1, 1)", "UPDATE {t} SET id = 2, v = 2")
-        source, target = self.capture(split_key_change=True), self.table("m" + self.name, mirror=True)
+        source, target = self.capture(split_key_change=True), self.plain_mirror("m" + self.name)
         self.drain(source, target, code=1, require=["ordered"])
         [(own,)] = self.sql("SELECT own FROM m{t}")
         self.sql("ALTER TABLE m{t} DROP CONSTRAINT low")
@@ -375,7 +379,7 @@ class PostgreSql(ServerChanges, Case):
     def test_a_row_whose_new_key_is_filtered_out_is_deleted(self):
         self.publish_table()
         self.sql("CREATE TABLE m{t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1), (2)", "UPDATE {t} SET id = 9 WHERE id = 2")
-        self.drain(self.capture(split_key_change=True) | {"middlewares": [{"filter": "id < 5"}]}, self.table("m" + self.name, key="id"))
+        self.drain(self.capture(split_key_change=True) | {"steps": [{"filter": "id < 5"}]}, self.table("m" + self.name, key="id"))
         self.assertEqual(self.sql("TABLE m{t}"), [(1,)])
 
     def test_changes_that_the_cascade_of_the_mirror_has_applied(self):
@@ -394,7 +398,7 @@ class PostgreSql(ServerChanges, Case):
         ]
         for step in steps:
             self.sql(step)
-            running = self.drain(self.capture(), self.table("m" + ANY_TABLE, mirror=True), require=["effectively_once", "ordered"])
+            running = self.drain(self.capture(), self.plain_mirror("m" + ANY_TABLE), require=["effectively_once", "ordered"])
             self.assertNotIn("foreign_key_checks_skipped", self.counts(running))
             for suffix in ("", "c", "g"):
                 self.assertEqual(self.sql(f"SELECT * FROM m{{t}}{suffix} ORDER BY 1"), self.rows(suffix))
@@ -405,7 +409,7 @@ class PostgreSql(ServerChanges, Case):
         self.drain(self.capture(), None)
         self.sql("INSERT INTO {t} VALUES (1)")
         for name in (ANY_TABLE, "m" + ANY_TABLE):
-            running = self.host(r=route(self.capture(), self.table(name, mirror=True, auto_create_table=True), require=["ordered"]))
+            running = self.host(r=route(self.capture(), self.plain_mirror(name, create=True), require=["ordered"]))
             with contextlib.closing(running):
                 self.assertTrue(running.wait_for("both captures and writes"))
 
@@ -416,7 +420,7 @@ class PostgreSql(ServerChanges, Case):
         self.sql("SELECT pg_copy_logical_replication_slot('{t}', '{t}old')")
         self.sql("INSERT INTO {t} VALUES (1, 'a')", "DELETE FROM {t}", "INSERT INTO {t} VALUES (2, 'a')")
         self.sql("INSERT INTO {t}k VALUES (1), (1)", "UPDATE {t}k SET n = 2")
-        target = self.table("m" + ANY_TABLE, mirror=True, auto_create_table=True)
+        target = self.plain_mirror("m" + ANY_TABLE, create=True)
         self.drain(self.capture(), target, require=["ordered"])
         self.rewind_slot()
         running = self.drain(self.capture(), target, require=["ordered"])
@@ -428,17 +432,17 @@ class PostgreSql(ServerChanges, Case):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "CREATE TABLE m{t} (id INT PRIMARY KEY)", "CREATE PUBLICATION {t} FOR TABLE {t}")
         self.drain(self.capture(), None)
         self.sql("INSERT INTO {t} VALUES (1)", "DELETE FROM {t}")
-        target = self.table("m" + self.name, mirror=True)
-        fails_inserts = {"middlewares": [{"transform": {"expression": "meta['postgres.operation'] == 'insert' ? absent + 1 : $root"}}]}
+        target = self.plain_mirror("m" + self.name)
+        fails_inserts = {"steps": [{"transform": {"expression": "meta['postgres.operation'] == 'insert' ? absent + 1 : $root"}}]}
         running = self.drain(self.capture() | fails_inserts, target, require=["ordered"])
-        routes = self.write("replay.json", json.dumps({"r": route(self.capture(), target, require=["ordered"])}))
+        routes = self.write("replay.json", json.dumps({"routes": {"r": route(self.capture(), target, require=["ordered"])}}))
         replay = self.bridge("dlq", "replay", routes, "--state-dir", running.state)
         self.assertIn("has later changes", replay.stdout + replay.stderr)
         self.assertEqual((self.sql("TABLE m{t}"), len(self.errors(running))), ([], 1))
 
     def test_check_warns_of_a_filter_on_captured_rows(self):
         for expression, warns in (("total > 100", True), ("meta['postgres.operation'] == 'delete' || total > 100", False)):
-            done = self.check(self.capture() | {"middlewares": [{"filter": expression}]}, self.table(key="id"))
+            done = self.check(self.capture() | {"steps": [{"filter": expression}]}, self.table(key="id"))
             self.assertEqual((done.returncode, "only the key" in done.stderr), (0, warns), done.stderr)
 
 
@@ -482,10 +486,10 @@ class FromKafka(Case):
 
     def topic(self, group):
         self.assertEqual(self.producer.flush(bridge.PATIENCE), 0)
-        return self.kafka.input(self.name, group_id=self.name + group, source_metadata=True)
+        return self.kafka.input(self.name, group=self.name + group)
 
     def mirror(self, group, **options):
-        target = self.database.table("t", columns="auto", format="debezium", mirror=True, **options)
+        target = self.database.table("t", format="debezium", mirror=True, **options)
         return self.counts(self.drain(self.topic(group), target, require=["ordered"]))
 
     def keys(self):
@@ -525,7 +529,7 @@ class FromKafka(Case):
 class Description(Case):
     def test_options_that_depend_on_mirror_show_their_usual_defaults(self):
         options = json.loads(self.bridge("describe", "sqlx", "--json").stdout)["schema"]["properties"]
-        defaults = {"on_delete": "delete", "on_truncate": "reject", "on_unknown_field": "warn"}
+        defaults = {"on_delete": "delete", "on_truncate": "reject", "on_unknown_field": "reject"}
         self.assertEqual({name: options[name].get("default") for name in defaults}, defaults)
 
 

@@ -17,8 +17,8 @@ POSTGRES_SETTINGS = """timezone='Asia/Kathmandu' datestyle='SQL,DMY' intervalsty
     xmloption=document array_nulls=off default_transaction_isolation=serializable""".replace(" ", "\n")
 
 
-def drain_edition_2(case, source, target):
-    routes = case.write("edition.json", json.dumps({"edition": 2, "routes": {"r": {"input": source, "output": target}}}))
+def printed(case, source):
+    routes = case.write("print.json", json.dumps({"routes": {"r": {"input": source, "output": {"stdout": {}}}}}))
     done = case.bridge("run", routes, "--drain", "--state-dir", f"state{next(case.hosts)}")
     case.assertEqual(done.returncode, 0, done.stderr)
     return done.stdout
@@ -42,7 +42,8 @@ class Tables:
         return self.server.table(self.name, **options)
 
     def cursor(self, column="id", **options):
-        return self.table(cursor_column=column, single_writer=True, cursor_delay_ms=0, **options)
+        """Without a group, it starts at the first row."""
+        return self.table(cursor_column=column, single_writer=True, cursor_delay="0s", resume="group" in options, **options)
 
     def insert(self, rows):
         self.sql("INSERT INTO {t} VALUES " + ",".join(f"({row})" for row in rows))
@@ -61,7 +62,7 @@ class Tables:
     def test_a_drain_reads_a_plain_table_or_view_once(self):
         self.sql("CREATE TABLE {t} (k INT NOT NULL, id INT NOT NULL, PRIMARY KEY (k, id))", "CREATE VIEW {t}_v AS SELECT k AS id FROM {t}")
         self.insert(f"{n % 2}, {n}" for n in range(2500))
-        done = self.bridge("copy", f"{self.server.url()}?table={self.name}", "d.csv", "--drain")
+        done = self.bridge("transfer", f"{self.server.url()}?table={self.name}", "d.csv", "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertCountEqual(self.lines("d.csv"), ["k,id", *(f"{n % 2},{n}" for n in range(2500))])
         running = self.host(r=route(self.server.table(self.name + "_v", read_once=True), file("out")))
@@ -70,7 +71,7 @@ class Tables:
 
     def test_a_column_is_used_as_soon_as_it_is_added(self):
         self.sql("CREATE TABLE {t} (id INT)")
-        self.host(r=route(self.append([]), self.table(columns="auto"), reconnect_interval_ms=50))
+        self.host(r=route(self.append([]), self.table(on_unknown_field="warn"), reconnect_interval="50ms"))
         self.write_row(id=1, v=1)
         self.write_row(id=2, v=2)
         self.sql("ALTER TABLE {t} ADD v INT")
@@ -81,11 +82,11 @@ class Tables:
 class PostgresTables(Tables):
     def test_a_row_after_alter_table_is_stored_in_full(self):
         query = "INSERT INTO {table} VALUES (${payload:id}, ${payload:at}, ${payload:n}, ${payload:b})"
-        ways = (({"columns": "auto"}, "XHg0MQ=="), ({"columns": "auto", "bulk_copy": True}, "XHg0MQ=="), ({"insert_query": query}, r"\x41"))
+        ways = (({}, "XHg0MQ=="), ({"bulk_copy": True}, "XHg0MQ=="), ({"insert_query": query}, r"\x41"))
         for options, encoded in ways:
             self.sql("DROP TABLE IF EXISTS {t}", "CREATE TABLE {t} (id INT, at DATE, n REAL, b TEXT)")
             self.write("in", "")
-            running = self.host(r=route(file("in", mode="group_subscribe", group_id=str(next(self.hosts))), self.table(**options)))
+            running = self.host(r=route(file("in"), self.table(**options)))
             self.write_row(id=1, at="2026-01-01", n=1, b="")
             self.sql("ALTER TABLE {t} ALTER at TYPE timestamptz, ALTER n TYPE float8")
             self.write_row(id=2, at="2026-01-01T12:34:56Z", n=0.123456789012, b="")
@@ -97,17 +98,19 @@ class PostgresTables(Tables):
 
     def test_the_defaults_of_the_server_change_no_value(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, i INTERVAL, x XML, a TEXT[], f FLOAT8, at TIMESTAMPTZ, b BYTEA)")
-        row = {"id": 1, "i": "-1 days -02:00:00", "x": "text", "a": "{NULL}", "f": 0.1 + 0.2, "at": "2026-03-04 01:00:00+00", "b": "AP8="}
-        self.send([json.dumps(row)], self.table(columns="auto"))
+        row = {"id": 1, "i": "-1 days -02:00:00", "x": "text", "a": "{NULL}", "f": 0.1 + 0.2, "at": "2026-03-04T01:00:00Z", "b": "AP8="}
+        self.send([json.dumps(row)], self.table())
         self.assertEqual(self.sql("SELECT a[1], extract(epoch FROM i) FROM {t}"), [(None, -26 * 3600)])
-        self.assertEqual(self.read(self.cursor()), [row | {"i": "-1 2:00:00"}])
+        self.assertEqual(self.read(self.cursor()), [row])
+        server_style = self.cursor(portable_values=False)
+        self.assertEqual(self.read(server_style), [row | {"i": "-1 2:00:00"}])
         self.sql("CREATE TABLE {t}c (LIKE {t})")
-        self.assertIn("sql_standard", self.drain(self.cursor(), self.server.table(self.name + "c", columns="auto")).text)
+        self.assertIn("sql_standard", self.drain(server_style, self.server.table(self.name + "c", portable_values=False)).text)
         self.assertEqual(self.sql("SELECT extract(epoch FROM i) FROM {t}c"), [(-26 * 3600,)])
 
-    def test_edition_2_reads_an_interval_as_every_server_understands_it(self):
+    def test_an_interval_is_read_as_every_server_understands_it(self):
         self.sql("CREATE TABLE {t} AS SELECT interval '-1 day -2 hours' AS i")
-        self.assertEqual(drain_edition_2(self, self.table(read_once=True), {"stdout": {}}), '{"i":"-1 days -02:00:00"}\n')
+        self.assertEqual(printed(self, self.table(read_once=True)), '{"i":"-1 days -02:00:00"}\n')
 
     def test_an_input_warns_of_a_json_null(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, j JSONB)")
@@ -118,7 +121,7 @@ class PostgresTables(Tables):
     def test_domains_are_written_as_their_base_type(self):
         self.sql("CREATE DOMAIN {t}_1 AS bytea", "CREATE DOMAIN {t}_2 AS {t}_1", "CREATE TABLE {t} (a {t}_1, b {t}_2)")
         for copies in (False, True):
-            self.send([json.dumps({"a": text, "b": text}) for text in ("AP8=", "XHg0MQ==")], self.table(columns="auto", bulk_copy=copies))
+            self.send([json.dumps({"a": text, "b": text}) for text in ("AP8=", "XHg0MQ==")], self.table(bulk_copy=copies))
             stored = self.sql("DELETE FROM {t} RETURNING encode(a, 'hex'), encode(b, 'hex')")
             self.assertEqual(stored, [("00ff", "00ff"), ("5c783431", "5c783431")])
 
@@ -148,7 +151,7 @@ class PostgreSql(PostgresTables, Case):
 
     def test_reading_once_continues_after_a_lost_connection(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} SELECT generate_series(1, 3000)")
-        source = self.table(read_once=True) | {"middlewares": [{"limiter": {"messages_per_second": 2000}}]}
+        source = self.table(read_once=True) | {"steps": [{"limiter": {"messages_per_second": 2000}}]}
         running = self.host(r=route(source, file("out"), batch_size=50))
         self.until(self.lines)
         self.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'mqbridge'")
@@ -171,40 +174,40 @@ class Money(Case):
         self.server.sql(f"ALTER USER mqb SET lc_monetary = '{locale}'", f"CREATE TABLE IF NOT EXISTS {self.name} (m MONEY PRIMARY KEY)")
         return self.server.table(self.name, **options)
 
-    def test_edition_2_keeps_an_amount_under_a_decimal_comma(self):
-        drain_edition_2(self, file(self.write("in", '{"m":12.34}\n')), self.table("de_DE"))
+    def test_an_amount_is_kept_under_a_decimal_comma(self):
+        self.drain(file(self.write("in", '{"m":12.34}\n')), self.table("de_DE"))
         self.assertEqual(self.server.sql(f"SELECT m::numeric::text FROM {self.name}"), [("12.34",)])
         capture = {"postgres_cdc": {"url": self.server.url(), "tables": [self.name]}}
         for source in (self.table("de_DE", read_once=True), capture):
-            self.assertEqual(drain_edition_2(self, source, {"stdout": {}}), '{"m":"$12.34"}\n')
+            self.assertEqual(printed(self, source), '{"m":"$12.34"}\n')
 
     def test_a_currency_without_two_decimals_keeps_its_locale(self):
-        drain_edition_2(self, file(self.write("in", '{"m":12}\n')), self.table("is_IS"))
+        self.drain(file(self.write("in", '{"m":12}\n')), self.table("is_IS"))
         self.assertEqual(self.server.sql(f"SELECT m::numeric::text FROM {self.name}"), [("12",)])
 
     def test_a_capture_and_a_mirror_keep_an_amount_without_two_decimals(self):
-        mirror = self.table("is_IS", columns="auto", mirror=True)
+        mirror = self.table("is_IS", mirror=True)
         self.server.sql(f"CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
         self.send(['{"m":1234}'], mirror)
         options = {"url": self.server.url(), "publication": self.name, "consume": "snapshot", "column_types": True}
         self.assertEqual(self.received({"postgres_cdc": options}), ['{"m":"1.234 kr"}'])
-        self.drain({"postgres_cdc": options}, self.server.table("amounts", columns="auto", mirror=True, auto_create_table=True))
+        self.drain({"postgres_cdc": options}, self.server.table("amounts", mirror=True, create=True))
         self.assertEqual(self.server.sql("SELECT m::numeric::text FROM amounts"), [("1234",)])
         log = self.drain({"postgres_cdc": options | {"format": "debezium"}}, file("events"), 1).text
         self.assertIn(f"would misplace the point in {self.name}.m", log)
 
     def test_a_fraction_is_refused_in_a_currency_without_decimals(self):
-        running = self.send(['{"m":12.34}', '{"m":"$12.34"}'], self.table("is_IS", columns="auto"))
+        running = self.send(['{"m":12.34}', '{"m":"$12.34"}'], self.table("is_IS"))
         self.assertEqual(len(self.dead_letters(running)), 2)
 
     def test_a_fraction_is_also_refused_in_an_array_literal(self):
         self.server.sql(f"CREATE TABLE {self.name} (m MONEY[])")
-        running = self.send(['{"m":"{1,12.34}"}', '{"m":"{12,NULL,1.234 kr}"}'], self.table("is_IS", columns="auto"))
+        running = self.send(['{"m":"{1,12.34}"}', '{"m":"{12,NULL,1.234 kr}"}'], self.table("is_IS"))
         self.assertEqual(len(self.dead_letters(running)), 1)
         self.assertEqual(self.server.sql(f"SELECT m::numeric[]::text FROM {self.name}"), [("{12,NULL,1234}",)])
 
-    def test_edition_1_warns_of_a_decimal_comma(self):
-        self.assertIn("can store 12.34 as 1234", self.send(['{"m":12.34}'], self.table("de_DE", columns="auto")).text)
+    def test_a_decimal_comma_gives_a_warning_without_portable_values(self):
+        self.assertIn("can store 12.34 as 1234", self.send(['{"m":12.34}'], self.table("de_DE", portable_values=False)).text)
 
 
 class PgBouncer(PostgresTables, Case):
@@ -237,7 +240,7 @@ class PgBouncer(PostgresTables, Case):
         for number, (name, ids) in enumerate(tables.items()):
             self.sql(f"CREATE TABLE {name} (id INT CHECK (id >= 0))")
             source = self.append([json.dumps({"id": n}) for n in [*ids[:50], -1, *ids[50:]]], name)
-            routes[name] = route(source, self.server.table(name, columns="auto", bulk_copy=number == 0), batch_size=7)
+            routes[name] = route(source, self.server.table(name, bulk_copy=number == 0), batch_size=7)
         running = self.host("--drain", **routes)
         self.assertEqual((running.end(), len(self.dead_letters(running))), (0, 3), running.text)
         self.assertEqual({name: [n for (n,) in self.sql(f"SELECT id FROM {name} ORDER BY 1")] for name in tables}, tables)
@@ -246,14 +249,14 @@ class PgBouncer(PostgresTables, Case):
     def test_inputs_lookups_and_stores_leave_nothing_in_the_pool(self):
         source, target = self.prepare()
         deduplication = {
-            "deduplication": {"store": f"{self.server.url()}/{self.name}_seen", "key": "${message:payload}", "ttl_seconds": 600}
+            "deduplication": {"store": f"{self.server.url()}/{self.name}_seen", "key": "${message:payload}", "ttl": "600s"}
         }
         for _ in range(2):
-            self.drain(self.append(numbers(50)) | {"middlewares": [deduplication]}, target)
-        cursor = self.table(cursor_column="id", cursor_id="c")
+            self.drain(self.append(numbers(50)) | {"steps": [deduplication]}, target)
+        cursor = self.table(cursor_column="id", group="c")
         self.assertEqual((self.ids(cursor), self.ids(cursor)), (list(range(1, 51)), []))
         lookup = {"lookup": {"into": "row", "from": self.table(lookup_query="SELECT payload FROM {table} WHERE id = ${payload:id}")}}
-        self.send(['{"id":1}'], file("out") | {"middlewares": [lookup]})
+        self.send(['{"id":1}'], file("out") | {"steps": [lookup]})
         self.assertEqual(self.lines(), ['{"id":1,"row":{"payload":"MA=="}}'])
         self.assertEqual(self.received(source), numbers(50))
         self.assertEqual(self.session_states(), self.states)
@@ -262,7 +265,7 @@ class PgBouncer(PostgresTables, Case):
         self.sql("CREATE TABLE {t} (id INT)")
         with contextlib.closing(self.server.session()) as other:
             other.cursor().execute(f"BEGIN; LOCK {self.name} IN SHARE MODE")
-            running = self.host("--drain", r=route(self.append(['{"id":1}']), self.table(columns="auto", query_timeout_ms=1000)))
+            running = self.host("--drain", r=route(self.append(['{"id":1}']), self.table(request_timeout="1s")))
             self.until(lambda: "terminating connection due to administrator command" in self.postgres.log())
             other.cursor().execute("COMMIT")
         self.assertEqual((running.end(), self.sql("SELECT * FROM {t}")), (0, [(1,)]))
@@ -296,9 +299,10 @@ class MariaDb(Tables, Case):
         self.sql("CREATE TABLE {t} (id INT AUTO_INCREMENT PRIMARY KEY, v CHAR(9))")
         rows = [{"id": 0, "v": "unknown"}, {"id": 1, "v": ""}]
         with self.server_defaults(sql_select_limit=1, sql_safe_updates=1, completion_type=2):
-            self.send(map(json.dumps, rows), self.table(columns="auto", key="id"))
-            self.assertEqual(self.read(self.cursor()), [row | {"v": row["v"].ljust(9)} for row in rows])
-        self.assertIn("trailing spaces", self.drain(self.cursor(), None).text)
+            self.send(map(json.dumps, rows), self.table(key="id"))
+            self.assertEqual(self.read(self.cursor()), rows)
+            self.assertEqual(self.read(self.cursor(portable_values=False)), [row | {"v": row["v"].ljust(9)} for row in rows])
+        self.assertIn("trailing spaces", self.drain(self.cursor(portable_values=False), None).text)
         self.assertEqual(self.sql("SELECT id, length(rtrim(v)) FROM {t} WHERE v IS NOT NULL")[0], (0, 7))
 
     def test_a_query_of_the_route_keeps_the_modes_of_the_server(self):
@@ -315,9 +319,9 @@ class MariaDb(Tables, Case):
             {"id": 1, "f": 1234567, "b": True, "n": 1023, "d": 0.1 + 0.2, "t": "-00:00:00.1"},
             {"id": 2, "f": 52.520008, "b": False, "n": 5, "d": -1e300, "t": "838:59:59.0"},
         ]
-        self.assertIn("set `bits: number`", self.drain(self.cursor(), file("out")).text)
+        self.assertIn("set `bits: number`", self.drain(self.cursor(bits="base64"), file("out")).text)
         self.assertEqual(json.loads(self.lines()[0])["b"], "AQ==")
-        for source in (self.cursor(bits="number"), self.table(bits="number"), self.table(bits="number", delete_after_read=True)):
+        for source in (self.cursor(), self.table(read_once=True), self.table(delete_after_read=True)):
             self.assertEqual(self.read(source), expected)
 
     def test_a_vector_and_the_columns_after_it_are_read(self):
@@ -333,8 +337,8 @@ class MariaDb(Tables, Case):
         self.name = "released"
         self.sql("CREATE TABLE {t} (k ENUM('web','app'), id INT, f FLOAT, b BIT(1), h INT INVISIBLE, PRIMARY KEY (id, k))")
         self.insert(["'web', 1, 1234567, 1", "'app', 2, 1e10, 0"])
-        sources = (self.cursor(cursor_id="c"), self.table(delete_after_read=True))
-        ids = [message["message_id"] for source in sources for message in self.received(source, "json")]
+        sources = (self.cursor(group="c"), self.table(delete_after_read=True))
+        ids = [message["message_id"] for source in sources for message in self.received(source, "envelope_json")]
         saved = self.sql("SELECT saved_position FROM mqb_cursors_released")
         self.assertEqual(json.loads(saved[0][0])["value"], 'row:["int:2","text:app"]')
         self.assertEqual(ids[:2], ["8f1e47a1-9a63-7ace-94ff-084e085f421a", "970d5796-ef3f-1862-7007-b970f68d8a18"])
@@ -353,7 +357,7 @@ class MariaDb(Tables, Case):
             with self.subTest(declared):
                 self.sql("DROP TABLE IF EXISTS {t}", f"CREATE TABLE {{t}} (k {declared}, id INT, ts INT, PRIMARY KEY (k, id))")
                 self.insert(f"{values[n % len(values)]}, {n}, 7" for n in range(110))
-                for source in (self.cursor("ts"), self.cursor("k"), self.table()):
+                for source in (self.cursor("ts"), self.cursor("k"), self.table(read_once=True)):
                     self.assertEqual(self.ids(source), list(range(110)), source)
 
     def connect(self, parameters, server=None):
@@ -378,7 +382,7 @@ class MariaDb(Tables, Case):
 
     def test_a_ca_file_without_a_mode_connects_with_a_warning(self):
         self.sql("CREATE TABLE {t} (id INT)")
-        target = self.table(url=f"{self.server.url()}?ssl-ca={self.server.folder}/stranger.pem", columns="auto")
+        target = self.table(url=f"{self.server.url()}?ssl-ca={self.server.folder}/stranger.pem")
         self.assertIn("ssl-ca has no effect", self.send(['{"id":1}'], target).text)
 
     def test_an_insert_query_warns_of_a_zero_that_may_be_renumbered(self):
@@ -416,7 +420,7 @@ class Redaction(Case):
         server = self.enterContext(databases.Postgres())
         for login, shown in ("capture", "capture"), ("capture:capture", "***"):
             source = {"postgres": {"url": f"postgres://{login}@127.0.0.1:{server.port}/postgres", "table": "t", "read_once": True}}
-            routes = self.write("routes.json", json.dumps({"r": route(source, file("out"))}))
+            routes = self.write("routes.json", json.dumps({"routes": {"r": route(source, file("out"))}}))
             done = self.bridge("check", "--connect", routes)
             self.assertIn(f'user "{shown}"', done.stdout + done.stderr)
 

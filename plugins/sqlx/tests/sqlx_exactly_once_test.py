@@ -46,10 +46,11 @@ class Stamps:
     def values(self):
         return [value for (value,) in self.sql("SELECT n FROM {t} ORDER BY n")]
 
-    def definition(self, objects, *middlewares, query=None, form="raw", **options):
+    def definition(self, objects, *steps, query=None, form="lines", **options):
         self.append(map(json.dumps, objects))
-        options |= {"insert_query": query.replace("{t}", self.name)} if query else {"columns": "auto"}
-        source = file("in", format=form) | {"middlewares": middlewares}
+        if query:
+            options["insert_query"] = query.replace("{t}", self.name)
+        source = file("in", format=form, resume=False) | {"steps": steps}
         return route(source, self.server.table(self.name, **options), require=["exactly_once"], batch_size=100)
 
     def load(self, *arguments, code=0, **options):
@@ -67,7 +68,7 @@ class Stamps:
         return self.send(map(json.dumps, records(*values)), output)
 
     def check_connection(self, **options):
-        self.write("check.json", json.dumps({"r": self.definition([], **options)}))
+        self.write("check.json", json.dumps({"routes": {"r": self.definition([], **options)}}))
         result = self.bridge("check", "check.json", "--connect", "--strict")
         return result.returncode, result.stdout + result.stderr
 
@@ -90,8 +91,8 @@ class Stamps:
     def test_hosts_that_read_the_same_messages_add_each_to_a_balance_once(self):
         self.sql("INSERT INTO {t} VALUES (1, 0)")
         self.append(json.dumps({"id": number, "n": 1}) for number in range(1000))
-        for middlewares, balance in (([], 1000), ([by_id()], 2000)):
-            definition = self.definition([], *middlewares, query=ADD)
+        for steps, balance in (([], 1000), ([by_id()], 2000)):
+            definition = self.definition([], *steps, query=ADD)
             for running in [self.host("--drain", r=definition) for _ in range(3)]:
                 self.assertEqual(running.end(), 0, running.text)
             self.assertEqual(self.values(), [balance])
@@ -138,7 +139,7 @@ class Stamps:
     def test_a_written_message_that_no_longer_suits_the_table_is_no_dead_letter(self):
         self.load([{"id": 1, "n": 1}])
         self.sql("ALTER TABLE {t} DROP COLUMN id")
-        running = self.load([{"id": 2, "n": 2}], on_unknown_field="reject")
+        running = self.load([{"id": 2, "n": 2}])
         self.assertEqual((self.skipped(running), len(self.errors(running))), (1, 1))
 
     def test_a_known_id_is_skipped_or_with_another_payload_rejected(self):
@@ -166,9 +167,9 @@ class Stamps:
         self.append(json.dumps({"message_id": 1} | entry) for entry in [*changes, change("insert", "mqb_exactly_once", {"id": 9})])
         for scope, options in (("key", {"key": "id"}), ("mirror", {"mirror": True})):
             self.sql("DELETE FROM {t}")
-            self.load([], form="text", exactly_once_scope=scope, **options)
+            self.load([], form="envelope_text", exactly_once_scope=scope, **options)
             self.sql("INSERT INTO {t} VALUES (1, 7)")
-            self.assertEqual(self.skipped(self.load([], form="text", exactly_once_scope=scope, **options)), 2)
+            self.assertEqual(self.skipped(self.load([], form="envelope_text", exactly_once_scope=scope, **options)), 2)
             self.assertEqual(self.values(), [2, 7])
 
     def back_up(self):
@@ -210,7 +211,7 @@ class Stamps:
     def test_a_target_without_positions_is_written_again_only_if_it_is_empty_or_on_request(self):
         def resume(objects, code=0, **options):
             definition = self.definition(objects, **options)
-            definition["input"]["file"] |= {"mode": "group_subscribe", "group_id": "g"}
+            definition["input"]["file"]["resume"] = True
             with mock.patch.object(self, "hosts", iter(["shared"])):
                 running = self.host("--drain", r=definition)
             self.assertEqual(running.end(), code, running.text)
@@ -253,7 +254,7 @@ class DeferredKeys:
 class ServerStamps(Stamps):
     def test_a_host_that_is_frozen_in_a_transaction_loses_its_locks(self):
         self.sql("INSERT INTO {t} VALUES (1, 0)")
-        definition = self.definition(records(5), query=ADD, stall_timeout_ms=2000)
+        definition = self.definition(records(5), query=ADD, stall_timeout="2s")
         with contextlib.closing(self.server.session()) as blocker:
             blocker.cursor().execute("BEGIN")
             blocker.cursor().execute(f"SELECT * FROM {self.name} FOR UPDATE")
@@ -261,7 +262,7 @@ class ServerStamps(Stamps):
             self.until(lambda: self.sql(self.waiting_updates))
             frozen.process.send_signal(signal.SIGSTOP)
             os.waitid(os.P_PID, frozen.process.pid, os.WSTOPPED)
-        self.load([], query=ADD, stall_timeout_ms=1000)
+        self.load([], query=ADD, stall_timeout="1s")
         frozen.process.send_signal(signal.SIGCONT)
         self.assertEqual(frozen.end(), 0, frozen.text)
         self.assertEqual((self.values(), self.skipped(frozen)), ([5], 1))
@@ -311,7 +312,7 @@ class PostgreSql(ServerStamps, DeferredKeys, Case):
             "CREATE TRIGGER one BEFORE INSERT ON {t} FOR EACH ROW WHEN (NEW.n = 2) EXECUTE FUNCTION {t}()",
         )
         source = self.append(map(json.dumps, records(1, 2, 3)))
-        running = self.host(r=route(source, self.server.table(self.name, columns="auto"), require=["exactly_once"]))
+        running = self.host(r=route(source, self.server.table(self.name), require=["exactly_once"]))
         self.until(lambda: self.status(running).get("stall"))
         done = self.bridge("skip", "r", self.status(running)["stall"]["message_id"], "--state-dir", running.state)
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -468,14 +469,14 @@ class Sqlite(Stamps, DeferredKeys, Case):
     def test_a_mirror_does_not_warn_of_redeliveries(self):
         self.addCleanup(self.sql, "DROP TABLE mqb_mirror_positions")
         self.sql("DROP TABLE {t}", "CREATE TABLE {t} (id INT PRIMARY KEY, n INT)")
-        definition = self.definition([{"message_id": 1} | change("insert", "t", {"id": 1, "n": 1})], form="text", mirror=True)
-        definition["input"]["file"] |= {"mode": "group_subscribe", "group_id": "g"}
+        definition = self.definition([{"message_id": 1} | change("insert", "t", {"id": 1, "n": 1})], form="envelope_text", mirror=True)
+        definition["input"]["file"]["resume"] = True
         running = self.host("--drain", r=definition)
         self.assertEqual((running.end(), self.values()), (0, [1]))
         self.assertNotIn("applies them again", running.text)
 
     def test_a_route_without_the_requirement_stores_no_stamps(self):
-        running = self.send(['{"n": 1}'], self.server.table(self.name, columns="auto", exactly_once_scope="s"))
+        running = self.send(['{"n": 1}'], self.server.table(self.name, exactly_once_scope="s"))
         self.assertIn("have no effect without", running.text)
         self.assertEqual(self.sql("SELECT name FROM sqlite_master WHERE name LIKE 'mqb%'"), [])
 

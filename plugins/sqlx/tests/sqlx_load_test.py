@@ -19,10 +19,10 @@ class Loads:
         self.server.sql(f"CREATE TABLE {self.name} (id INTEGER PRIMARY KEY)", f"INSERT INTO {self.name} VALUES (1)")
 
     def rows(self, *ids):
-        return file(self.write("rows", "".join(json.dumps({"id": number}) + "\n" for number in ids)))
+        return file(self.write("rows", "".join(json.dumps({"id": number}) + "\n" for number in ids)), resume=False)
 
     def target(self, mode="replace", **options):
-        return self.server.table(self.name, columns="auto", load_mode=mode, **options)
+        return self.server.table(self.name, load_mode=mode, **options)
 
     def stored(self):
         return [number for (number,) in self.server.sql(f"SELECT id FROM {self.name} ORDER BY id")]
@@ -50,7 +50,7 @@ class Loads:
 
     def test_a_load_creates_its_table(self):
         self.name += "_new"
-        self.drain(self.rows(2, 3), self.target(auto_create_table=True))
+        self.drain(self.rows(2, 3), self.target(create=True))
         self.assertEqual(self.stored(), [2, 3])
 
     def test_a_refused_row_undoes_the_earlier_ones(self):
@@ -59,7 +59,7 @@ class Loads:
 
     def test_a_dead_letter_that_the_output_never_saw_prevents_the_commit(self):
         source = self.rows(2, "x" * 2000, 3)
-        source["file"]["max_record_bytes"] = 1024
+        source["file"]["max_message_bytes"] = 1024
         self.assert_unchanged(source, self.target(), "1 of the messages became dead letters")
 
     def test_an_empty_run_replaces_nothing(self):
@@ -70,7 +70,7 @@ class Loads:
         self.assert_unchanged(self.rows(2), self.target(), "a foreign key refers to")
 
     def begin_long_load(self):
-        source = self.rows(*range(2, 10_000)) | {"middlewares": [{"limiter": {"messages_per_second": 20}}]}
+        source = self.rows(*range(2, 10_000)) | {"steps": [{"limiter": {"messages_per_second": 20}}]}
         running = self.host("--drain", r=route(source, self.target(), batch_size=1))
         self.until(lambda: self.status(running).get("delivered"))
         self.assertEqual(self.stored(), [1])
@@ -80,7 +80,7 @@ class Loads:
         running = self.begin_long_load()
         running.close()
         self.assertEqual(self.stored(), [1])
-        routes = self.write("again.json", json.dumps({"r": route(file(self.folder / "rows"), self.target())}))
+        routes = self.write("again.json", json.dumps({"routes": {"r": route(file(self.folder / "rows", resume=False), self.target())}}))
         again = self.start("run", routes, "--drain", "--state-dir", running.state)
         self.assertEqual(again.end(), 0, again.text)
         self.assertEqual(self.stored(), list(range(2, 10_000)))
@@ -125,8 +125,8 @@ class MariaDb(Loads, Case):
         self.assert_unchanged(self.rows(2), self.target(), "InnoDB")
 
     def test_a_new_column_does_not_commit_the_load(self):
-        source = file(self.write("rows", '{"id":2}\n{"id":3,"extra":1}\n'))
-        self.assert_unchanged(source, self.target(auto_create_table=True), "within a transaction")
+        source = file(self.write("rows", '{"id":2}\n{"id":3,"extra":1}\n'), resume=False)
+        self.assert_unchanged(source, self.target(create=True), "within a transaction")
 
 
 class Sqlite(Loads, Case):
@@ -135,13 +135,13 @@ class Sqlite(Loads, Case):
     def test_the_input_must_end_and_keep_its_messages(self):
         rows = self.rows(2)
         os.mkfifo(self.folder / "fifo")
-        phases = {"endpoints": [rows, file("more")], "cursor_id": "c", "checkpoint_store": f"file://{self.folder}/phase"}
+        phases = {"endpoints": [rows, file("more", resume=False)], "group": "c", "checkpoint_store": f"file://{self.folder}/phase"}
         for source, reason in (
             (rows, "needs an input that ends"),
             (self.append(['{"id":2}']), "saves a position"),
             (file("rows", delete=True), "consumes its messages"),
             (file("-"), "a pipe cannot be read again"),
-            (file("fifo"), "a pipe cannot be read again"),
+            (file("fifo", resume=False), "a pipe cannot be read again"),
             ({"sequence": phases}, "keeps state between runs"),
         ):
             done = self.check(source, self.target())
@@ -150,13 +150,13 @@ class Sqlite(Loads, Case):
         self.assertIn("a route of its own", self.check(rows, {"fanout": [self.target(), file("out")]}).stderr)
 
     def test_check_accepts_a_load_that_ends_and_changes_nothing(self):
-        routes = self.write("load.json", json.dumps({"r": route(self.rows(2), self.target(), exit_on_empty=True)}))
+        routes = self.write("load.json", json.dumps({"routes": {"r": route(self.rows(2), self.target(), exit_on_empty=True)}}))
         done = self.bridge("check", "--connect", routes)
         self.assertEqual((done.returncode, self.stored()), (0, [1]), done.stdout + done.stderr)
 
-    def test_a_limited_copy_is_refused(self):
+    def test_a_limited_transfer_is_refused(self):
         source = self.write("rows.jsonl", '{"id":2}\n{"id":3}\n')
-        done = self.bridge("copy", source, f"{self.server.url()}?table={self.name}&load_mode=replace", "--limit", "1")
+        done = self.bridge("transfer", source, f"{self.server.url()}?table={self.name}&load_mode=replace", "--limit", "1")
         self.assertIn("remove --limit", done.stderr)
         self.assertEqual(self.stored(), [1])
 
@@ -166,7 +166,7 @@ class Sqlite(Loads, Case):
 
     def test_check_warns_of_a_queue_table_for_other_columns(self):
         for column, warns in (("name", True), ("payload", False)):
-            target = self.server.table("t", auto_create_table=True, insert_query=f"INSERT INTO t ({column}) VALUES (${{payload:id}})")
+            target = self.server.table("t", create=True, insert_query=f"INSERT INTO t ({column}) VALUES (${{payload:id}})")
             self.assertEqual("init_statements" in self.check(self.rows(2), target).stderr, warns)
 
 

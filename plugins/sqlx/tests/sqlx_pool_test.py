@@ -7,7 +7,7 @@ from typing import Any
 
 import bridge
 import databases
-from database_editions import Case
+from database_options import Case
 from routes import file
 
 Config = dict[str, Any]
@@ -28,7 +28,6 @@ class Options(Case):
             (table(insert_query=query, pool_size=2), "need a connection of their own"),
         ]
         self.assert_defaults("output", rows)
-        self.assert_defaults("output", [(table(), {"pool_size": 0})], edition=1)
 
 
 class PostgreSql(Case):
@@ -63,8 +62,8 @@ class PostgreSql(Case):
         routes = {}
         for n, table in enumerate(tables):
             self.append([], f"in{n}")
-            routes[f"r{n}"] = {"input": file(f"in{n}", resume=True), "output": self.server.table(table, **login, **options)} | timing
-        self.running = self.start("run", self.write("pool.json", json.dumps({"edition": 2, "routes": routes})), "--state-dir", "state")
+            routes[f"r{n}"] = {"input": file(f"in{n}"), "output": self.server.table(table, **login, **options)} | timing
+        self.running = self.start("run", self.write("pool.json", json.dumps({"routes": routes})), "--state-dir", "state")
         self.running.state = "state"
         return self.running
 
@@ -156,7 +155,7 @@ class PostgreSql(Case):
         table = self.name + "_large"
         self.server.sql(f"CREATE TABLE {table} (id INT PRIMARY KEY, a TEXT, b TEXT, c TEXT)")
         rows = [{"id": n} | dict.fromkeys("abc", "x" * (60_000 if n % 7 == 0 else 5000)) for n in range(50)]
-        self.send(map(json.dumps, rows), self.server.table(table, columns="auto", pool_size=1), max_in_flight_bytes=100_000)
+        self.send(map(json.dumps, rows), self.server.table(table, pool_size=1), max_in_flight_bytes=100_000)
         for options in ({"read_once": True}, {"cursor_column": "id", "single_writer": True}):
             self.assertEqual(self.run_file(self.route_file(self.server.table(table, **options), max_in_flight_bytes=100_000)), rows)
 

@@ -39,12 +39,12 @@ class Tables:
 
     def write_rows(self, rows, **options):
         lines = [row if isinstance(row, str) else json.dumps(row) for row in rows]
-        return self.send(lines, self.server.table(self.name, columns="auto", **options))
+        return self.send(lines, self.server.table(self.name, **options))
 
     def apply(self, changes, suffix="", code=0, **options):
         self.write("changes", "".join(json.dumps(message) + "\n" for message in changes))
-        target = self.server.table(self.name + suffix, columns="auto", auto_create_table=True, **options)
-        return self.drain(file("changes", format="normal"), target, code)
+        target = self.server.table(self.name + suffix, create=True, **options)
+        return self.drain(file("changes", format="envelope"), target, code)
 
     def assert_rejected(self, running, *patterns):
         errors = [record["error"] for record in self.dead_letters(running)]
@@ -54,25 +54,25 @@ class Tables:
 
     def test_records_create_and_extend_a_table(self):
         rows = [{"id": 1, "n": 7, "late": None}, {"id": 2, "n": 1.25, "late": "007", "ok": True}, {"id": 1, "n": 2**53 + 1}]
-        running = self.write_rows(rows, auto_create_table=True, key="id")
+        running = self.write_rows(rows, create=True, key="id")
         self.assert_rejected(running)
         self.assertEqual(self.rows(), [(1, 2**53 + 1, None, None), (2, 1.25, "007", True)])
         self.assertEqual(self.counts(running), {})
 
     def test_keys_that_differ_in_case_accents_or_spaces_stay_apart(self):
         keys = ["a", "A", "ä", "a ", "😀", "😁"]
-        self.write_rows([{"id": key} for key in keys], auto_create_table=True, key="id")
+        self.write_rows([{"id": key} for key in keys], create=True, key="id")
         self.assertCountEqual(self.texts("id AS k"), keys)
 
     def test_names_are_quoted_whole_and_limited_in_number(self):
         odd = "a\"b`c'); --?"
         rows = [{"id": 1, odd: 2}, {"id": 2, "x" * 300: 1}, {"id": 3, "": 1}, {"id": 4, "b": 1, "c": 1}, {"id": 5, odd: 6}]
-        running = self.write_rows(rows, auto_create_table=True, max_columns=3)
+        running = self.write_rows(rows, create=True, max_columns=3)
         self.assert_rejected(running, "is longer than", "is empty", "max_columns")
         self.assertEqual(self.rows(), [(1, 2), (5, 6)])
 
     def test_fields_beyond_the_limit_go_to_the_extra_column(self):
-        self.write_rows([{"id": 1, "b": 2}], auto_create_table=True, max_columns=2, extra_column="rest")
+        self.write_rows([{"id": 1, "b": 2}], create=True, max_columns=2, extra_column="rest")
         self.assertRegex(self.texts("rest")[0], "{.b.: ?2}")
 
     def test_a_malformed_type_is_rejected(self):
@@ -108,7 +108,7 @@ class Tables:
         day = {"field": "born", "type": "int32", "name": "org.apache.kafka.connect.data.Date"}
         schema = {"type": "struct", "fields": [{"field": "id", "type": "int32"}, price, day]}
         record = {"schema": schema, "payload": {"id": 1, "price": "BNI=", "born": 1}}
-        self.assert_rejected(self.write_rows([record], auto_create_table=True, format="debezium", key="id"))
+        self.assert_rejected(self.write_rows([record], create=True, format="debezium", key="id"))
         self.assertEqual((self.texts("price"), self.texts("born")), (["12.34"], ["1970-01-02"]))
 
     def test_another_key_in_the_source_is_refused(self):
@@ -147,10 +147,11 @@ class Tables:
 class Servers(Tables):
     datetime = "DATETIME"
 
-    def test_an_ambiguous_date_gives_a_warning(self):
+    def test_an_ambiguous_date_is_rejected_or_gives_a_warning(self):
         self.create("id INT, born DATE")
         self.assertNotIn("date_order", self.write_rows([{"id": 1, "born": "2026-04-03"}]).text)
-        self.assertRegex(self.write_rows([{"id": 2, "born": "03.04.26"}]).text, '"born".*set date_order')
+        self.assert_rejected(self.write_rows([{"id": 2, "born": "03.04.26"}]), '"born".*ISO 8601')
+        self.assertRegex(self.write_rows([{"id": 2, "born": "03.04.26"}], date_order=None).text, '"born".*set date_order')
 
     def test_an_offset_is_converted_to_utc(self):
         self.create(f"id INT, at {self.datetime}")
@@ -168,13 +169,13 @@ class Servers(Tables):
         self.create(f"n DECIMAL(5,2), f FLOAT4, at {self.datetime}(3), born DATE")
         exact = {"n": "1.2300", "f": 52.520008, "at": "2026-01-02 03:04:05.123000", "born": "2026-01-02 00:00:00"}
         rounded = [{"n": 1.234}, {"f": 16777217}, {"at": "2026-01-02 03:04:05.1234"}, {"born": "2026-01-02 03:04:05"}]
-        self.assertEqual(self.counts(self.write_rows([exact, *rounded])), {"rounded_values": 4})
-        self.assert_rejected(self.write_rows([exact, *rounded], on_rounding="reject"), *[f'"{name}".*would round' for name in exact])
+        self.assertEqual(self.counts(self.write_rows([exact, *rounded], on_rounding="warn")), {"rounded_values": 4})
+        self.assert_rejected(self.write_rows([exact, *rounded]), *[f'"{name}".*would round' for name in exact])
         self.assertEqual(len(self.rows()), 6)
 
     def start_blocked_writer(self, row):
         [(waiting,)] = self.server.sql(self.count_of_waiting_sessions)
-        target = self.server.table(self.name, columns="auto", auto_create_table=True)
+        target = self.server.table(self.name, create=True)
         running = self.host("--drain", r=route(self.append([json.dumps(row)], f"in{row['id']}"), target))
         self.until(lambda: self.server.sql(self.count_of_waiting_sessions) == [(waiting + 1,)])
         return running
@@ -191,7 +192,7 @@ class Servers(Tables):
 
     def test_widening_keeps_the_other_attributes_of_a_column(self):
         self.create("id INT, n SMALLINT NOT NULL DEFAULT 7")
-        running = self.write_rows([{"id": 1, "n": 0.1}, {"id": 2}, {"id": 3, "n": None}, {"id": 4, "n": "x"}], auto_create_table=True)
+        running = self.write_rows([{"id": 1, "n": 0.1}, {"id": 2}, {"id": 3, "n": None}, {"id": 4, "n": "x"}], create=True)
         self.assert_rejected(running, "null", "needs a number")
         self.assertEqual(self.rows(), [(1, Decimal("0.1")), (2, 7)])
 
@@ -213,11 +214,11 @@ class Servers(Tables):
 
     def test_an_unsigned_value_widens_the_bigint_of_a_connect_schema(self):
         schema = {"type": "struct", "fields": [{"field": "id", "type": "int64"}]}
-        self.write_rows([{"schema": schema, "payload": {"id": 2**64 - 1}}], auto_create_table=True, format="debezium")
+        self.write_rows([{"schema": schema, "payload": {"id": 2**64 - 1}}], create=True, format="debezium")
         self.assertEqual(self.rows(), [(2**64 - 1,)])
 
     def test_a_respelled_string_gives_a_warning(self):
-        self.assertIn("to keep the spelling", self.write_rows([{"id": 1}, {"id": "007"}], auto_create_table=True).text)
+        self.assertIn("to keep the spelling", self.write_rows([{"id": 1}, {"id": "007"}], create=True).text)
 
     def test_a_missing_schema_is_created(self):
         self.assert_rejected(self.apply([change({"id": 1}, {"id": "integer"})], ".t"))
@@ -281,11 +282,11 @@ class PostgreSql(Servers, Case):
         ]
         self.create(", ".join(f"c{number} {case[0]}" for number, case in enumerate(cases)))
         exact, rounded = ([{f"c{number}": case[index]} for number, case in enumerate(cases)] for index in (1, 2))
-        self.assert_rejected(self.write_rows(exact, on_rounding="reject"))
-        self.assertEqual(self.counts(self.write_rows(rounded)), {"rounded_values": len(cases)})
+        self.assert_rejected(self.write_rows(exact))
+        self.assertEqual(self.counts(self.write_rows(rounded, on_rounding="warn")), {"rounded_values": len(cases)})
 
     def test_fields_that_differ_in_case_get_their_own_columns(self):
-        self.write_rows([{"a": 1}, {"A": 3, "a": 2}], auto_create_table=True)
+        self.write_rows([{"a": 1}, {"A": 3, "a": 2}], create=True)
         self.assertEqual(self.rows(), [(1, None), (2, 3)])
 
     def test_a_long_table_name_does_not_reach_the_table_with_its_prefix(self):
@@ -300,7 +301,7 @@ class PostgreSql(Servers, Case):
         self.create("id INT, n INT")
         self.server.sql(f"CREATE ROLE {self.name}", f"ALTER TABLE {self.name} OWNER TO {self.name}")
         self.server.sql(f"REVOKE UPDATE, DELETE, TRUNCATE ON {self.name} FROM {self.name}")
-        self.write_rows([{"id": 1, "n": 1.5}], auto_create_table=True, url=self.server.url() + f"?options=-crole%3D{self.name}")
+        self.write_rows([{"id": 1, "n": 1.5}], create=True, url=self.server.url() + f"?options=-crole%3D{self.name}")
         self.assertEqual(self.rows(), [(1, 1.5)])
 
     def test_a_missing_privilege_fails_the_route(self):
@@ -315,7 +316,7 @@ class MariaDb(Servers, Case):
 
     def widen_during(self, clauses):
         self.create("id INT PRIMARY KEY, n INT, exact DECIMAL(20,2) DEFAULT 1.5")
-        target = self.server.table(self.name, columns="auto", auto_create_table=True)
+        target = self.server.table(self.name, create=True)
         self.host(r=route(self.append([json.dumps({"id": 1, "n": 1})]), target))
         self.until(self.rows)
         with mysql_migration.running(self, self.server, self.name, clauses):
@@ -343,7 +344,7 @@ class MariaDb(Servers, Case):
     def test_a_refused_table_of_the_bridge_names_the_privileges(self):
         self.create("id INT PRIMARY KEY")
         self.server.sql("CREATE USER writer", f"GRANT SELECT, INSERT ON {self.name} TO writer")
-        target = self.server.table(self.name, columns="auto", url=self.server.url(user="writer"))
+        target = self.server.table(self.name, url=self.server.url(user="writer"))
         running = self.drain(self.append([json.dumps({"id": 1})]), target, code=1, require=["exactly_once"])
         self.assertIn("(error 1142); if it exists, grant SELECT, INSERT, UPDATE and DELETE on it", running.text)
 
@@ -391,7 +392,7 @@ class MySql(MariaDb):
     def test_rounding_inside_a_document_is_counted(self):
         self.create("doc JSON")
         rows = ['{"doc":[0.1,"\\"0.12345678901234567890123"]}', '{"doc":[0.12345678901234567890123]}']
-        self.assertEqual(self.counts(self.write_rows(rows)), {"rounded_values": 1})
+        self.assertEqual(self.counts(self.write_rows(rows, on_rounding="warn")), {"rounded_values": 1})
 
 
 class Sqlite(Tables, Case):
@@ -406,13 +407,13 @@ class Sqlite(Tables, Case):
     def test_changes_by_affinity_are_counted(self):
         self.create("n NUMERIC, s STRING, born DATE, doc JSON")
         rows = [{"n": "1.50", "s": "7", "doc": "007"}, {"n": "007"}, {"s": "1e5"}, {"born": "2026.10"}, {"doc": 10**30 + 1}]
-        self.assertEqual(self.counts(self.write_rows(rows)), {"rounded_values": 4})
+        self.assertEqual(self.counts(self.write_rows(rows, on_rounding="warn")), {"rounded_values": 4})
 
     def test_a_schema_is_refused(self):
         self.assertIn("SQLite has no schemas", self.apply([change({"id": 1}, {"id": "integer"})], ".t", code=1).text)
 
     def test_a_number_beyond_a_double_is_rejected(self):
-        self.assert_rejected(self.write_rows([{"n": 1}, {"n": 10**30 + 1}], auto_create_table=True), '"n".*would round')
+        self.assert_rejected(self.write_rows([{"n": 1}, {"n": 10**30 + 1}], create=True), '"n".*would round')
 
 
 if __name__ == "__main__":

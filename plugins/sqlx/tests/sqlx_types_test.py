@@ -42,6 +42,7 @@ TARGETS = [
 
 class Tables:
     cast = "TEXT"
+    formatted = {}  # noqa: RUF012
 
     @classmethod
     def setUpClass(cls):
@@ -61,16 +62,16 @@ class Tables:
             for types, row in rows
         ]
         self.write("typed", "".join(json.dumps(message) + "\n" for message in messages))
-        running = self.drain(file("typed", format="normal"), self.server.table(self.name, columns="auto", **options))
+        running = self.drain(file("typed", format="envelope"), self.server.table(self.name, **options))
         return [record["error"] for record in self.dead_letters(running)]
 
     def types_from(self, source):
         output = f"types{next(self.hosts)}"
-        self.drain(source, file(output, format="normal"))
+        self.drain(source, file(output, format="envelope"))
         return [json.loads(json.loads(line)["metadata"]["mqb.types"]) for line in self.lines(output)]
 
-    def run_edition_2(self, **route):
-        routes = self.write("edition.json", json.dumps({"edition": 2, "routes": {self.name: route}}))
+    def run_route(self, **route):
+        routes = self.write("route.json", json.dumps({"routes": {self.name: route}}))
         done = self.bridge("run", routes, "--drain", "--state-dir", "state")
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stderr
@@ -81,49 +82,53 @@ class Tables:
         self.insert_source(1)
         return {"id": "int64"} | {f"c{n}": row[2] for n, row in enumerate(self.sources)}
 
+    def with_default_formats(self, types):
+        """`sources` has the types of timestamps as text, and of bits as bytes."""
+        return types | {f"c{n}": self.formatted[row[0]] for n, row in enumerate(self.sources) if row[0] in self.formatted}
+
     def insert_source(self, key):
         self.server.sql(f"INSERT INTO {self.name} VALUES ({key}, {', '.join(row[1] for row in self.sources)})")
 
     def test_a_created_table_has_the_types_of_the_message(self):
         types, row = ({f"c{n}": case[part] for n, case in enumerate(TARGETS)} for part in (0, 1))
-        self.assertEqual(self.write_typed((types, row), auto_create_table=True), [])
+        self.assertEqual(self.write_typed((types, row), create=True), [])
         self.assertEqual(list(self.columns(self.name).values()), [case[2].split("|")[self.index] for case in TARGETS])
         self.assertEqual(self.texts(self.name), [[(case[3].split("|") * 3)[self.index] for case in TARGETS]])
 
     def test_changed_types_extend_the_table(self):
         old, new = {"id": "int16"}, {"id": "int64", "day": "date"}
         rows = (old, {"id": 1}), (new, {"id": 2**31, "day": None}), ({"id": "int"}, {"id": 4}), (old, {"id": 3})
-        (error,) = self.write_typed(*rows, auto_create_table=True)
+        (error,) = self.write_typed(*rows, create=True)
         self.assertIn("mqb.types", error)
         self.assertEqual(self.texts(self.name), [["1", "None"], [str(2**31), "None"], ["3", "None"]])
 
     def test_a_timestamp_without_an_offset_needs_a_declared_zone(self):
         rows = ({"t": "timestamp"}, {"t": LOCAL}), ({"t": "timestamp as utc"}, {"t": LOCAL})
-        (error,) = self.write_typed(*rows, auto_create_table=True)
+        (error,) = self.write_typed(*rows, create=True)
         self.assertIn("has no offset", error)
         self.assertEqual(len(self.texts(self.name)), 1)
 
     def test_nested_values_have_the_forms_of_their_types(self):
         types = {"id": "int32", "h": {"n": ["int32"], "b": "boolean", "s": "string"}}
         values = {"n": ["1", " 007", ""], "b": "0", "s": "1"}, "", {"n": ["1.5"]}
-        (error,) = self.write_typed(*((types, {"id": n, "h": value}) for n, value in enumerate(values)), auto_create_table=True)
+        (error,) = self.write_typed(*((types, {"id": n, "h": value}) for n, value in enumerate(values)), create=True)
         self.assertRegex(error, r'column "h" \(.+"n" has a string .* int32')
         (_, full), (_, blank) = self.texts(self.name)
         self.assertEqual((json.loads(full), blank), ({"n": [1, 7, None], "b": False, "s": "1"}, "None"))
 
     def test_a_field_that_is_never_set_gets_its_column(self):
         types = {"id": "int32", "unset": "date", "unlisted": "date"}
-        self.assertEqual(self.write_typed((types, {"id": 1}), auto_create_table=True, fields=["id", "unset"]), [])
+        self.assertEqual(self.write_typed((types, {"id": 1}), create=True, fields=["id", "unset"]), [])
         self.assertEqual(list(self.columns(self.name).items())[1:], [("unset", "date")])
 
     def test_an_existing_column_keeps_its_encoding(self):
         self.server.sql(f"CREATE TABLE {self.name} (n BIGINT, h TEXT, u {self.blob})")
         types = {"n": "timestamp as ms", "h": "binary as hex", "u": "uuid"}
-        self.assertEqual(self.write_typed((types, {"n": 5, "h": "ff", "u": UUID}), auto_create_table=True), [])
+        self.assertEqual(self.write_typed((types, {"n": 5, "h": "ff", "u": UUID}), create=True), [])
         self.assertEqual(self.server.sql(f"SELECT n, h, length(u) FROM {self.name}"), [(5, "ff", 16)])
 
     def test_each_table_input_gives_types(self):
-        expected = self.create_source()
+        expected = self.with_default_formats(self.create_source())
         self.server.sql(f"CREATE VIEW {self.name}_v AS SELECT * FROM {self.name}")
         query = {"select_query": f"SELECT * FROM {self.name}", "delete_after_read": True}
         for suffix, options in (("", {"read_once": True}), ("_v", {"read_once": True}), ("", {"cursor_column": "id"}), ("", query)):
@@ -152,17 +157,17 @@ class Servers(Tables):
     def test_snapshots_and_changes_have_the_types_of_the_table(self):
         expected = self.create_source()
         capture = self.capture(source_types=True, timestamps="text")
-        self.run_edition_2(input=capture, output=file("out", format="envelope"))
+        self.run_route(input=capture, output=file("out", format="envelope"))
         self.insert_source(2)
         self.server.sql(f"ALTER TABLE {self.name} ADD late DATE", f"DELETE FROM {self.name} WHERE id = 1")
-        self.run_edition_2(input=capture, output=file("out", format="envelope"))
+        self.run_route(input=capture, output=file("out", format="envelope"))
         types = [json.loads(json.loads(line)["metadata"]["mqb.types"]) for line in self.lines("out")]
         self.assertEqual(types[:3], [expected, expected, expected | {"late": "date"}])
 
-    def test_edition_2_copies_a_table_with_its_types(self):
+    def test_a_table_is_copied_with_its_types(self):
         self.create_source()
         copy = self.name + "_copy"
-        self.run_edition_2(input=self.server.table(self.name, read_once=True), output=self.server.table(copy, create=True))
+        self.run_route(input=self.server.table(self.name, read_once=True), output=self.server.table(copy, create=True))
         self.assertEqual(list(self.columns(copy).values())[:5], list(self.columns(self.name).values())[:5])
         self.assertEqual(self.texts(copy)[0][:5], self.texts(self.name)[0][:5])
 
@@ -173,7 +178,7 @@ class Servers(Tables):
         )
         steps = [{"transform": 'set(rename(omit($root, "gone"), "price", "cost"), "n", n / 2)'}, {"types": {"born": "date as days"}}]
         copy = self.name + "_copy"
-        self.run_edition_2(input=self.capture(), steps=steps, output=self.server.table(copy, create=True, mirror=True))
+        self.run_route(input=self.capture(), steps=steps, output=self.server.table(copy, create=True, mirror=True))
         source, target = self.columns(self.name), self.columns(copy)
         self.assertEqual([target["kept"], target["cost"], target["born"]], [source["kept"], source["price"], "date"])
         self.assertCountEqual(self.texts(copy)[0], ["1", "a", "1.50", "1.5", "1970-01-02"])
@@ -183,14 +188,15 @@ class Servers(Tables):
         copy = self.name + "_copy"
         route = {"steps": [{"transform": 'rename($root, "id", "k")'}], "output": self.server.table(copy, create=True, mirror=True, key="k")}
         for key in ("1", "2"):
-            self.run_edition_2(input=self.capture(split_key_change=True), **route)
+            self.run_route(input=self.capture(split_key_change=True), **route)
             self.assertEqual(self.texts(copy), [[key]])
             self.server.sql(f"UPDATE {self.name} SET id = id + 1")
-        self.assertIn("set split_key_change", self.run_edition_2(input=self.capture(), **route))
+        self.assertIn("set split_key_change", self.run_route(input=self.capture(), **route))
 
 
 class PostgreSql(Servers, Case):
     kind, index, blob = databases.Postgres, 0, "BYTEA"
+    formatted = {"timestamp(3)": "local_timestamp(ms) as utc"}  # noqa: RUF012
     catalog = (
         "SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = '{}'::regclass AND attnum > 0 ORDER BY attnum"
     )
@@ -225,32 +231,33 @@ class PostgreSql(Servers, Case):
         self.server.sql(f"CREATE TABLE {self.name} AS SELECT 1 a, 1 b", f"ALTER TABLE {self.name} REPLICA IDENTITY FULL")
         output = self.server.table(self.name + "_copy", create=True, mirror=True)
         route = {"input": self.capture(), "steps": [{"transform": 'rename($root, "a", "c")'}], "output": output}
-        self.assertNotIn("the wrong row", self.run_edition_2(**route))
+        self.assertNotIn("the wrong row", self.run_route(**route))
         self.server.sql(f"UPDATE {self.name} SET b = 2")
-        self.assertIn("the wrong row", self.run_edition_2(**route))
+        self.assertIn("the wrong row", self.run_route(**route))
 
     def test_the_json_null_of_a_new_row_does_not_apply_to_the_old_row(self):
         self.server.sql(f"CREATE TABLE {self.name} AS SELECT 1 a, NULL::jsonb j", f"ALTER TABLE {self.name} REPLICA IDENTITY FULL")
         route = {"input": self.capture(), "output": self.server.table(self.name + "_copy", create=True, mirror=True)}
-        self.run_edition_2(**route)
+        self.run_route(**route)
         self.server.sql(f"UPDATE {self.name} SET j = 'null'")
-        self.run_edition_2(**route)
+        self.run_route(**route)
         self.assertEqual(self.texts(self.name + "_copy"), [["1", "null"]])
 
     def test_a_declared_number_in_a_string_gives_no_warning(self):
-        source = file(self.write("in.jsonl", '{"n":"007","b":"1"}\n'), format="lines")
+        source = file(self.write("in.jsonl", '{"n":"007","b":"1"}\n'))
         steps = [{"types": {"n": "decimal(9,2)", "b": "boolean"}}]
-        self.assertNotIn("spelling", self.run_edition_2(input=source, steps=steps, output=self.server.table(self.name, create=True)))
+        self.assertNotIn("spelling", self.run_route(input=source, steps=steps, output=self.server.table(self.name, create=True)))
 
     def test_signed_years_keep_their_era(self):
         row = {"d": "-0001-03-01", "t": "+10000-01-01T00:00:00Z"}
-        self.assertEqual(self.write_typed(({"d": "date", "t": "timestamp"}, row), auto_create_table=True), [])
+        self.assertEqual(self.write_typed(({"d": "date", "t": "timestamp"}, row), create=True), [])
         self.assertEqual(self.texts(self.name), [["0002-03-01 BC", "10000-01-01 00:00:00+00"]])
 
 
 @unittest.skipIf(binlog_servers.IS_MYSQL, "the expected declarations are MariaDB's")
 class MariaDb(Servers, Case):
     kind, index, blob, cast = binlog_servers.LoggingServer, 1, "BINARY(16)", "CHAR"
+    formatted = {"datetime(3)": "local_timestamp(ms) as utc", "timestamp(6) NULL": "timestamp(us)", "bit(9)": "uint64"}  # noqa: RUF012
     catalog = "SELECT column_name, column_type FROM information_schema.columns WHERE table_name = '{}' ORDER BY ordinal_position"
     sources = (
         ("decimal(9,2)", "1", "decimal(9,2)"),

@@ -25,7 +25,6 @@ class Mirror(operations.Case):
             f"CREATE PUBLICATION {self.name} FOR TABLE {self.source}",
         )
         self.addCleanup(self.server.sql, "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active")
-        self.settings["edition"] = 2
         self.capture = {"postgres_cdc": {"url": self.server.url(), "publication": self.name}}
         self.mirror = self.server.table(self.name + "_${metadata:cdc.table}", mirror=True, create=True)
 

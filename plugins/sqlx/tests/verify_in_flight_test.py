@@ -34,12 +34,10 @@ class Common:
         cls.source = cls.enterClassContext(cls.server())
         cls.target = cls.enterClassContext(cls.server())
 
-    def copy(self, repair=False, **options):
-        source = self.source.capture(consume="capture_all", column_types=True, **options)
-        target = self.target.table("${metadata:cdc.table}", columns="auto", mirror=True, auto_create_table=True)
-        if repair:
-            target["sqlx"]["repair"] = True
-        self.file = self.write("mirror.json", json.dumps({"r": routes.route(source, target, require=["ordered"])}))
+    def copy(self, **options):
+        source = self.source.capture(**options)
+        target = self.target.table("${metadata:cdc.table}", mirror=True, create=True)
+        self.file = self.write("mirror.json", json.dumps({"routes": {"r": routes.route(source, target, require=["ordered"])}}))
         done = self.bridge("run", self.file, "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
 
@@ -212,7 +210,7 @@ class PostgreSql(Common, routes.Case):
 
     def test_it_waits_for_a_running_route_to_follow_a_migration(self):
         self.fill("items", "id INT PRIMARY KEY, n INT", "{0}, {0}", 3)
-        self.copy(repair=True)
+        self.copy()
         running = self.start("run", self.file)
         self.source.sql("INSERT INTO items VALUES (4, 4)")
         self.until(lambda: running.wait_a_moment() and self.target.sql("SELECT 1 FROM items WHERE id = 4"))
@@ -223,7 +221,7 @@ class PostgreSql(Common, routes.Case):
         self.fill("secrets", "id INT PRIMARY KEY", "{}", 3)
         self.source.sql("CREATE USER bob REPLICATION PASSWORD 'builder'", "GRANT pg_read_all_data TO bob")
         self.source.sql("CREATE PUBLICATION mirror FOR TABLE secrets")
-        self.copy(url=self.source.url(user="bob:builder"), publication_tables=["secrets", "unpublished"])
+        self.copy(url=self.source.url(user="bob:builder"), tables=["secrets", "unpublished"])
         self.verify(0)
         self.source.sql("ALTER TABLE secrets ENABLE ROW LEVEL SECURITY", "CREATE TABLE unpublished (id INT)")
         tables = self.verify(1)

@@ -1,12 +1,12 @@
-"""The names and defaults of edition 2 for mongodb, and where its input starts."""
+"""The defaults of mongodb, and where its input starts."""
 
 import bridge
 import pymongo
 import servers
-from database_editions import SOURCE, Case
+from database_options import Case
 
 
-class Editions(Case):
+class Defaults(Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(servers.MongoDb())
@@ -26,32 +26,28 @@ class Editions(Case):
     def test_names_and_defaults(self):
         unnamed = {"mongodb": {"url": self.server.url(), "database": "d"}}
         inputs = [
-            (self.endpoint(), {"cursor_id": "r", "change_timestamp": True}),
-            (self.endpoint(start="latest", resume=False), {"cursor_id": None, "consume": "capture_new"}),
-            (self.endpoint(consume="delete"), {"cursor_id": None}),
-            (unnamed, "name the collection"),
+            (self.endpoint(), {"group": "r"}),
+            (self.endpoint(start="latest", resume=False), {"group": None, "start": "latest"}),
+            (self.endpoint(consume="delete"), {"group": None}),
+            (unnamed, "collection"),
+            (self.endpoint(start="latest", consume="snapshot"), "cannot be combined with consume"),
         ]
         self.assert_defaults("input", inputs)
         outputs = [
             (self.endpoint(), {"format": "raw", "on_delete": None}),
-            (self.endpoint(key="id"), {"id_field": "id", "on_delete": "delete"}),
+            (self.endpoint(key="id"), {"key": "id", "on_delete": "delete"}),
             (self.endpoint(key="id", format="envelope"), {"on_delete": None}),
             (self.endpoint(key="id", on_duplicate="ignore"), {"on_delete": None}),
             (self.endpoint(mirror=True), {"on_delete": "delete"}),
             (self.endpoint(ttl="1h"), "created_at"),
         ]
         self.assert_defaults("output", outputs)
-        self.assert_upgradable((unnamed, self.endpoint(format="raw", id_field="id")), (SOURCE, self.endpoint(ttl_seconds=5)))
 
     def test_the_input_saves_its_position(self):
         self.assert_reads_all_once(self.endpoint(), self.insert)
 
     def test_a_capture_takes_the_snapshot_that_it_omitted(self):
-        self.assert_takes_omitted_snapshot(lambda **options: self.endpoint(cursor_id="c", **options), self.insert)
-
-    def test_an_upgraded_capture_continues(self):
-        self.insert(1)
-        self.assert_continues_after_upgrade(self.endpoint(cursor_id="c", consume="capture_new"), self.insert)
+        self.assert_takes_omitted_snapshot(self.endpoint, self.insert)
 
     def test_messages_merge_only_by_a_declared_key(self):
         events = [{"id": 7, "state": "created"}, {"id": 7, "state": "paid"}]

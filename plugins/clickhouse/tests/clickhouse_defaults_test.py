@@ -1,4 +1,4 @@
-"""The names and defaults of edition 2 for clickhouse, and where its input starts."""
+"""The defaults of clickhouse, and where its input starts."""
 
 import json
 import re
@@ -6,10 +6,10 @@ from unittest import mock
 
 import bridge
 import clickhouse_server
-from database_editions import Case
+from database_options import Case
 
 
-class Editions(Case):
+class Defaults(Case):
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(clickhouse_server.RelayedClickHouse())
@@ -29,36 +29,31 @@ class Editions(Case):
         return {"id": number}
 
     def test_names_and_defaults(self):
-        self.assert_defaults("input", [(self.cursor(), {"cursor_id": "r"}), (self.cursor(resume=False), {"cursor_id": None})])
-        self.assert_defaults("input", [(self.cursor(), "resume: true")], edition=1)
-        outputs = [(self.table(on_unknown_field="ignore"), {"skip_unknown_fields": True}), (self.table(columns=["id"]), "map each column")]
+        self.assert_defaults("input", [(self.cursor(), {"group": "r"}), (self.cursor(resume=False), {"group": None})])
+        outputs = [(self.table(on_unknown_field="ignore"), {"on_unknown_field": "ignore"}), (self.table(columns=["id"]), "map each column")]
         self.assert_defaults("output", outputs)
-        self.assert_upgradable((self.cursor(), self.table(table="u", skip_unknown_fields=True)))
 
     def test_only_a_table_raises_the_send_window(self):
         for options, window in (({"table": "t"}, 64), ({"lookup_query": "SELECT 1"}, 8)):
             output = {"clickhouse": {"url": self.server.url()} | options}
-            self.write("r.json", json.dumps({"r": {"input": {"static": "x"}, "output": output}}))
+            self.write("r.json", json.dumps({"routes": {"r": {"input": {"static": "x"}, "output": output}}}))
             route = json.loads(self.bridge("explain", "r.json", "--json").stdout)["routes"]["r"]
             self.assertEqual(route["max_being_sent"], 512 * window)
 
     def test_a_table_is_literal_text_outside_a_mirror(self):
         self.write("in.jsonl", '{"id": 1}\n')
         output = self.table(table="${metadata:x}", create=True)
-        self.write("r.json", json.dumps({"r": {"input": {"file": {"path": "in.jsonl", "format": "raw"}}, "output": output}}))
+        self.write("r.json", json.dumps({"routes": {"r": {"input": {"file": {"path": "in.jsonl", "format": "lines"}}, "output": output}}}))
         self.assertIn("used as literal text", self.bridge("run", "r.json", "--drain").stderr)
         self.assertEqual(self.server.sql("SELECT id FROM `${metadata:x}`"), [[1]])
 
     def test_a_cursor_saves_its_position(self):
         self.assert_reads_all_once(self.cursor(), self.insert)
 
-    def test_an_upgraded_cursor_continues(self):
-        self.assert_continues_after_upgrade(self.cursor(cursor_id="c"), self.insert)
-
     def test_a_named_position_needs_a_place(self):
         self.insert(1)
         address = self.server.url().replace("http:", "clickhouse:")
-        result = self.bridge("copy", f"{address}?table=mqb.{self.name}&cursor_column=id&cursor_id=c", "-", "--drain")
+        result = self.bridge("transfer", f"{address}?table=mqb.{self.name}&cursor_column=id&group=c", "-", "--drain")
         self.assertEqual((result.returncode, result.stdout), (1, ""), result.stderr)
         self.assertIn("no state directory", result.stderr)
 
@@ -74,12 +69,12 @@ class OlderServer(clickhouse_server.Case):
         self.enterContext(mock.patch.object(self.server.relay, "post", self.post))
         self.create("id UInt8", "ORDER BY id")
         rows = [{"id": number} for number in range(10)]
-        self.assertEqual(self.insert(rows, portable_values=True), [])
-        lookup = self.output(lookup_query=f"SELECT id FROM {self.table} WHERE id = ${{payload:id}}", portable_values=True)
-        self.drain(input=self.server.input(self.table, portable_values=True), steps=[{"lookup": {"from": lookup, "into": "row"}}])
+        self.assertEqual(self.insert(rows), [])
+        lookup = self.output(lookup_query=f"SELECT id FROM {self.table} WHERE id = ${{payload:id}}")
+        self.drain(input=self.server.input(self.table), steps=[{"lookup": {"from": lookup, "into": "row"}}])
         self.assertEqual(self.lines(), [row | {"row": row} for row in rows])
 
-        own = self.server.input(self.table, portable_values=True, settings={"output_format_trim_fixed_string": 1})
+        own = self.server.input(self.table, settings={"output_format_trim_fixed_string": 1})
         host = self.launch("--drain", input=own)
         self.assertEqual(host.end(), 1)
         self.assertIn("output_format_trim_fixed_string", host.text)

@@ -1,19 +1,18 @@
-"""What the edition tests of databases and search engines share: one route, `r`, that keeps its state directory."""
+"""What the tests of the options of databases and search engines share: one route, `r`, that keeps its state directory."""
 
 import json
 
-import editions
+import resolving
 import routes
 
-SOURCE = {"file": {"path": "in", "format": "raw", "resume": False}}
+SOURCE = {"file": {"path": "in", "format": "lines", "resume": False}}
 TARGET = routes.file("out")
 
 
 class Case(routes.Case):
-    def route_file(self, source=SOURCE, target=TARGET, edition=2, name="r", **options):
+    def route_file(self, source=SOURCE, target=TARGET, name="r", **options):
         entries = {"input": source, "output": target} | options
-        lines = ["edition: 2"] if edition == 2 else []
-        lines += ["routes:", f"  {name}:", *(f"    {key}: {json.dumps(value)}" for key, value in entries.items())]
+        lines = ["routes:", f"  {name}:", *(f"    {key}: {json.dumps(value)}" for key, value in entries.items())]
         return self.write("routes.yaml", "\n".join(lines) + "\n")
 
     def run_file(self, path):
@@ -23,9 +22,9 @@ class Case(routes.Case):
         self.assertEqual(self.running.end(), 0, self.running.text)
         return [json.loads(line) for line in self.lines()]
 
-    def store(self, documents, target, edition=2):
+    def store(self, documents, target):
         self.write("in", "".join(json.dumps(document) + "\n" for document in documents))
-        self.run_file(self.route_file(target=target, edition=edition))
+        self.run_file(self.route_file(target=target))
 
     def assert_check(self, path, text=None, *flags):
         """`check --strict` fails with the text, or passes without one."""
@@ -43,23 +42,8 @@ class Case(routes.Case):
                     self.assert_check(path, expected)
                     continue
                 self.assert_check(path)
-                (resolved,) = editions.resolved(self, path)["routes"].values()
+                (resolved,) = resolving.resolved(self, path)["routes"].values()
                 self.assertEqual({name: resolved[side]["options"].get(name) for name in expected}, expected)
-
-    def assert_upgradable(self, *pairs):
-        for source, target in pairs:
-            with self.subTest(source=source, target=target):
-                editions.upgrade(self, self.route_file(source, target, edition=1))
-
-    def assert_continues_after_upgrade(self, source, insert):
-        """`insert(number)` adds a row, and returns the document that stands for it."""
-        path = self.route_file(source, edition=1)
-        self.run_file(path)
-        first = insert(101)
-        self.assertEqual(self.run_file(path), [first])
-        second = insert(102)
-        editions.upgrade(self, path)
-        self.assertEqual(self.run_file(path), [second])
 
     def assert_reads_all_once(self, source, insert):
         first = insert(1)
@@ -75,8 +59,8 @@ class Case(routes.Case):
     def assert_takes_omitted_snapshot(self, capture, insert):
         """`capture(**options)` returns the input."""
         row = insert(1)
-        self.assertEqual(self.run_file(self.route_file(capture(consume="capture_new"), edition=1)), [])
+        self.assertEqual(self.run_file(self.route_file(capture(start="latest"))), [])
         self.assertIn("start: earliest", self.running.text)
-        for mode, expected in (("capture_new", []), ("capture_all", [row]), ("capture_new", []), ("capture_all", [])):
-            self.assertEqual(self.run_file(self.route_file(capture(consume=mode), edition=1)), expected)
+        for start, expected in (("latest", []), ("earliest", [row]), ("latest", []), ("earliest", [])):
+            self.assertEqual(self.run_file(self.route_file(capture(start=start))), expected)
             self.assertNotIn("no record", self.running.text)

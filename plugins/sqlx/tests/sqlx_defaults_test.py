@@ -1,11 +1,11 @@
-"""The names and defaults of edition 2 for tables and captures, and where these inputs start."""
+"""The defaults of tables and captures, and where these inputs start."""
 
 import json
 
 import binlog_servers
 import bridge
 import databases
-from database_editions import SOURCE, TARGET, Case
+from database_options import TARGET, Case
 
 POSTGRES, MYSQL = "postgres://127.0.0.1:1/d", "mysql://127.0.0.1:1/d"
 
@@ -25,38 +25,41 @@ def mysql_cdc(**options):
 class Options(Case):
     def test_the_loss_of_a_mysql_cursor_names_its_remedy(self):
         route = {"input": table(url=MYSQL, cursor_column="id"), "output": TARGET}
-        path = self.write("cursor.json", json.dumps({"edition": 2, "routes": {"r": route}}))
+        path = self.write("cursor.json", json.dumps({"routes": {"r": route}}))
         self.assertRegex(self.bridge("check", path).stderr, "can lose messages .* set single_writer")
 
     def test_inputs(self):
-        snapshot = {"consume": "capture_all", "initial_snapshot": "beside_changes", "on_schema_change": "snapshot", "timestamps": "rfc3339"}
+        snapshot = {"start": "earliest", "initial_snapshot": "beside_changes", "timestamps": "rfc3339"}
         rows = [
-            (table(cursor_column="id"), {"cursor_id": "r", "timestamps": "rfc3339"}),
-            (table(cursor_column="id", resume=False, url=[POSTGRES] * 2), {"cursor_id": None, "url": f"{POSTGRES},{POSTGRES}"}),
+            (table(cursor_column="id"), {"group": "r", "timestamps": "rfc3339"}),
+            (table(cursor_column="id", resume=False, url=[POSTGRES] * 2), {"group": None, "url": f"{POSTGRES},{POSTGRES}"}),
             (table(cursor_column="id", resume=False, group="g"), "cannot be combined"),
-            (table(url=MYSQL, read_once=True), {"bits": "number", "cursor_id": None}),
-            (table(read_once=True, connect_record="with_schema"), {"timestamps": "text"}),
+            (table(url=MYSQL, read_once=True), {"bits": "number", "group": None}),
+            (table(read_once=True, connect_record="with_schema"), {"encoding_warnings": False}),
             (table(), "delete_after_read"),
             (table(publication="p"), "postgres_cdc"),
-            (postgres_cdc(tables=["t"]), snapshot | {"slot_name": "mqb_r", "publication": "mqb_r", "create_publication": True}),
-            (postgres_cdc(tables=["t"], group="g", start="latest"), {"publication": "g", "consume": "capture_new"}),
-            (postgres_cdc(publication="p", format="debezium"), {"slot_name": "mqb_r", "create_publication": False}),
-            (postgres_cdc(publication="p", resume=False), {"temporary_slot": True}),
-            (postgres_cdc(publication="p", create_slot=False), {"consume": "capture_new"}),
+            (postgres_cdc(tables=["t"]), snapshot | {"group": "mqb_r", "publication": "mqb_r", "create_publication": True}),
+            (postgres_cdc(tables=["t"], group="g", start="latest"), {"publication": "g", "start": "latest"}),
+            (postgres_cdc(publication="p", format="debezium"), {"group": "mqb_r", "create_publication": False}),
+            (postgres_cdc(publication="p", resume=False), {"resume": False}),
+            (postgres_cdc(publication="p", create_slot=False), {"start": "latest"}),
             (postgres_cdc(), "list the tables"),
             (mysql_cdc(), snapshot),
-            (mysql_cdc(start_gtids="0-1-5"), {"consume": "capture_new"}),
-            (mysql_cdc(consume="snapshot"), {"on_schema_change": None}),
+            (mysql_cdc(start_gtids="0-1-5"), {"start": "latest"}),
+            (mysql_cdc(consume="snapshot"), {"group": None}),
+            (mysql_cdc(consume="snapshot", start="latest"), "cannot be combined with consume"),
+            (table(cursor_column="id", resume=True, group=None), "cannot be combined with group: null"),
+            (postgres_cdc(publication="p", slot_name="s"), {"group": "s"}),
         ]
         self.assert_defaults("input", rows)
-        self.assert_defaults("input", [(postgres_cdc(tables=["t"]), {"slot_name": "mqb_a_b_b05dd069"})], name="A-b")
+        self.assert_defaults("input", [(postgres_cdc(tables=["t"]), {"group": "mqb_a_b_b05dd069"})], name="A-b")
         self.assert_defaults("input", [(mysql_cdc(), {"column_types": True})], target=table(create=True))
-        rows = [(postgres_cdc(tables=["t"]), "start: latest"), (postgres_cdc(tables=["t"], start="latest"), {"on_schema_change": None})]
+        rows = [(postgres_cdc(tables=["t"]), "start: latest"), (postgres_cdc(tables=["t"], start="latest"), {"repair": False})]
         self.assert_defaults("input", rows, target=table(table="u"), require=["exactly_once"])
 
     def test_outputs(self):
         rows = [
-            (table(), {"columns": "auto", "on_unknown_field": "reject", "on_rounding": "reject", "date_order": "iso", "on_delete": None}),
+            (table(), {"on_unknown_field": "reject", "on_rounding": "reject", "date_order": "iso", "on_delete": None}),
             (table(key="id"), {"on_delete": "delete"}),
             (table(columns=None), {"columns": None, "date_order": None}),
             (table(insert_query="INSERT INTO t VALUES (${payload:id})"), {"columns": None}),
@@ -68,25 +71,9 @@ class Options(Case):
         ]
         self.assert_defaults("output", rows)
 
-    def test_upgrade_keeps_the_effective_options(self):
-        self.assert_upgradable(
-            (table(), table(table="u", auto_create_table=True)),
-            (table(url=MYSQL, cursor_column="id"), table(table="${payload:s}.t", columns="auto", key="id")),
-            (table(publication="p"), TARGET),
-            (postgres_cdc(publication="p", publication_tables=["t"], temporary_slot=True), TARGET),
-            (postgres_cdc(publication="p", consume="capture_all"), table(columns="auto", mirror=True, auto_create_table=True)),
-            (mysql_cdc(checkpoint_store="saved.json"), TARGET),
-            (SOURCE, table(max_connections=2)),
-            (SOURCE, table(table="${payload:t}", columns="auto")),
-        )
-
-    def test_a_cursor_without_a_position_gets_a_hint(self):
-        rows = [(table(cursor_column="id"), "resume: true"), (table(cursor_column="id", resume=True), {"cursor_id": "r"})]
-        self.assert_defaults("input", rows, edition=1)
-
     def test_one_slot_cannot_serve_two_publications(self):
-        routes = {name: {"input": postgres_cdc(publication=name), "output": None} for name in "ab"}
-        self.assert_check(self.write("two.json", json.dumps(routes)), "mq_bridge_slot")
+        routes = {name: {"input": postgres_cdc(publication=name, group="shared_slot"), "output": {"null": {}}} for name in "ab"}
+        self.assert_check(self.write("two.json", json.dumps({"routes": routes})), "shared_slot")
 
 
 class OnServer:
@@ -119,13 +106,6 @@ class OnServer:
         self.stop(running)
         self.run_file("routes.yaml")
         self.assertEqual(self.run_file(self.route_file(self.capture(tables=[self.name, other]))), [row])
-
-    def test_an_upgraded_cursor_continues(self):
-        self.assert_continues_after_upgrade(self.cursor(cursor_id="c"), self.insert)
-
-    def test_an_upgraded_capture_continues(self):
-        self.insert(1)
-        self.assert_continues_after_upgrade(self.released_capture(), self.insert)
 
     def test_a_key_is_enough_to_upsert_and_nothing_is_guessed(self):
         self.server.sql(f"ALTER TABLE {self.name} ADD day DATE, ADD price DECIMAL(4,1)")
@@ -160,7 +140,7 @@ class PostgreSql(OnServer, Case):
             "flat.csv?csv.columns=id&csv.columns=j.a&csv.on_mismatch=warn": ["id,j.a", "1,", "2,1"],
         }
         for target, lines in expected.items():
-            done = self.bridge("copy", "--edition", "2", f"{self.server.url()}?table={self.name}", target, "--drain")
+            done = self.bridge("transfer", f"{self.server.url()}?table={self.name}", target, "--drain")
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(self.lines(target.partition("?")[0]), lines)
 
@@ -172,13 +152,10 @@ class PostgreSql(OnServer, Case):
     def capture(self, **options):
         return postgres_cdc(**{"url": self.server.url(), "tables": [self.name]} | options)
 
-    def released_capture(self):
-        return postgres_cdc(url=self.server.url(), publication=self.name, publication_tables=[self.name], create_publication=True)
-
-    def test_copy_reads_the_rows_and_keeps_no_slot(self):
+    def test_transfer_reads_the_rows_and_keeps_no_slot(self):
         row = self.insert(1)
         source = self.server.url().replace("postgres:", "pgcdc:") + f"?tables={self.name}"
-        result = self.bridge("copy", source, "out.jsonl", "--drain", "--edition", "2")
+        result = self.bridge("transfer", source, "out.jsonl", "--drain")
         self.assertEqual([json.loads(line) for line in self.lines("out.jsonl")], [row], result.stderr)
         self.assertFalse(self.server.sql("SELECT 1 FROM pg_replication_slots WHERE NOT temporary"))
 
@@ -190,8 +167,6 @@ class MariaDb(OnServer, Case):
 
     def capture(self, **options):
         return mysql_cdc(**{"url": self.server.url(), "tables": [self.name]} | options)
-
-    released_capture = capture
 
 
 if __name__ == "__main__":
