@@ -47,8 +47,8 @@ def main():
             with open(at("in"), "wb") as packed:
                 subprocess.run([tool, level, "-c", at("rows.csv")], stdout=packed, check=True)
             with open(at("routes.yaml"), "w", encoding="utf-8") as f:
-                f.write(f"lines:\n  input: {{file: {{path: {at('in')}, format: raw, compression: {tool}}}}}\n"
-                        f"  output: {{file: {{path: {at('ours')}, format: raw, compression: {tool}}}}}\n")
+                f.write(f"routes:\n  lines:\n    input: {{file: {{path: {at('in')}, format: lines, compression: {tool}}}}}\n"
+                        f"    output: {{file: {{path: {at('ours')}, format: lines, compression: {tool}}}}}\n")
             results = {"mqbridge": [], tool: []}
             for _ in range(ROUNDS):
                 if os.path.exists(at("ours")):

@@ -35,9 +35,9 @@ def main():
         source, ours, theirs = (os.path.join(scratch, n) for n in ("rows.csv", "ours.jsonl", "floor.jsonl"))
         subprocess.run([sys.executable, os.path.join(side_by_side.FLOORS, "gen_csv.py"), str(rows), source], check=True)
 
-        def compare(title, options="", middlewares="", more=()):
-            route = (f"csv_to_jsonl:\n  input: {{file: {{path: {source}, format: csv{options}}}{middlewares}}}\n"
-                     f"  output: {{file: {{path: {ours}, format: raw}}}}\n")
+        def compare(title, options="", steps="", more=()):
+            route = (f"routes:\n  csv_to_jsonl:\n    input: {{file: {{path: {source}, resume: false{options}}}{steps}}}\n"
+                     f"    output: {{file: {{path: {ours}, format: lines}}}}\n")
             side_by_side.compare(f"{title}, {rows} rows", rows,
                                  {"mqbridge": side_by_side.route_command(mqbridge, plugins, scratch, route), "floor": [floor, source, theirs, *more]},
                                  lambda: os.path.exists(ours) and os.remove(ours))
@@ -46,7 +46,7 @@ def main():
         subprocess.run([sys.executable, os.path.join(side_by_side.FLOORS, "check_csv.py"), source, ours], check=True)
         compare("CSV to typed JSON lines", options=f", csv: {{types: {json.dumps(TYPES)}}}", more=["typed"])
         check_typed(source, ours)
-        compare("CSV to JSON lines typed by a transform", middlewares=f", middlewares: [{{transform: {{schema: {SCHEMA}}}}}]", more=["typed"])
+        compare("CSV to JSON lines typed by a transform", steps=f", steps: [{{transform: {{schema: {SCHEMA}}}}}]", more=["typed"])
         check_typed(source, ours)
 
 

@@ -26,7 +26,7 @@ def drain_seconds(mqbridge: str, plugins: str, files: int) -> float:
         for number in range(files):
             text = "file,row\n" + "".join(f"{number},{row}\n" for row in range(ROWS))
             (folder / f"in/{number:06}.csv.gz").write_bytes(gzip.compress(text.encode()))
-        (folder / "routes.json").write_text(json.dumps({"edition": 2, "routes": {"inbox": ROUTE}}))
+        (folder / "routes.json").write_text(json.dumps({"routes": {"inbox": ROUTE}}))
         environment = os.environ | {"MQB_PLUGIN_PATH": plugins, "MQB_STATE_DIR": "state"}
         start = time.monotonic()
         subprocess.run([mqbridge, "run", "--drain", "routes.json"], cwd=folder, env=environment, check=True, capture_output=True)

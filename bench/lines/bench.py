@@ -19,8 +19,8 @@ def main():
     with tempfile.TemporaryDirectory() as scratch:
         source, ours, theirs = (os.path.join(scratch, n) for n in ("lines.jsonl", "ours.jsonl", "floor.jsonl"))
         subprocess.run([sys.executable, os.path.join(side_by_side.FLOORS, "gen_lines.py"), str(lines), source], check=True)
-        route = (f"lines:\n  input: {{file: {{path: {source}, format: raw}}}}\n"
-                 f"  output: {{file: {{path: {ours}, format: raw}}}}\n")
+        route = (f"routes:\n  lines:\n    input: {{file: {{path: {source}, format: lines, resume: false}}}}\n"
+                 f"    output: {{file: {{path: {ours}, format: lines}}}}\n")
         commands = {"mqbridge": side_by_side.route_command(mqbridge, plugins, scratch, route), "floor": [floor, source, theirs]}
         side_by_side.compare(f"Raw lines to raw lines, {lines} lines of 200 bytes", lines, commands, lambda: os.path.exists(ours) and os.remove(ours))
         if not filecmp.cmp(source, ours, shallow=False):

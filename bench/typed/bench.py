@@ -60,9 +60,8 @@ def clear() -> None:
     os.mkdir("out")
 
 
-def route_command(route: Config, program: pathlib.Path = MQBRIDGE, edition: int = 2) -> list[str]:
-    heading = {"edition": edition} if edition > 1 else {}
-    pathlib.Path("routes.json").write_text(json.dumps({**heading, "routes": {"r": route}}))
+def route_command(route: Config, program: pathlib.Path = MQBRIDGE) -> list[str]:
+    pathlib.Path("routes.json").write_text(json.dumps({"routes": {"r": route}}))
     return [str(program), "run", "routes.json", "--drain", "--state-dir", "state", "--plugin-dir", str(program.parents[1] / "plugins")]
 
 
@@ -145,7 +144,7 @@ def xml() -> None:
             document.write(f"<order>{''.join(f'<{name}>{value}</{name}>' for name, value in order.items())}</order>\n")
         document.write("</orders>\n")
     clear()
-    with measuring.running(SETTING.mqbridge("copy", "orders.xml", "out/orders.jsonl")) as process:
+    with measuring.running(SETTING.mqbridge("transfer", "orders.xml", "out/orders.jsonl")) as process:
         status = process.wait()
     seconds = time.monotonic() - process.began
     if status != 0 or pathlib.Path("out/orders.jsonl").read_bytes().count(b"\n") != count:
@@ -158,10 +157,10 @@ def instructions_per_message(program: pathlib.Path, source: Config, steps: list[
     totals = []
     for count in COUNTED_SIZES:
         clear()
-        file = source | {"path": f"{count}.{source['format']}"}
-        route: Config = {"input": {"file": file}, "steps": steps, "output": {"file": {"path": "out/lines", "format": "raw"}}}
+        file = source | {"path": f"{count}.{source['format']}", "resume": False}
+        route: Config = {"input": {"file": file}, "steps": steps, "output": {"file": {"path": "out/lines", "format": "lines"}}}
         valgrind = ["valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=counts"]
-        report = subprocess.run(valgrind + route_command(route, program, edition=1), capture_output=True, text=True, check=True).stderr
+        report = subprocess.run(valgrind + route_command(route, program), capture_output=True, text=True, check=True).stderr
         if pathlib.Path("out/lines").read_bytes().count(b"\n") != count:
             sys.exit(f"records are missing:\n{report}")
         totals.append(int(re.findall(r"refs:\s+([\d,]+)", report)[0].replace(",", "")))
@@ -174,13 +173,13 @@ def print_change(title: str, before: float, after: float) -> None:
 
 def instructions() -> None:
     for count in COUNTED_SIZES:
-        pathlib.Path(f"{count}.raw").write_text("".join(json.dumps(order) + "\n" for order in orders(count)))
+        pathlib.Path(f"{count}.lines").write_text("".join(json.dumps(order) + "\n" for order in orders(count)))
         oracles.pq.write_table(oracles.pa.Table.from_pylist(list(orders(count))), f"{count}.parquet")
     works: dict[str, list[Config]] = {"copy": [], "filter": [{"filter": "id >= 0"}], "rename": [{"transform": "{order: id, cost: price}"}]}
     works["fused steps"] = [{"filter": "id >= 0"}, {"filter": "quantity < 97"}, {"filter": "price >= 0"}, *works["rename"]]
     for name, steps in works.items():
         if BASELINE:
-            counts = [instructions_per_message(program, {"format": "raw"}, steps) for program in (BASELINE, MQBRIDGE)]
+            counts = [instructions_per_message(program, {"format": "lines"}, steps) for program in (BASELINE, MQBRIDGE)]
             print_change(f"{name} of lines, against the baseline", *counts)
         counts = [instructions_per_message(MQBRIDGE, {"format": "parquet", "source_types": is_typed}, steps) for is_typed in (False, True)]
         print_change(f"{name} of Parquet rows, with types", *counts)

@@ -15,7 +15,7 @@ mqb_add_python_test(e2e.object_parquet object_output_test.py Parquet PLUGINS obj
 mqb_add_python_test(e2e.object_races object_races_test.py PLUGINS object_store parquet)
 mqb_add_python_test(chaos.kafka_to_parquet object_output_test.py Kills PLUGINS object_store parquet kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.connect_s3 brokers/connect_sinks_test.py S3 PLUGINS object_store kafka connect SHARED kafka)
-mqb_add_python_test(e2e.object_edition object_edition_test.py PLUGINS object_store)
+mqb_add_python_test(e2e.object_defaults object_defaults_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_properties object_properties_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_growth object_growth_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_store_peek brokers/peek_test.py Objects PLUGINS object_store)

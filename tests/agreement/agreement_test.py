@@ -127,7 +127,7 @@ class ObjectStore(Case):
                 hour = milliseconds("{}-{}-{}T{}:00Z".format(*path.relative_to(store).parts[:4]))
                 yield from ((json.loads(line)["n"], hour) for line in path.read_text().splitlines())
 
-        options = {"url": f"file://{store}", "format": "raw", "date_partition_time": "${payload:v}", "date_partition_unit": "hour"}
+        options = {"url": f"file://{store}", "format": "lines", "date_partition_time": "${payload:v}", "date_partition_unit": "hour"}
         self.assert_agrees("object_store", TIMESTAMPS, self.through(TIMESTAMPS, {"object_store": options}, hours), resolution=3_600_000)
 
 
@@ -138,7 +138,7 @@ class Start(Case):
 
 class Kafka(Start):
     def test_timestamps(self):
-        self.assert_start_agrees("kafka_start", "kafka", url="127.0.0.1:9092", topic="t", group_id="g")
+        self.assert_start_agrees("kafka_start", "kafka", url="127.0.0.1:9092", topic="t", group="g")
 
 
 class Redis(Start):
@@ -159,11 +159,11 @@ class Avro(Case):
         registry = {"url": self.server.url()}
 
         def decoded():
-            self.drain(file("encoded", format="normal") | {"middlewares": [{"schema_registry": registry}]}, file("out"))
+            self.drain(file("encoded", format="envelope") | {"steps": [{"schema_registry": registry}]}, file("out"))
             return self.records(convert)
 
-        encoder = {"middlewares": [{"schema_registry": registry | {"subject": self.name}}]}
-        return self.through(table, file("encoded", format="normal") | encoder, decoded)
+        encoder = {"steps": [{"schema_registry": registry | {"subject": self.name}}]}
+        return self.through(table, file("encoded", format="envelope") | encoder, decoded)
 
     def test_timestamps(self):
         self.assert_agrees("avro", TIMESTAMPS, self.field(TIMESTAMPS, {"type": "long", "logicalType": "timestamp-millis"}, milliseconds))
@@ -228,7 +228,7 @@ class Sqlx(Tables):
         cls.server = cls.enterClassContext(cls.server_type())
 
     def output(self):
-        return self.server.table(self.name, columns="auto")
+        return self.server.table(self.name)
 
 
 class Postgres(Sqlx, Case):

@@ -20,7 +20,7 @@ from tables import Refused, Row
 
 FIRST = 10  # every row's number has two digits, so positions do not depend on it
 ROWS = [*JSON_TEXTS, MANY_NUMBERS, JSON_TEXTS[0]]
-SLOW_CALLS = {"shutdown_timeout_ms": 60_000}  # a drain waits this long for one call, which is slow for MANY_NUMBERS if unoptimised
+SLOW_CALLS = {"shutdown_timeout": "1m"}  # a drain waits this long for one call, which is slow for MANY_NUMBERS if unoptimised
 NUMBER = r'"(?:n|\\u006e)" ?: ?(\d\d)'
 
 
@@ -52,8 +52,8 @@ class Case(web.Case):
             for n, row in enumerate(rows, FIRST):
                 payload = base64.b64encode(row.text.replace("N", str(n)).encode(errors="surrogateescape")).decode()
                 print(json.dumps({"message_id": str(uuid.UUID(int=n)), "payload_base64": payload}), file=source)
-        plan = route(file("in", format="normal", max_record_bytes=32 << 20), output, steps=list(steps), **SLOW_CALLS)
-        routes = self.write("routes.json", json.dumps({"r": plan}))
+        plan = route(file("in", format="envelope", max_message_bytes=32 << 20), output, steps=list(steps), **SLOW_CALLS)
+        routes = self.write("routes.json", json.dumps({"routes": {"r": plan}}))
         running = bridge.Running(self.folder, ["run", routes, "--drain", "--state-dir", "state"], preexec_fn=limit_memory)
         self.addCleanup(running.close)
         running.state = "state"
@@ -104,7 +104,7 @@ class Host(Case):
         self.assertNotIn(MARK, "".join(self.lines()))
 
     def test_a_byte_order_mark_can_start_each_of_several_joined_files(self):
-        for form, line in (("jsonl", "[1]"), ("json", json.dumps({"message_id": str(uuid.uuid4()), "payload": [1]}))):
+        for form, line in (("jsonl", "[1]"), ("envelope_json", json.dumps({"message_id": str(uuid.uuid4()), "payload": [1]}))):
             self.assertEqual(self.received(file(self.write(form, f"{MARK}{line}\n" * 2), format=form)), ["[1]"] * 2)
 
     def test_csv(self):
@@ -202,7 +202,7 @@ class HttpBulk(Requests):
             server.call("POST", f"/{self.name}/_refresh")
             return [int(hit["_id"]) for hit in server.call("GET", f"/{self.name}/_search?size=99&_source=false")["hits"]["hits"]]
 
-        self.assert_agrees("opensearch", output=server.output(self.name, id_field="n"), stored=ids)
+        self.assert_agrees("opensearch", output=server.output(self.name, key="n"), stored=ids)
 
 
 class SchemaRegistry(Case):
@@ -215,7 +215,7 @@ class SchemaRegistry(Case):
     def assert_codec_agrees(self, reader, schema, kind):
         server = self.server
         server.register(self.name, schema, kind)
-        encoded = file("encoded", format="normal")
+        encoded = file("encoded", format="envelope")
         output = encoded | {"steps": [{"schema_registry": {"url": server.url(), "subject": self.name}}]}
         source = encoded | {"steps": [{"schema_registry": {"url": server.url()}}]}
         self.assert_agrees(reader, output=output, stored=lambda: numbers_in("".join(self.received(source, **SLOW_CALLS))))
@@ -299,13 +299,13 @@ class Sqlx(Tables):
         self.assert_table_agrees(reader, server, f"(n INT PRIMARY KEY, s TEXT, x {text})", server.table(self.name, **options), rows)
 
     def test_postgres(self):
-        self.assert_sql_agrees("postgres", databases.Postgres, columns="auto")
+        self.assert_sql_agrees("postgres", databases.Postgres)
 
     def test_mariadb(self):
-        self.assert_sql_agrees("mariadb", databases.MariaDb, "LONGTEXT", columns="auto")
+        self.assert_sql_agrees("mariadb", databases.MariaDb, "LONGTEXT")
 
     def test_sqlite(self):
-        self.assert_sql_agrees("sqlite", databases.Sqlite, columns="auto")
+        self.assert_sql_agrees("sqlite", databases.Sqlite)
 
     def test_query(self):
         query = f"INSERT INTO {self.name} VALUES (${{payload:n}}, ${{payload:s}}, ${{payload:x}})"
@@ -313,7 +313,7 @@ class Sqlx(Tables):
 
     def test_debezium(self):
         rows = [with_member(row, '"op":"c","source":{},"after":{"n":N},') for row in ROWS]
-        self.assert_sql_agrees("debezium", databases.Sqlite, rows=rows, columns="auto", key="n", format="debezium")
+        self.assert_sql_agrees("debezium", databases.Sqlite, rows=rows, key="n", format="debezium")
 
 
 if __name__ == "__main__":

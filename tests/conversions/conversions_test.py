@@ -92,7 +92,7 @@ class Conversions(bridge.Case):
         rename = "{" + ", ".join(f"{new}: {old}" for new, old in members.items()) + "}"
         shared = {"input": endpoint, "steps": [{"filter": f"id != {FILTERED_ID}"}, {"transform": rename}]}
         routes = {self.path_of(target).name: shared | {"output": target.output(self.path_of(target))} for target in self.targets}
-        host = self.start("run", self.write("routes.json", json.dumps({"edition": 2, "routes": routes})), "--drain")
+        host = self.start("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain")
         host.end()
         self.assertTrue(host.summary_file.exists(), host.text)
         self.assertEqual({ledger["state"] for ledger in host.ledgers().values()}, {"completed"}, host.text)
@@ -176,7 +176,7 @@ class Conversions(bridge.Case):
         self.assert_converts_changes(self.mariadb)
 
     def run_routes(self, routes):
-        done = self.bridge("run", self.write("routes.json", json.dumps({"edition": 2, "routes": routes})), "--drain")
+        done = self.bridge("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stderr
 
@@ -271,15 +271,6 @@ class Conversions(bridge.Case):
     def local_times(self, database):
         return database.source(self.source_path, {"id": "int64", "at": "local_timestamp"}, [{"id": 1, "at": "2024-01-02 03:04:05"}])
 
-    def test_a_zone_that_edition_1_asks_for_is_not_reported(self):
-        self.local_times(self.postgres)
-        capture = self.postgres.capture(self.source_path)
-        capture["postgres_cdc"] |= {"timestamps": "rfc3339", "consume": "snapshot", "column_types": True, "publication": "chosen"}
-        routes = {"r": {"input": capture, "output": {"file": {"path": "out.jsonl"}}}}
-        log = self.bridge("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain").stderr
-        self.assertIn("03:04:05Z", (self.folder / "out.jsonl").read_text())
-        self.assertNotIn("has no time zone", log)
-
     def test_a_zone_in_an_untyped_branch_is_reported(self):
         branches = [{"file": {"path": name}} for name in ("out.csv", "out.avro")]
         log = self.run_routes({"r": {"input": self.local_times(self.postgres), "output": {"fanout": branches}}})
@@ -301,7 +292,7 @@ class Conversions(bridge.Case):
         capture = self.postgres.capture(self.source_path)
         capture["postgres_cdc"] |= {"format": "debezium", "topic_prefix": "shop"}
         route = {"input": capture, "steps": [{"transform": "after"}], "output": self.postgres.output(self.path_of(self.postgres))}
-        log = self.bridge("run", self.write("routes.json", json.dumps({"edition": 2, "routes": {table: route}})), "--drain").stderr
+        log = self.bridge("run", self.write("routes.json", json.dumps({"routes": {table: route}})), "--drain").stderr
         self.assertEqual(list(server.sql(f"SELECT i::text FROM {table}_postgres")), [])
         for text in ("as microseconds", "as bytes", "a number without a unit"):
             self.assertIn(text, log)

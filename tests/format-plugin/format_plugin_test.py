@@ -51,15 +51,6 @@ class Host(Commands):
         self.addCleanup(running.close)
         return running.end(), running.text
 
-    def test_copy_knows_the_extensions_of_a_file_plugin_that_declares_none(self):
-        library = (bridge.PLUGINS / "libmqb_file.so").read_bytes()
-        self.assertIn(b"x-mqb-formats", library)
-        (self.folder / "only").mkdir()
-        (self.folder / "only/libmqb_file.so").write_bytes(library.replace(b"x-mqb-formats", b"x-mqb-unknown"))
-        status, log = self.with_only([], "copy", "in.csv", "out.jsonl")
-        self.assertEqual(status, 0, log)
-        self.assertEqual(self.lines("out.jsonl"), ROWS)
-
     def test_the_example_is_short_and_conforms(self):
         self.assertLess(sum(len((EXAMPLE / name).read_text().splitlines()) for name in ("plugin.cpp", "CMakeLists.txt")), 150)
         for options in ([], ["--config", EXAMPLE / "conformance.json"]):
@@ -91,8 +82,8 @@ class Host(Commands):
                 self.assert_one_error(self.check(file("in.csv"), target), text)
 
     def test_a_missing_plugin_names_its_package(self):
-        self.write("r.json", json.dumps({"r": route(file("in.csv"), file("out", format="parquet"))}))
-        for arguments in (["check", "r.json"], ["copy", "in.csv", "out.parquet"], ["describe", "parquet"]):
+        self.write("r.json", json.dumps({"routes": {"r": route(file("in.csv"), file("out", format="parquet"))}}))
+        for arguments in (["check", "r.json"], ["transfer", "in.csv", "out.parquet"], ["describe", "parquet"]):
             code, text = self.with_only(["file"], *arguments)
             self.assertEqual(code, 2, text)
             self.assertIn("is in the package mqbridge-plugin-parquet", text)
@@ -101,8 +92,8 @@ class Host(Commands):
     def test_a_broken_plugin_fails_only_its_route_and_never_yields_plain_text(self):
         (self.folder / "only").mkdir()
         self.write("only/libmqb_framed.so", "not a library")
-        self.write("r.json", json.dumps({"a": route(file("in.csv"), framed()), "b": route(file("in.csv"), file("out"))}))
-        for arguments in (["run", "--drain", "r.json"], ["copy", "in.csv", "out.framed"]):
+        self.write("r.json", json.dumps({"routes": {"a": route(file("in.csv"), framed()), "b": route(file("in.csv"), file("out"))}}))
+        for arguments in (["run", "--drain", "r.json"], ["transfer", "in.csv", "out.framed"]):
             code, text = self.with_only(["file"], *arguments)
             self.assertEqual(code, 1, text)
             self.assertIn('the format "framed" cannot be used', text)
@@ -110,33 +101,33 @@ class Host(Commands):
         self.assertFalse((self.folder / "out.framed").exists())
 
     def test_an_extension_is_found_without_an_index(self):
-        code, text = self.with_only(["file", "framed"], "copy", "in.csv", "out.framed")
+        code, text = self.with_only(["file", "framed"], "transfer", "in.csv", "out.framed")
         self.assertEqual(code, 0, text)
         self.assertEqual((self.folder / "out.framed").read_bytes(), encoded(ROWS))
 
 
 class File(Commands):
-    def test_copy_converts_in_both_directions(self):
-        self.succeed("copy", "in.csv", "out.FRAMED?format_options.max_record_bytes=1KiB")
+    def test_transfer_converts_in_both_directions(self):
+        self.succeed("transfer", "in.csv", "out.FRAMED?format_options.max_record_bytes=1KiB")
         self.assertEqual((self.folder / "out.FRAMED").read_bytes(), encoded(ROWS))
-        self.assertEqual(self.succeed("copy", "out.FRAMED", "-").split(), ROWS)
-        self.succeed("copy", "out.FRAMED", "back.csv")
+        self.assertEqual(self.succeed("transfer", "out.FRAMED", "-").split(), ROWS)
+        self.succeed("transfer", "out.FRAMED", "back.csv")
         self.assertEqual(self.lines("back.csv"), TABLE.split())
 
-    def test_copy_neither_appends_nor_replaces(self):
+    def test_transfer_neither_appends_nor_replaces(self):
         target = self.folder / "out.framed"
         target.write_bytes(encoded(["old"]))
-        self.assert_one_error(self.bridge("copy", "in.csv", target), "remove it first, or choose another name")
-        self.assert_one_error(self.bridge("copy", "in.csv", target, "--append"), "--append is not possible")
+        self.assert_one_error(self.bridge("transfer", "in.csv", target), "remove it first, or choose another name")
+        self.assert_one_error(self.bridge("transfer", "in.csv", target, "--append"), "--append is not possible")
         self.assertEqual(target.read_bytes(), encoded(["old"]))
 
     def test_a_parameter_can_set_a_nested_option(self):
         for parameter in ("max_record_bytes.a.b=1", 'max_record_bytes={"a":1}'):
-            self.assert_one_error(self.bridge("copy", "in.csv", f"out.framed?format_options.{parameter}"), "max_record_bytes: a map is not")
+            self.assert_one_error(self.bridge("transfer", "in.csv", f"out.framed?format_options.{parameter}"), "max_record_bytes: a map is not")
 
     def test_a_file_that_cannot_be_finished_at_the_end_fails_the_route(self):
         for name, target in (("a", framed("a")), ("b", {"fanout": [file("out"), framed("b")]})):
-            self.write("r.json", json.dumps({"r": route(file("/dev/stdin"), target)}))
+            self.write("r.json", json.dumps({"routes": {"r": route(file("/dev/stdin"), target)}}))
             pipes = {"stdin": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
             with subprocess.Popen([bridge.BINARY, "run", "r.json"], cwd=self.folder, env=bridge.environment(), **pipes) as process:
                 process.state = "state"
@@ -159,22 +150,22 @@ class ObjectStore(Commands):
         self.assertEqual([path.read_bytes() for path in self.folder.glob("store/**/*.framed")], [encoded(ROWS)])
         self.assertEqual(self.received(store), ROWS)
 
-    def test_an_archive_with_a_built_in_extension_keeps_its_envelopes(self):
+    def test_a_built_in_extension_of_a_prefix_selects_the_format(self):
         url = f"local-store://{self.folder}/archive.jsonl"
-        self.assertIn("add ?format=jsonl", self.bridge("copy", "in.csv", url).stderr)
+        self.succeed("transfer", "in.csv", url)
         (stored,) = self.folder.glob("archive.jsonl/**/*.jsonl")
-        self.assertIn('"message_id"', stored.read_text())
-        self.assertEqual(self.succeed("copy", url, "-?format=raw", "--drain").split(), ROWS)
+        self.assertEqual(stored.read_text().split(), ROWS)
+        self.assertEqual(self.succeed("transfer", url, "-?format=lines", "--drain").split(), ROWS)
 
-    def test_copy_takes_the_format_from_the_name_of_an_object_and_ends(self):
+    def test_transfer_takes_the_format_from_the_name_of_an_object_and_ends(self):
         url = f"local-store://{self.folder}/a.framed"
-        self.succeed("copy", "in.csv", url)
+        self.succeed("transfer", "in.csv", url)
         self.assertEqual([path.read_bytes() for path in self.folder.glob("a.framed/**/*.framed")], [encoded(ROWS)])
-        self.assertEqual(self.succeed("copy", url, "-").split(), ROWS)
+        self.assertEqual(self.succeed("transfer", url, "-").split(), ROWS)
 
-    def test_copy_takes_the_format_from_a_pattern_and_ends(self):
+    def test_transfer_takes_the_format_from_a_pattern_and_ends(self):
         (self.folder / "a.csv.gz").write_bytes(gzip.compress(TABLE.encode()))
-        self.assertEqual(self.succeed("copy", f"local-store://{self.folder}/*.csv.gz", "-").split(), ROWS)
+        self.assertEqual(self.succeed("transfer", f"local-store://{self.folder}/*.csv.gz", "-").split(), ROWS)
 
 
 class Http(web.Case):
@@ -191,7 +182,7 @@ class Http(web.Case):
 
     def test_the_extension_of_a_url_selects_no_format(self):
         service = self.stub()
-        done = self.bridge("copy", self.write("in.csv", TABLE), service.url.rstrip("/") + "/a.framed")
+        done = self.bridge("transfer", self.write("in.csv", TABLE), service.url.rstrip("/") + "/a.framed")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertCountEqual(service.bodies(), ROWS)
 

@@ -6,7 +6,7 @@ import signal
 import struct
 
 import bridge
-from file_routes import GROUP, Files
+from file_routes import BESIDE, GROUP, Files
 
 FIXED = {"format": "fixed", "record_bytes": 4}
 RDW = {"format": "rdw"}
@@ -32,7 +32,7 @@ class Text(Files):
             with self.subTest(encoding):
                 rows = [{"id": str(number), word: word * (number % 5)} for number in range(20_000 if encoding == "gb18030" else 4)]
                 content = (f"id,{word}\n" + "".join(",".join(row.values()) + "\n" for row in rows)).encode(encoding)
-                group = GROUP | {"group_id": encoding, "encoding": encoding}
+                group = BESIDE | {"group": encoding, "encoding": encoding}
                 self.assertTrue(self.read(content, **group) == rows, self.log)
                 self.assertEqual(int((self.folder / f"in.{encoding}.offset").read_text()), len(content))
                 self.assertEqual(self.read(content + f"x,{word}".encode(encoding), **group), [{"id": "x", word: word}])
@@ -53,12 +53,12 @@ class Text(Files):
 
     def test_a_tombstone_that_jsonl_cannot_hold_is_named(self):
         self.write("in", '{"message_id":1,"payload":"","metadata":{"mqb.kafka.tombstone":"true"}}\n')
-        route = {"input": {"file": {"path": "in"}}, "output": {"file": {"path": "out", "format": "jsonl"}}}
-        self.bridge("run", "--drain", self.write("r.json", json.dumps({"r": route})))
+        route = {"input": {"file": {"path": "in", "format": "envelope"}}, "output": {"file": {"path": "out", "format": "jsonl"}}}
+        self.bridge("run", "--drain", self.write("r.json", json.dumps({"routes": {"r": route}})))
         self.assertIn("on_tombstone", self.bridge("dlq", "list", "--json").stdout)
 
     def test_the_tail_of_ebcdic_text_is_found(self):
-        source = GROUP | {"format": "raw", "encoding": "ibm1047", "read_from_tail": True}
+        source = GROUP | {"format": "lines", "encoding": "ibm1047", "read_from_tail": True}
         self.assertEqual(self.drain(b"\xc1\x15", source), "")
         self.assertEqual(self.drain(b"\xc1\x15\xc2\x15\xc3\x25", source), "B\nC\n")
 
@@ -77,7 +77,7 @@ class Text(Files):
         # Earlier releases saved a position after each of these lines.
         for position in (len(preamble) - 1, len(preamble) + table.index("\n") + 1):
             self.write(f"in.g{position}.offset", f"{position:020}")
-            self.assertEqual(self.read(preamble + table, **GROUP | {"group_id": f"g{position}"}), rows)
+            self.assertEqual(self.read(preamble + table, **BESIDE | {"group": f"g{position}"}), rows)
         self.assertEqual(self.read("Land:,2026\nDE,1\n\nFR,2\n"), [{"Land:": "DE", "2026": "1"}, {"Land:": "FR", "2026": "2"}])
 
 
@@ -97,14 +97,14 @@ class Binary(Files):
             )
 
     def test_a_record_of_the_wrong_size_is_one_dead_letter(self):
-        self.assertEqual(self.drain(b"abcdef", FIXED), b"abcd\n")
+        self.assertEqual(self.drain(gzip.compress(b"abcdef"), FIXED | {"compression": "gzip"}), b"abcd\n")
         self.assert_rejected(1, "record 2, at byte 4", "2 of 4 bytes")
-        self.assertEqual(self.drain(b"abc\nabcd\n", {"format": "raw"}, FIXED), b"abcd")
+        self.assertEqual(self.drain(b"abc\nabcd\n", {"format": "lines"}, FIXED), b"abcd")
         self.assert_rejected(1, "`record_bytes` is 4")
-        self.assertEqual(self.drain(b"x" * 65532, {"format": "raw"}, RDW), b"")
+        self.assertEqual(self.drain(b"x" * 65532, {"format": "lines"}, RDW), b"")
         self.assert_rejected(1, "at most 65531")
-        self.assertEqual(self.drain(with_rdw([b"abc", b"d"]), RDW | {"max_record_bytes": 2}), b"d\n")
-        self.assert_rejected(1, "max_record_bytes")
+        self.assertEqual(self.drain(with_rdw([b"abc", b"d"]), RDW | {"max_message_bytes": 2}), b"d\n")
+        self.assert_rejected(1, "max_message_bytes")
 
     def test_a_header_and_a_footer_are_skipped(self):
         margins = {"header_bytes": 3, "footer_bytes": 6}
@@ -112,7 +112,7 @@ class Binary(Files):
             content = b"HDR" + frame([b"abcd", b"efgh"]) + b"FOOTER"
             for number, (options, first) in enumerate((({}, b"abcd\n"), ({"read_from_tail": True}, b""), ({"path": "i?"}, b"abcd\n"))):
                 with self.subTest(source=source, options=options):
-                    group = source | margins | GROUP | options | {"group_id": f"{source['format']}{number}"}
+                    group = source | margins | GROUP | options | {"group": f"{source['format']}{number}"}
                     self.assertEqual(self.drain(content[: -len(frame([b"efgh"]))], group), first)
                     self.assertEqual(self.warnings(), [])
                     self.assertEqual(self.drain(content, group), b"efgh\n")
@@ -120,9 +120,8 @@ class Binary(Files):
         self.assert_rejected(1, "shorter than `header_bytes`")
 
     def test_the_wrong_size_is_reported_before_the_first_record(self):
-        self.drain(b"HDRabcd", FIXED)
-        self.assert_warns("shifted", "header_bytes")
-        self.assertEqual(self.drain(b"HDRabcd", FIXED | {"on_wrong_size": "fail"}), b"")
+        self.assertEqual(self.drain(b"HDRabcd", FIXED), b"")
+        self.assertRegex(self.log, "shifted.*header_bytes")
         self.assertNotEqual(self.code, 0)
 
     def test_other_length_prefixes(self):
@@ -148,7 +147,7 @@ class Binary(Files):
         for source, content in ((FIXED, b"abcdefgh"), (RDW, with_rdw([b"abcd", b"efgh"]))):
             for number, (options, first) in enumerate((({}, b"abcd\n"), ({"read_from_tail": True}, b""), ({"path": "i?"}, b"abcd\n"))):
                 with self.subTest(source=source, options=options):
-                    group = source | GROUP | options | {"group_id": f"{source['format']}{number}"}
+                    group = source | GROUP | options | {"group": f"{source['format']}{number}"}
                     self.assertEqual(self.drain(content[:-1], group), first)
                     self.assert_warns("partial record")
                     self.assertEqual(self.drain(content, group), b"efgh\n")
@@ -185,8 +184,8 @@ class Binary(Files):
 
 
 class Objects(bridge.Case):
-    def copy(self, source, target):
-        result = self.bridge("run", "--drain", self.write("r.json", json.dumps({"r": {"input": source, "output": target}})))
+    def drain(self, source, target):
+        result = self.bridge("run", "--drain", self.write("r.json", json.dumps({"routes": {"r": {"input": source, "output": target}}})))
         self.assertEqual(result.returncode, 0, result.stderr)
         return result.stdout
 
@@ -194,9 +193,9 @@ class Objects(bridge.Case):
         (self.folder / "bucket").mkdir()
         self.write("bucket/a", "HEADERabcdF")
         self.write("bucket/b", "HDRefghF")
-        source = FIXED | {"url": f"file://{self.folder}/bucket", "header_bytes": 3, "footer_bytes": 1, "on_wrong_size": "fail"}
-        route = {"input": {"object_store": source}, "output": {"file": {"path": "-", "format": "raw"}}}
-        self.assertEqual(self.bridge("run", "--drain", self.write("r.json", json.dumps({"r": route}))).stdout, "efgh\n")
+        source = FIXED | {"url": f"file://{self.folder}/bucket", "header_bytes": 3, "footer_bytes": 1}
+        route = {"input": {"object_store": source}, "output": {"file": {"path": "-", "format": "lines"}}}
+        self.assertEqual(self.bridge("run", "--drain", self.write("r.json", json.dumps({"routes": {"r": route}}))).stdout, "efgh\n")
         self.assertIn("shifted", self.bridge("dlq", "list", "--json").stdout)
 
     def test_objects_have_the_formats_and_encodings_of_files(self):
@@ -204,10 +203,10 @@ class Objects(bridge.Case):
         (self.folder / "in").write_bytes("Болт\nГайк\n".encode("cp1251"))
         bucket = {"url": f"file://{self.folder}/bucket"}
         fixed = {"format": "fixed", "record_bytes": 5}
-        self.copy({"file": fixed | {"path": "in"}}, {"object_store": bucket | fixed})
-        self.copy({"object_store": bucket | fixed}, {"file": RDW | {"path": "out"}})
+        self.drain({"file": fixed | {"path": "in"}}, {"object_store": bucket | fixed})
+        self.drain({"object_store": bucket | fixed}, {"file": RDW | {"path": "out"}})
         self.assertEqual((self.folder / "out").read_bytes(), with_rdw((self.folder / "in").read_bytes().splitlines(keepends=True)))
-        text = self.copy({"object_store": bucket | {"format": "raw", "encoding": "cp1251"}}, {"file": {"path": "-", "format": "raw"}})
+        text = self.drain({"object_store": bucket | {"format": "lines", "encoding": "cp1251", "resume": False}}, {"file": {"path": "-", "format": "lines"}})
         self.assertEqual(text, "Болт\nГайк\n")
 
 

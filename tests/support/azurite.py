@@ -38,10 +38,10 @@ class Azurite(servers.Server):
 
     def output(self, name, **more):
         login = {"account": "mqb", "account_key": self.key}
-        return {self.type: {"url": f"az://box/{name}", "endpoint_url": self.url(), "azure": login} | more}
+        return {self.type: {"url": f"az://box/{name}", "format": "envelope", "endpoint_url": self.url(), "azure": login} | more}
 
     def input(self, name, **more):
-        saved = {"cursor_id": "c", "checkpoint_store": f"file://{self.folder}/{name}.json", "polling_interval_ms": 50}
+        saved = {"group": "c", "checkpoint_store": f"file://{self.folder}/{name}.json", "poll_interval": "50ms"}
         return self.output(name, **saved | more)
 
     def signature(self, permission, hours=1):

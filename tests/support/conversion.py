@@ -29,14 +29,14 @@ class Case(web.Case):
     middleware: str
 
     def step(self, endpoint: dict[str, Any], **options: Any) -> dict[str, Any]:
-        return endpoint | {"middlewares": [{self.middleware: options}]}
+        return endpoint | {"steps": [{self.middleware: options}]}
 
     def convert(self, payloads: Sequence[Payload], side: str = "input", **options: Any) -> list[bytes | Rejected | None]:
         """One result for each payload; None if it was dropped. Sets `self.log`."""
         envelopes = [{"message_id": n + 1, "payload": list(as_bytes(payload)), "metadata": {}} for n, payload in enumerate(payloads)]
         self.write("in", "".join(json.dumps(envelope) + "\n" for envelope in envelopes))
         self.write("out", "")
-        ends = {"input": file("in", format="normal"), "output": file("out", format="normal")}
+        ends = {"input": file("in", format="envelope"), "output": file("out", format="envelope")}
         ends[side] = self.step(ends[side], **options)
         running = self.host("--drain", r=ends)
         running.end()

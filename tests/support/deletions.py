@@ -31,7 +31,7 @@ def assert_policies(case: Case, output: Callable[..., dict[str, Any]], content: 
         {"message_id": str(number), "payload": payload, "metadata": {"key": key} | metadata}
         for number, (key, payload, metadata) in enumerate(CHANGES, start=1)
     )
-    source = file(case.write("changes", "".join(json.dumps(envelope) + "\n" for envelope in envelopes)), format="text")
+    source = file(case.write("changes", "".join(json.dumps(envelope) + "\n" for envelope in envelopes)), format="envelope_text")
     for policy, expected in RESULTS.items():
         options = {} if policy == "unset" else {"on_delete": policy}
         running = case.drain(source, output(policy, **options), require=["ordered"])

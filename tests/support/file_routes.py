@@ -1,16 +1,27 @@
 """A base for tests that drain one file into another, and read the output, the warnings and the dead letters."""
 
 import json
+import pathlib
 
 import bridge
 
-GROUP = {"mode": "group_subscribe", "group_id": "g"}
+GROUP = {"group": "g"}
+BESIDE = GROUP | {"position_in_state_dir": False}  # the position of `in` is then in `in.g.offset`
+
+
+def saved_offset(folder: pathlib.Path, state: str = "state") -> int:
+    """The position of the only file input that keeps one in the state directory, or 0."""
+    paths = list(folder.glob(f"{state}/**/*.offset"))
+    assert len(paths) <= 1, paths
+    return int(paths[0].read_text() or 0) if paths else 0
 
 
 class Files(bridge.Case):
     def routes(self, source, target=None, **more):
-        route = {"input": {"file": {"path": "in"} | source}, "output": {"file": {"path": "out", "format": "raw"} | (target or {})}}
-        return self.write("r.json", json.dumps({"r": route | more}))
+        """The input reads envelopes unless it has a format. Each drain replaces its file, so it resumes only on request."""
+        defaults = {"path": "in", "format": "envelope"} | ({} if source.keys() & {"group", "mode"} else {"resume": False})
+        route = {"input": {"file": defaults | source}, "output": {"file": {"path": "out", "format": "lines"} | (target or {})}}
+        return self.write("r.json", json.dumps({"routes": {"r": route | more}}))
 
     def drain(self, content, source, target=None, keep=False):
         """The text of the output. The log is in self.log and the ledger in self.ledger."""

@@ -51,18 +51,11 @@ class Files(Case):
         self.assertIn("set connect_schema", self.last.text)
 
     def test_plain_json_before_the_first_connect_record_is_rejected_too(self):
-        self.assertEqual(list(self.convert(['{"n":0}', number(1), number(2)])), [{"n": 1}, {"n": 2}])
+        self.assertEqual(list(self.convert(['{"n":0}', number(1), number(2)], format_options={})), [{"n": 1}, {"n": 2}])
         self.assertIn("set format_options.infer_schema", self.last.text)
 
-    def test_edition_2_infers_a_schema_unless_the_route_was_upgraded(self):
-        self.write("in", '{"n":0}\n' + number(1) + "\n")
-        for edition, wanted in ((1, [{"n": 1}]), (2, [{"n": 0}])):
-            routes = {"r": {"input": file("in", format="jsonl"), "output": file(f"{edition}.avro", format="avro")}}
-            path = self.write(f"{edition}.json", json.dumps({"edition": edition, "routes": routes}))
-            for command in (("upgrade", "--write"), ("run", "--drain")):
-                done = self.bridge(*command, path)
-                self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertEqual(list(reader((self.folder / f"{edition}.avro").read_bytes())), wanted)
+    def test_a_schema_is_inferred_by_default(self):
+        self.assertEqual(list(self.convert(['{"n":0}', number(1)])), [{"n": 0}])
 
     def test_a_new_schema_starts_a_rolling_file(self):
         self.send([number(1), number("2", "string")], file("out.avro", format="avro", rolling={"every": "1h"}))

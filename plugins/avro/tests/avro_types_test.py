@@ -47,10 +47,10 @@ class AvroCase(Case):
         return {field["name"]: field["type"] for field in json.loads(reader.metadata["avro.schema"])["fields"]}, list(reader)
 
     def store(self, messages, name="out.avro", **options):
-        self.last = self.drain(file(self.write("in", typed_lines(messages)), format="normal"), file(name, format="avro", **options))
+        self.last = self.drain(file(self.write("in", typed_lines(messages)), format="envelope"), file(name, format="avro", **options))
 
-    def copy(self, source, target):
-        done = self.bridge("copy", source, target)
+    def transfer(self, source, target):
+        done = self.bridge("transfer", source, target)
         self.assertEqual(done.returncode, 0, done.stderr)
 
 
@@ -110,26 +110,26 @@ class Reading(AvroCase):
         self.store(zip(rows, [{"j": "json"}] * 3 + [{"j": "json not null"}], strict=True))
         self.assertEqual(self.read((self.folder / "out.avro").read_bytes()), rows)
         self.write("row.avsc", json.dumps(record("Row", **self.stored()[0])))
-        self.copy("out.avro", 'again.avro?format_options={"schema_file":"row.avsc"}')
+        self.transfer("out.avro", 'again.avro?format_options={"schema_file":"row.avsc"}')
         self.assertEqual([row["j"] for row in self.stored("again.avro")[1]], ['{"a":1}', '"12"', None, "null"])
 
 
 class Writing(AvroCase):
-    def test_copy_infers_from_all_rows(self):
+    def test_transfer_infers_from_all_rows(self):
         self.write("in.json", '{"a":1,"b":null,"c":1}\n{"a":0.5,"b":[{"long":true}],"c":18446744073709551615,"d":"x"}\n')
-        self.copy("in.json", "out.avro")
+        self.transfer("in.json", "out.avro")
         types, rows = self.stored()
         self.assertEqual((types["a"][1], types["c"][1]), ("double", logical("bytes", "decimal", precision=38, scale=0)))
         self.assertEqual(rows, [{"a": 1, "b": None, "c": 1, "d": None}, {"a": 0.5, "b": [{"long": True}], "c": 2**64 - 1, "d": "x"}])
-        self.copy("out.avro", "out.jsonl")
+        self.transfer("out.avro", "out.jsonl")
         self.assertEqual([json.loads(line) for line in self.lines("out.jsonl")], rows)
 
-    def test_copy_keeps_types_also_beyond_the_year_9999(self):
+    def test_transfer_keeps_types_also_beyond_the_year_9999(self):
         types = {"ratio": "double", "note": ["null", "string"], "day": logical("int", "date"), "at": logical("long", "timestamp-micros")}
         schema = record("Row", **types)
         rows = [{"ratio": 0.0, "note": None, "day": day, "at": at} for day, at in ((1, 1), (2**31 - 1, 2**63 - 1), (-(2**31), -(2**63)))]
         (self.folder / "in.avro").write_bytes(container(schema, rows))
-        self.copy("in.avro", "out.avro")
+        self.transfer("in.avro", "out.avro")
         result = fastavro.block_reader(io.BytesIO((self.folder / "out.avro").read_bytes()))
         self.assertEqual({field["name"]: field["type"] for field in result.writer_schema["fields"]}, types)
         self.assertEqual(next(result).bytes_.read(), b"".join(avro(schema, row) for row in rows))
@@ -189,15 +189,15 @@ class Writing(AvroCase):
 
 class Step(AvroCase):
     def step(self, to, schema=SIMPLE, **options):
-        return {"middlewares": [{"avro": {"to": to, "schema_file": str(self.write("s.avsc", json.dumps(schema)))} | options}]}
+        return {"steps": [{"avro": {"to": to, "schema_file": str(self.write("s.avsc", json.dumps(schema)))} | options}]}
 
     def test_single_records_in_both_directions(self):
         data = base64.b64encode(avro(SIMPLE, ROWS[200])).decode()
         self.write("in", "".join(json.dumps({"message_id": 1, "payload_base64": one}) + "\n" for one in (data, "AAAAAAEC")))
-        self.last = self.drain(file("in", format="normal") | self.step("json", source_types=True), file("out.avro", format="avro"))
+        self.last = self.drain(file("in", format="envelope") | self.step("json", source_types=True), file("out.avro", format="avro"))
         self.assertEqual(self.stored(), ({"n": "int", "text": "string"}, [ROWS[200]]))
         self.assertIn("use the `schema_registry` step", self.errors()[0])
-        self.drain(file("out.avro", format="avro"), file("out", format="normal") | self.step("avro"))
+        self.drain(file("out.avro", format="avro"), file("out", format="envelope") | self.step("avro"))
         self.assertEqual([json.loads(line)["payload_base64"] for line in self.lines()], [data])
 
     def test_check_reads_the_schema(self):

@@ -28,8 +28,8 @@ class Compression(dead_letters.Letters):
         (self.folder / name / "DONE").write_text("")
 
     def unpack(self, options, code=0):
-        self.write("routes.yaml", f"r:\n  exit_on_empty: true\n  input:\n    dir_spool: {{path: in, stop_on_done: true}}\n    middlewares: [compression: {{{options}}}]\n"
-                                  "  output: {file: {path: out.txt, format: raw}}\n")
+        self.write("routes.yaml", f"routes:\n  r:\n    exit_on_empty: true\n    input:\n      dir_spool: {{path: in, stop_on_done: true}}\n      steps: [compression: {{{options}}}]\n"
+                                  "    output: {file: {path: out.txt, format: lines}}\n")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         self.said = running.text
@@ -45,16 +45,16 @@ class Compression(dead_letters.Letters):
         (self.folder / "in.jsonl").write_text("".join(row + "\n" for row in ROWS))
         for algorithm in ("gzip", "lz4", "zstd", "none"):
             with self.subTest(algorithm):
-                self.write("routes.yaml", f"out:\n  exit_on_empty: true\n  input: {{file: {{path: in.jsonl, format: raw}}}}\n"
-                                          f"  output:\n    dir_spool: {{path: {algorithm}, emit_done: success, fsync: off}}\n    middlewares: [compression: {{algorithm: {algorithm}}}]\n")
+                self.write("routes.yaml", f"routes:\n  out:\n    exit_on_empty: true\n    input: {{file: {{path: in.jsonl, resume: false}}}}\n"
+                                          f"    output:\n      dir_spool: {{path: {algorithm}, emit_done: success, fsync: off}}\n      steps: [compression: {{algorithm: {algorithm}}}]\n")
                 self.assertEqual(self.start("run", "routes.yaml").end(), 0)
                 chunks = sorted((self.folder / algorithm).glob("*.bin"))
                 self.assertEqual(len(chunks), len(ROWS))
                 if algorithm in ("gzip", "none"):
                     plain = [gzip.decompress(c.read_bytes()) if algorithm == "gzip" else c.read_bytes() for c in chunks]
                     self.assertEqual([text.decode() for text in plain], ROWS)
-                self.write("routes.yaml", f"back:\n  exit_on_empty: true\n  input:\n    dir_spool: {{path: {algorithm}, stop_on_done: true}}\n    middlewares: [compression: {{algorithm: {algorithm}}}]\n"
-                                          f"  output: {{file: {{path: {algorithm}.jsonl, format: raw}}}}\n")
+                self.write("routes.yaml", f"routes:\n  back:\n    exit_on_empty: true\n    input:\n      dir_spool: {{path: {algorithm}, stop_on_done: true}}\n      steps: [compression: {{algorithm: {algorithm}}}]\n"
+                                          f"    output: {{file: {{path: {algorithm}.jsonl, format: lines}}}}\n")
                 self.assertEqual(self.start("run", "routes.yaml").end(), 0)
                 self.assertEqual((self.folder / f"{algorithm}.jsonl").read_text().splitlines(), ROWS)
 
@@ -96,13 +96,13 @@ class Compression(dead_letters.Letters):
         self.assertEqual(self.said.count("the message is discarded, and further ones are only counted"), 1)
 
     def test_wrong_settings_and_places(self):
-        rows = [("output", "compression: {algorithm: rar}", '7:34: r.output.middlewares[0].compression.algorithm: "rar" is not a valid value; expected none, gzip, lz4 or zstd'),
-                ("output", "compression: {max_decompressed_bytes: 0}", "7:47: r.output.middlewares[0].compression.max_decompressed_bytes: must be at least 1"),
-                ("input", "compression: {level: 3}", "7:23: r.input.middlewares[0].compression.level: unknown key")]
+        rows = [("output", "compression: {algorithm: rar}", '8:36: routes.r.output.steps[0].compression.algorithm: "rar" is not a valid value; expected none, gzip, lz4 or zstd'),
+                ("output", "compression: {max_decompressed_bytes: 0}", "8:49: routes.r.output.steps[0].compression.max_decompressed_bytes: must be at least 1"),
+                ("input", "compression: {level: 3}", "8:25: routes.r.input.steps[0].compression.level: unknown key")]
         for side, what, said in rows:
             with self.subTest(what):
                 other = "output" if side == "input" else "input"
-                self.write("routes.yaml", f"r:\n  {other}:\n    file: {{path: a.txt}}\n  {side}:\n    file: {{path: b.txt}}\n    middlewares:\n      - {what}\n")
+                self.write("routes.yaml", f"routes:\n  r:\n    {other}:\n      file: {{path: a.txt}}\n    {side}:\n      file: {{path: b.txt}}\n      steps:\n        - {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(f"routes.yaml:{said}", done.stderr)

@@ -29,9 +29,9 @@ def parsed(line):
 
 class Copybook(bridge.Case):
     def route(self, options, side="input", source=RDW, target=RDW):
-        route = {"input": {"file": source | {"path": "in"}}, "output": {"file": target | {"path": "out"}}}
-        route[side]["middlewares"] = [{"copybook": options}]
-        return self.write("r.json", json.dumps({"r": route}))
+        route = {"input": {"file": source | {"path": "in", "resume": False}}, "output": {"file": target | {"path": "out"}}}
+        route[side]["steps"] = [{"copybook": options}]
+        return self.write("r.json", json.dumps({"routes": {"r": route}}))
 
     def run_route(self, content, route, errors=()):
         (self.folder / "in").write_bytes(content)
@@ -83,7 +83,7 @@ class Exports(Copybook):
         self.decode([ebcdic("7.09  ")], ["`padded_numbers: true`"], layout=layout)
 
     def types_of(self, record, **options):
-        route = self.route(options | {"to": "json", "source_types": True}, target={})
+        route = self.route(options | {"to": "json", "source_types": True}, target={"format": "envelope"})
         return json.loads(json.loads(self.run_route(with_rdw([record]), route))["metadata"]["mqb.types"])
 
     def test_the_types_cover_every_variant_and_every_readable_value(self):
@@ -185,7 +185,7 @@ class Records(Copybook):
         self.assertEqual(self.decode([b"2a\r"], record="ROW", pad_short_records=True, **options), ['{"T":2,"A":"a"}'])
         self.assertEqual(self.decode([b"\x01\r"], layout="01 A PIC S999 COMP-3.", pad_short_records=True), ['{"A":-10}'])
         self.assertEqual(self.decode([b"2a"], record="ROW", pad_short_records=True, trim=False, **options), ['{"T":2,"A":"a  "}'])
-        self.assertEqual(self.encode(['{"ROW":{"x":1}}'], record_bytes=6, ignore_unknown_keys=True, **options), with_rdw([b"2     "]))
+        self.assertEqual(self.encode(['{"ROW":{"x":1}}'], record_bytes=6, on_unknown_field="ignore", **options), with_rdw([b"2     "]))
 
     def test_padding_is_never_read_as_a_value(self):
         for clause in ("PIC 9(4) COMP", "COMP-1", "PIC 9(4) COMP-6", "PIC N"):
@@ -211,7 +211,7 @@ class Records(Copybook):
 
     def test_likely_mistakes_are_reported_once(self):
         for line, warning in (('{"id":1,"NAME":"a"}', "is spelled ID"), ('{"x":1}', "only defaults")):
-            self.encode([line] * 2, layout=PART, ignore_unknown_keys=True)
+            self.encode([line] * 2, layout=PART, on_unknown_field="ignore")
             self.assertEqual(self.log.count(warning), 1, self.log)
         for record, options, warning in (
             (b"abcd", {"layout": "01 A PIC X(4)."}, "looks like ASCII"),

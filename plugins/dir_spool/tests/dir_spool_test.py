@@ -6,6 +6,7 @@ import re
 import shutil
 import signal
 import subprocess
+import textwrap
 import time
 import unittest
 
@@ -39,18 +40,21 @@ class Case(bridge.Case):
         except FileNotFoundError:
             return []
 
+    def write_routes(self, name, text):
+        self.write(name, "routes:\n" + textwrap.indent(text, "  "))
+
     def run_routes(self, text, code=0, name="routes.yaml"):
-        self.write(name, text)
+        self.write_routes(name, text)
         running = self.start("run", name)
         self.assertEqual(running.end(), code, running.text)
         return running
 
     def fill(self, count=3, more="", name="in.txt", route=""):
         self.write(name, "".join(f"{i}\n" for i in range(count)))
-        return self.run_routes(f"fill: {{exit_on_empty: true, {route} input: {{file: {{path: {name}, format: raw}}}}, "
+        return self.run_routes(f"fill: {{exit_on_empty: true, {route} input: {{file: {{path: {name}, resume: false}}}}, "
                                f"output: {{dir_spool: {{path: spool, fsync: 'off'{more}}}}}}}", name="fill.yaml")
 
-    def empty(self, more="", code=0, fmt="raw", route=""):
+    def empty(self, more="", code=0, fmt="lines", route=""):
         return self.run_routes(f"empty: {{exit_on_empty: true, {route} input: {{dir_spool: {{path: spool{more}}}}}, "
                                f"output: {{file: {{path: out.txt, format: {fmt}}}}}}}", code, name="empty.yaml")
 
@@ -84,12 +88,12 @@ class Golden(Case):
     def test_ids_and_metadata_cross_as_they_are(self):
         sent = [{"message_id": f"0199f3ab-0000-7000-8000-00000000000{i}", "payload": "äöü\u0000\n", "metadata": {"k": "v\"\\", "empty": "", "ä": "ß"}} for i in range(3)]
         self.write("in.jsonl", "".join(json.dumps(line) + "\n" for line in sent))
-        self.run_routes("fill: {exit_on_empty: true, input: {file: {path: in.jsonl}}, output: {spool: {path: spool}}}")
+        self.run_routes("fill: {exit_on_empty: true, input: {file: {path: in.jsonl, format: envelope}}, output: {spool: {path: spool}}}")
         self.run_routes("empty: {exit_on_empty: true, input: {dirspool: {path: spool}}, output: {file: {path: out.jsonl, format: envelope}}}")
         self.assertEqual([json.loads(line) for line in self.lines("out.jsonl")], sent)
 
     def test_a_done_file_that_a_reader_would_take_for_a_chunk_is_refused(self):
-        self.write("routes.yaml", "r: {input: {dir_spool: {path: spool, done_file: x.bin}}, output: null}")
+        self.write_routes("routes.yaml", "r: {input: {dir_spool: {path: spool, done_file: x.bin}}, output: {null: {}}}")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
         self.assertIn('done_file: "x.bin" ends with .bin, the payload_extension', done.stderr)
@@ -99,20 +103,20 @@ class Golden(Case):
         self.write("in.txt", "a\nb\n")
         for scheme in ("spool", "dir-spool", "dirspool"):
             with self.subTest(scheme):
-                self.assertEqual(self.bridge("copy", "--drain", "file:in.txt?format=raw", f"{scheme}:spool?fsync=off&naming_pattern={{seq:03}}").returncode, 0)
+                self.assertEqual(self.bridge("transfer", "--drain", "file:in.txt?format=lines", f"{scheme}:spool?fsync=off&naming_pattern={{seq:03}}").returncode, 0)
                 self.assertEqual(self.payloads(), ["000.bin", "001.bin"])
-                self.assertEqual(self.bridge("copy", "--drain", f"{scheme}:spool", "file:out.txt?format=raw").returncode, 0)
+                self.assertEqual(self.bridge("transfer", "--drain", f"{scheme}:spool", "file:out.txt?format=lines").returncode, 0)
         self.assertEqual(self.lines(), ["a", "b"] * 3)
 
 
 class Ends(Case):
     def test_success_is_written_at_the_end_of_the_input_and_not_at_a_stop(self):
-        follow = "fill: {input: {file: {path: in.txt, format: raw}}, output: {dir_spool: {path: spool, fsync: 'off', emit_done: %s}}}"
+        follow = "fill: {input: {file: {path: in.txt, resume: false}}, output: {dir_spool: {path: spool, fsync: 'off', emit_done: %s}}}"
         self.write("in.txt", "a\n")
         for mode, expected in (("success", False), ("end", True), ("never", False)):
             with self.subTest(mode):
                 shutil.rmtree(self.spool, ignore_errors=True)
-                self.write("routes.yaml", follow % mode)
+                self.write_routes("routes.yaml", follow % mode)
                 running = self.start("run", "routes.yaml")
                 self.until(lambda: self.spool.exists() and self.payloads() == ["000000000.bin"])
                 running.process.send_signal(signal.SIGTERM)
@@ -126,7 +130,7 @@ class Ends(Case):
         for mode in ("never", "success", "end"):
             with self.subTest(mode):
                 shutil.rmtree(self.spool, ignore_errors=True)
-                self.write("routes.yaml", "fill: {input: {file: {path: in.txt, format: raw}}, output: {dir_spool: {path: spool, emit_done: %s}}}" % mode)
+                self.write_routes("routes.yaml", "fill: {input: {file: {path: in.txt, format: lines}}, output: {dir_spool: {path: spool, emit_done: %s}}}" % mode)
                 for before in ([], ["DONE"]):
                     for name in before:
                         (self.spool / name).write_text("theirs")
@@ -137,10 +141,10 @@ class Ends(Case):
 
     def test_a_reader_of_a_running_producer_ends_with_it(self):
         self.write("in.txt", "".join(f"{i}\n" for i in range(5000)))
-        self.write("empty.yaml", "empty: {input: {dir_spool: {path: spool, stop_on_done: true, poll_interval_ms: 1}}, output: {file: {path: out.txt, format: raw}}}")
+        self.write_routes("empty.yaml", "empty: {input: {dir_spool: {path: spool, stop_on_done: true, poll_interval: 1ms}}, output: {file: {path: out.txt, format: lines}}}")
         reader = self.start("run", "empty.yaml", "--state-dir", "other")
         self.until(lambda: (self.spool / "CONSUMER").exists())
-        self.run_routes("fill: {exit_on_empty: true, input: {file: {path: in.txt, format: raw}}, "
+        self.run_routes("fill: {exit_on_empty: true, input: {file: {path: in.txt, format: lines}}, "
                         "output: {dir_spool: {path: spool, fsync: 'off', emit_done: success, shard_depth: 0}}}")
         self.assertEqual(reader.end(), 0, reader.text)
         self.assertEqual(self.lines(), [str(i) for i in range(5000)])
@@ -153,11 +157,11 @@ class Ends(Case):
 fill:
   exit_on_empty: true
   batch_size: 7
-  input: {{file: {{path: in.txt, format: raw}}}}
+  input: {{file: {{path: in.txt, format: lines}}}}
   output: {{dir_spool: {{path: spool, {shards}, emit_done: success}}}}
 empty:
-  input: {{dir_spool: {{path: spool, {shards}, stop_on_done: true, poll_interval_ms: 1}}}}
-  output: {{file: {{path: out.txt, format: raw}}}}
+  input: {{dir_spool: {{path: spool, {shards}, stop_on_done: true, poll_interval: 1ms}}}}
+  output: {{file: {{path: out.txt, format: lines}}}}
 """)
         self.assert_delivered(running.ledgers()["fill"], 20000)
         self.assert_delivered(running.ledgers()["empty"], 20000)
@@ -169,21 +173,21 @@ class Claims(Case):
     WAIT = "r: {input: {%s: {path: %s}}, output: {%s: {path: %s}}}"
 
     def started(self, text, claim, state):
-        self.write(state + ".yaml", text)
+        self.write_routes(state + ".yaml", text)
         running = self.start("run", state + ".yaml", "--state-dir", state)
         self.until(lambda: (self.spool / claim).exists() and (self.spool / claim).read_text())  # it is made, locked, then written
         return running
 
     def test_a_second_one_of_a_role_is_refused_by_name_and_a_kill_makes_room(self):
         self.write("in.txt", "")
-        fill = "fill: {input: {file: {path: in.txt, format: raw}}, output: {dir_spool: {path: spool}}}"
-        empty = "empty: {input: {dir_spool: {path: spool}}, output: {file: {path: out.txt, format: raw}}}"
+        fill = "fill: {input: {file: {path: in.txt, format: lines}}, output: {dir_spool: {path: spool}}}"
+        empty = "empty: {input: {dir_spool: {path: spool}}, output: {file: {path: out.txt, format: lines}}}"
         for text, claim, role in ((fill, "PRODUCER", "producer"), (empty, "CONSUMER", "consumer")):
             with self.subTest(role):
                 first = self.started(text, claim, "one")
                 pid = first.process.pid
                 self.assertEqual((self.spool / claim).read_text(), f"{pid}\n")
-                self.write("two.yaml", text)
+                self.write_routes("two.yaml", text)
                 second = self.start("run", "two.yaml", "--state-dir", "two")
                 self.assertEqual(second.end(), 1)
                 self.assertIn(f"spool 'spool' already has a {role}: process {pid} holds spool/{claim}", second.text)
@@ -198,7 +202,7 @@ class Claims(Case):
 
     def test_a_claim_may_be_warned_of_or_left_out(self):
         self.write("in.txt", "a\n")
-        fill = "fill: {%s input: {file: {path: in.txt, format: raw}}, output: {dir_spool: {path: spool, claim: %s}}}"
+        fill = "fill: {%s input: {file: {path: in.txt, resume: false}}, output: {dir_spool: {path: spool, claim: %s}}}"
         first = self.started(fill % ("", "exclusive"), "PRODUCER", "one")
         self.until(lambda: len(self.payloads()) == 1)
         warned = self.run_routes(fill % ("exit_on_empty: true,", "warn"))
@@ -217,7 +221,7 @@ class Refused(Case):
             self.chunk(i, b"%d" % i)
         (self.spool / "1.json").write_text("{broken")
         (self.spool / "2.bin").write_bytes(b"x" * 101)
-        running = self.empty(", max_record_bytes: 100")
+        running = self.empty(", max_message_bytes: 100")
         ledger = running.ledgers()["empty"]
         self.assert_exact(ledger)
         self.assertEqual((ledger["received"], ledger["delivered"], ledger["dead_lettered"]), (4, 2, 2))
@@ -225,12 +229,12 @@ class Refused(Case):
         self.assertEqual(self.files(), ["2.bin.refused"])
         shown = self.bridge("dlq", "list", "--json").stdout
         self.assertIn("the sidecar of chunk 1.bin is malformed: it is not JSON", shown)
-        self.assertIn("chunk 2.bin has 101 bytes, more than max_record_bytes (100)", shown)
+        self.assertIn("chunk 2.bin has 101 bytes, more than max_message_bytes (100)", shown)
 
     def test_null_and_empty_payloads_are_told_apart_by_the_mark(self):
         self.chunk("1", b"")
         self.chunk("2", b"", '{"message_id":"2","metadata":{"mqb.kafka.tombstone":"true"}}')
-        self.empty(fmt="normal")
+        self.empty(fmt="envelope")
         read = [json.loads(line) for line in self.lines()]
         self.assertEqual([r["payload"] for r in read], ["", ""])
         self.assertEqual([r.get("metadata") for r in read], [None, {"mqb.kafka.tombstone": "true"}])
@@ -254,7 +258,7 @@ class Refused(Case):
         os.chown(self.spool / "1.bin", 0, 0)
         for path in (self.folder, self.spool):
             os.chown(path, 65534, 65534)
-        self.write("routes.yaml", "empty: {input: {dir_spool: {path: spool}}, output: {file: {path: out.txt, format: raw}}}")
+        self.write_routes("routes.yaml", "empty: {input: {dir_spool: {path: spool}}, output: {file: {path: out.txt, format: lines}}}")
         running = self.start_as_nobody("routes.yaml")
         self.assertTrue(running.wait_for("cannot read 1.bin of spool 'spool': Permission denied"))
         self.until(lambda: self.lines() == ["0"])
@@ -266,7 +270,7 @@ class Refused(Case):
         # A drain does not wait for that.
         self.chunk("5", b"5")
         (self.spool / "5.bin").chmod(0)
-        self.write("drain.yaml", "empty: {exit_on_empty: true, input: {dir_spool: {path: spool}}, output: {file: {path: out.txt, format: raw}}}")
+        self.write_routes("drain.yaml", "empty: {exit_on_empty: true, input: {dir_spool: {path: spool}}, output: {file: {path: out.txt, format: lines}}}")
         drain = self.start_as_nobody("drain.yaml")
         self.assertEqual(drain.end(), 1)
         self.assertIn("cannot read 5.bin of spool 'spool': Permission denied", drain.text)
@@ -275,7 +279,7 @@ class Refused(Case):
 class Disk(Case):
     def test_a_spool_that_is_removed_is_made_anew_and_nothing_is_lost(self):
         self.write("in.txt", "".join(f"{i}\n" for i in range(3)))
-        self.write("routes.yaml", "fill: {reconnect_interval_ms: 20, input: {file: {path: in.txt, format: raw, mode: group_subscribe, group_id: g}}, "
+        self.write_routes("routes.yaml", "fill: {reconnect_interval: 20ms, input: {file: {path: in.txt}}, "
                                   "output: {dir_spool: {path: spool}}}")
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.spool.exists() and len(self.payloads()) == 3)
@@ -290,7 +294,7 @@ class Disk(Case):
 
     def test_a_reader_of_a_spool_that_is_removed_goes_on_with_the_next_one(self):
         self.chunk("1", b"one")
-        self.write("routes.yaml", "empty: {reconnect_interval_ms: 20, input: {dir_spool: {path: spool, poll_interval_ms: 5}}, output: {file: {path: out.txt, format: raw}}}")
+        self.write_routes("routes.yaml", "empty: {reconnect_interval: 20ms, input: {dir_spool: {path: spool, poll_interval: 5ms}}, output: {file: {path: out.txt, format: lines}}}")
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.lines() == ["one"])
         self.spool.rename(self.folder / "old")
@@ -306,10 +310,10 @@ class Disk(Case):
         self.spool.mkdir()
         lines = [f"{i:05d} " + "x" * 3000 for i in range(1500)]
         self.write("in.txt", "\n".join(lines) + "\n")
-        self.write("fill.yaml", "fill: {exit_on_empty: true, batch_size: 64, input: {file: {path: in.txt, format: raw, mode: group_subscribe, group_id: g}}, "
+        self.write_routes("fill.yaml", "fill: {exit_on_empty: true, batch_size: 64, input: {file: {path: in.txt}}, "
                                 "output: {dir_spool: {path: spool, emit_done: success}}}")
-        self.write("empty.yaml", "empty: {batch_size: 16, input: {dir_spool: {path: spool, stop_on_done: true, poll_interval_ms: 5}}, "
-                                 "output: {file: {path: out.txt, format: raw}}}")
+        self.write_routes("empty.yaml", "empty: {batch_size: 16, input: {dir_spool: {path: spool, stop_on_done: true, poll_interval: 5ms}}, "
+                                 "output: {file: {path: out.txt, format: lines}}}")
         script = f"""
 set -e
 mount -t tmpfs -o size=400k tmpfs spool

@@ -9,6 +9,7 @@ import time
 import unittest
 
 import bridge
+from file_routes import saved_offset
 
 LONG = bool(os.environ.get("MQB_LONG"))
 LINES = 1_000_000 if LONG else 20_000
@@ -18,19 +19,21 @@ BATCH = 64
 WINDOW = 8
 MOUNTS = os.environ.get("MQB_TEST_MOUNTS") == "1"
 FILL = """
-fill:
-  exit_on_empty: true
-  batch_size: %(batch)d
-  send_window: %(window)d
-  input: {file: {path: in.txt, format: raw, mode: group_subscribe, group_id: g}}
-  output: {dir_spool: {path: spool, emit_done: success, %(spool)s}}
+routes:
+  fill:
+    exit_on_empty: true
+    batch_size: %(batch)d
+    send_window: %(window)d
+    input: {file: {path: in.txt}}
+    output: {dir_spool: {path: spool, emit_done: success, %(spool)s}}
 """
 EMPTY = """
-empty:
-  batch_size: %(batch)d
-  send_window: %(window)d
-  input: {dir_spool: {path: spool, stop_on_done: true, poll_interval_ms: 5, %(spool)s}}
-  output: {file: {path: out.txt, format: raw}}
+routes:
+  empty:
+    batch_size: %(batch)d
+    send_window: %(window)d
+    input: {dir_spool: {path: spool, stop_on_done: true, poll_interval: 5ms, %(spool)s}}
+    output: {file: {path: out.txt, format: lines}}
 """
 
 
@@ -69,7 +72,7 @@ class KillSpool(bridge.Case):
         """How many bytes this side has behind it."""
         try:
             if side == "fill":
-                return int((self.folder / "in.txt.g.offset").read_text())
+                return saved_offset(self.folder, "state-fill")
             return os.path.getsize(self.folder / "out.txt")
         except FileNotFoundError:
             return 0

@@ -14,14 +14,14 @@ CLOSED = 'encryption: the envelope cannot be decrypted: it is corrupt or was mod
 class Encryption(dead_letters.Letters):
     def seal(self, options=f"key: {KEY}", rows=ROWS):
         (self.folder / "in.jsonl").write_text("".join(row + "\n" for row in rows))
-        self.write("routes.yaml", f"out:\n  exit_on_empty: true\n  input: {{file: {{path: in.jsonl, format: raw}}}}\n"
-                                  f"  output:\n    dir_spool: {{path: spool, emit_done: success, fsync: off}}\n    middlewares: [encryption: {{{options}}}]\n")
+        self.write("routes.yaml", f"routes:\n  out:\n    exit_on_empty: true\n    input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}\n"
+                                  f"    output:\n      dir_spool: {{path: spool, emit_done: success, fsync: off}}\n      steps: [encryption: {{{options}}}]\n")
         self.run_to_end()
         return sorted((self.folder / "spool").glob("*.bin"))
 
     def open(self, options=f"key: {KEY}", more="", code=0):
-        self.write("routes.yaml", f"back:\n  exit_on_empty: true\n{more}  input:\n    dir_spool: {{path: spool, stop_on_done: true}}\n    middlewares: [encryption: {{{options}}}]\n"
-                                  "  output: {file: {path: out.jsonl, format: raw}}\n")
+        self.write("routes.yaml", f"routes:\n  back:\n    exit_on_empty: true\n{more}    input:\n      dir_spool: {{path: spool, stop_on_done: true}}\n      steps: [encryption: {{{options}}}]\n"
+                                  "    output: {file: {path: out.jsonl, format: lines}}\n")
         running = self.run_to_end(code=code)
         self.said = running.text
         ledger = running.ledgers()["back"]
@@ -61,7 +61,7 @@ class Encryption(dead_letters.Letters):
 
     def test_C098_with_on_error_stop_a_wrong_key_leaves_all_at_the_source(self):
         chunks = self.seal()
-        self.open(f"key: {OTHER_KEY}", "  on_error: stop\n", code=1)
+        self.open(f"key: {OTHER_KEY}", "    on_error: stop\n", code=1)
         self.assertIn(CLOSED, self.said)
         self.assertEqual(sorted((self.folder / "spool").glob("*.bin")), chunks)
         self.assertEqual(self.open(), {"delivered": len(ROWS)})
@@ -103,10 +103,10 @@ class Encryption(dead_letters.Letters):
         self.assertEqual(self.open(), {"dead_lettered": 3})
         self.assertEqual({bridge.without_step(letter["error"]) for letter in self.dlq("list")}, {"encryption: the envelope was encrypted with authenticate_metadata, which is not set here"})
 
-    def test_a_dlq_above_gets_the_payload_as_it_was(self):
+    def test_an_earlier_dlq_gets_the_payload_as_it_was(self):
         self.lines([b"one", b"two"])
         self.answers([dead_letters.REFUSED] * 2)
-        output = f"{{middlewares: [encryption: {{key: {KEY}}}, dlq: {{endpoint: {{file: {{path: dead.jsonl, format: raw}}}}}}], scripted: {{script: orders.json, log: orders.log}}}}"
+        output = f"{{steps: [dlq: {{endpoint: {{file: {{path: dead.jsonl, format: lines}}}}}}, encryption: {{key: {KEY}}}], scripted: {{script: orders.json, log: orders.log}}}}"
         self.write("routes.yaml", self.route(output=output))
         self.run_to_end()
         self.assertEqual((self.folder / "dead.jsonl").read_text().splitlines(), ["one", "two"])
@@ -118,8 +118,8 @@ class Encryption(dead_letters.Letters):
         for key, said in ((secret, "decrypt_keys: must be exactly 32 bytes in base64"), (OTHER_KEY, None)):
             self.lines([b"one"])
             entry = f"[encryption: {{key: {KEY}, decrypt_keys: {{old: {key}}}}}]"
-            self.write("routes.yaml", f"orders:\n  exit_on_empty: true\n  input: {{file: {{path: orders.txt, format: raw}}, middlewares: {entry}}}\n"
-                                      f"  output: {{file: {{path: out}}, middlewares: {entry}}}\n")
+            self.write("routes.yaml", f"routes:\n  orders:\n    exit_on_empty: true\n    input: {{file: {{path: orders.txt, format: lines}}, steps: {entry}}}\n"
+                                      f"    output: {{file: {{path: out.txt}}, steps: {entry}}}\n")
             for command in (["check", "routes.yaml"], ["check", "--json", "routes.yaml"], ["check", "--connect", "routes.yaml"],
                             ["run", "routes.yaml", "--log-level", "debug"], ["dlq", "list", "--json"], ["describe", "encryption"]):
                 with self.subTest(command):
@@ -131,17 +131,17 @@ class Encryption(dead_letters.Letters):
                         self.assertIn(said.replace(": ", '","text":"') if "--json" in command else said, text)
 
     def test_wrong_settings(self):
-        rows = [("encryption: {}", "r.output.middlewares[0].encryption.key: missing"),
+        rows = [("encryption: {}", "r.output.steps[0].encryption.key: missing"),
                 (f"encryption: {{key: {KEY}, cipher: des}}", '"des" is not a valid value; expected xchacha20poly1305 or aes256gcm'),
                 ("encryption: {key: c2VjcmV0}", "key: must be exactly 32 bytes in base64"),
                 (f"encryption: {{key: {KEY}, authenticate_metadata: [mqb.src.offset]}}", "is source metadata, which is never sent and cannot be authenticated")]
         for what, said in rows:
             with self.subTest(what):
-                self.write("routes.yaml", f"r:\n  input:\n    file: {{path: a.txt}}\n  output:\n    file: {{path: b.txt}}\n    middlewares:\n      - {what}\n")
+                self.write("routes.yaml", f"routes:\n  r:\n    input:\n      file: {{path: a.txt}}\n    output:\n      file: {{path: b.txt}}\n      steps:\n        - {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(said, done.stderr)
-                self.assertRegex(done.stderr, r"(?m)^routes\.yaml:7:\d+: ")
+                self.assertRegex(done.stderr, r"(?m)^routes\.yaml:8:\d+: ")
 
 
 if __name__ == "__main__":

@@ -33,10 +33,11 @@ class CsvToJson(bridge.Case):
     def test_every_row_arrives_in_order_and_in_little_memory(self):
         self.make_input()
         self.write("routes.yaml", """
-rows:
-  exit_on_empty: true
-  input: {file: {path: in.csv, format: csv}}
-  output: {file: {path: out.jsonl, format: raw}}
+routes:
+  rows:
+    exit_on_empty: true
+    input: {file: {path: in.csv}}
+    output: {file: {path: out.jsonl, format: lines}}
 """)
         arguments = [bridge.BINARY, "run", "routes.yaml", "--summary", "summary.json"]
         with open(self.folder / "stderr", "wb") as errors:

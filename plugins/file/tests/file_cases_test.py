@@ -11,9 +11,9 @@ MOST_MEMORY_KIB = 64 * 1024
 
 
 class Files(bridge.Case):
-    def route(self, source, target="{file: {path: out.txt, format: raw}}", drain=True, more=""):
-        self.write("routes.yaml", f"flow:\n  exit_on_empty: {str(drain).lower()}\n  empty_batch_delay_ms: 1\n{more}"
-                                  f"  input: {{file: {{{source}}}}}\n  output: {target}\n")
+    def route(self, source, target="{file: {path: out.txt, format: lines}}", drain=True):
+        self.write("routes.yaml", f"routes:\n  flow:\n    exit_on_empty: {str(drain).lower()}\n    empty_batch_delay: 1ms\n"
+                                  f"    input: {{file: {{{source}}}}}\n    output: {target}\n")
 
     def put(self, name, data, mode="wb"):
         with open(self.folder / name, mode) as file:
@@ -43,16 +43,16 @@ class Files(bridge.Case):
 class LastLine(Files):
     def test_C060_a_last_line_without_newline_is_read_once(self):
         self.put("in.txt", b"a\nb\nc")
-        self.route("path: in.txt, format: raw")
+        self.route("path: in.txt, format: lines")
         self.run_to_end()
         self.assertEqual(self.out(), b"a\nb\nc\n")
 
     def test_C060_a_line_that_is_tailed_comes_whole_when_its_newline_is_there(self):
-        for mode in ("mode: consume", "mode: group_subscribe, group_id: g"):
+        for mode in ("resume: false", "resume: true"):
             with self.subTest(mode):
                 self.put("in.txt", b"a\nb\nc")
                 self.put("out.txt", b"")
-                self.route(f"path: in.txt, format: raw, {mode}", drain=False)
+                self.route(f"path: in.txt, format: lines, {mode}", drain=False)
                 running = self.start("run", "routes.yaml")
                 self.until(lambda: self.out() == b"a\nb\n")
                 self.put("in.txt", b"d\n", "ab")
@@ -62,18 +62,18 @@ class LastLine(Files):
                 self.assertEqual(self.out(), b"a\nb\ncd\n")
         # What had no newline at the stop is not lost.
         self.put("in.txt", b"f\n", "ab")
-        self.route("path: in.txt, format: raw, mode: group_subscribe, group_id: g")
+        self.route("path: in.txt, format: lines")
         self.run_to_end()
         self.assertEqual(self.out(), b"a\nb\ncd\nef\n")
 
 
 class Rotation(Files):
-    MODES = ("mode: consume", "mode: group_subscribe, group_id: g")
+    MODES = ("resume: false", "group: g, position_in_state_dir: false")
 
     def follow(self, mode):
         for path in self.folder.glob("*.txt*"):
             path.unlink()
-        self.route(f"path: in.txt, format: raw, {mode}", drain=False)
+        self.route(f"path: in.txt, format: lines, {mode}", drain=False)
         return self.start("run", "routes.yaml")
 
     def test_C061_a_file_that_is_cut_in_place_every_tenth_line(self):
@@ -151,7 +151,7 @@ class LongLine(Files):
     def test_C063_a_very_long_line(self):
         long = b"x" * 70_000
         self.put("in.txt", b"\n".join([b"ok1", long, b"y" * 20_000_000, b"ok2", b"z" * 2_000_000]))
-        self.route(f"path: in.txt, format: raw, max_record_bytes: {LIMIT}")
+        self.route(f"path: in.txt, format: lines, max_message_bytes: {LIMIT}")
         with open(self.folder / "stderr", "wb") as errors:
             before = os.getcwd()
             os.chdir(self.folder)
@@ -169,7 +169,7 @@ class LongLine(Files):
         self.assertEqual((ledger["received"], ledger["delivered"], ledger["dead_lettered"]), (5, 3, 2))
         first, second = self.letters()
         for letter, record, byte, size in ((first, 3, 70_005, 20_000_000), (second, 5, 20_070_010, 2_000_000)):
-            self.assertIn(f"file source 'in.txt': record {record}, at byte {byte}, has {size} bytes, more than max_record_bytes ({LIMIT})",
+            self.assertIn(f"file source 'in.txt': record {record}, at byte {byte}, has {size} bytes, more than max_message_bytes ({LIMIT})",
                           letter["error"])
         if not os.environ.get("MQB_SANITIZED"):
             self.assertLess(usage.ru_maxrss, MOST_MEMORY_KIB)
@@ -181,7 +181,7 @@ class Marks(Files):
             with self.subTest(header):
                 self.put("in.csv", b"\xef\xbb\xbf" + header + b'\r\n1,Anna\r\n"2","B"\r\n')
                 self.put("out.txt", b"")
-                self.route("path: in.csv, format: csv")
+                self.route("path: in.csv, resume: false")
                 self.run_to_end()
                 self.assertEqual(self.out(), b'{"id":"1","name":"Anna"}\n{"id":"2","name":"B"}\n')
 
@@ -191,9 +191,9 @@ class Marks(Files):
         self.run_to_end()
         self.assertEqual(self.out(), b'{"id":"1","name":"Anna"}\n')
 
-    def test_C064_raw_keeps_the_bytes_of_a_line(self):
+    def test_C064_lines_keeps_the_bytes_of_a_line(self):
         self.put("in.txt", b"a\r\nb\xef\xbb\xbf\r\n")
-        self.route("path: in.txt, format: raw")
+        self.route("path: in.txt, format: lines")
         self.run_to_end()
         self.assertEqual(self.out(), b"a\r\nb\xef\xbb\xbf\r\n")
 
@@ -203,25 +203,25 @@ class BadBytes(Files):
 
     def test_C066_bytes_that_are_not_utf8_are_kept(self):
         self.put("in.txt", b"".join(line + b"\n" for line in self.LINES))
-        self.route("path: in.txt, format: raw")
+        self.route("path: in.txt, format: lines")
         self.run_to_end()
         self.assertEqual(self.out(), b"".join(line + b"\n" for line in self.LINES))
 
     def test_C066_an_envelope_of_bad_bytes_is_utf8_and_gives_them_back(self):
-        for form in ("normal", "json", "text"):
+        for form in ("envelope", "envelope_json", "envelope_text"):
             with self.subTest(form):
                 self.put("in.txt", b"".join(line + b"\n" for line in self.LINES))
                 for name in ("between.txt", "out.txt"):
                     self.put(name, b"")
-                self.route("path: in.txt, format: raw", f"{{file: {{path: between.txt, format: {form}}}}}")
+                self.route("path: in.txt, resume: false", f"{{file: {{path: between.txt, format: {form}}}}}")
                 self.run_to_end()
                 records = [json.loads(line) for line in self.out("between.txt").decode("utf-8").splitlines()]
                 self.assertEqual(len(records), 3)
-                if form == "normal":
+                if form == "envelope":
                     self.assertEqual(base64.b64decode(records[0]["payload_base64"]), self.LINES[0])
                 else:
                     self.assertEqual((bytes(records[0]["payload"]), records[0]["metadata"]["mq_bridge.payload_bytes"]), (self.LINES[0], "1"))
-                self.route(f"path: between.txt, format: {form}")
+                self.route(f"path: between.txt, format: {form}, resume: false")
                 self.run_to_end()
                 self.assertEqual(self.out(), b"".join(line + b"\n" for line in self.LINES))
 
@@ -235,7 +235,7 @@ class BadBytes(Files):
 
     def test_C066_an_error_about_bad_bytes_is_one_about_that_message_alone(self):
         self.put("in.txt", b"".join(line + b"\n" for line in self.LINES))
-        self.route("path: in.txt, format: raw", "{file: {path: out.txt, format: raw, max_message_bytes: 4}}")
+        self.route("path: in.txt, format: lines", "{file: {path: out.txt, format: lines, max_message_bytes: 4}}")
         self.run_to_end()
         self.assertEqual(self.out(), b"next\n")
         self.assertEqual(len(self.letters()), 2)
@@ -247,7 +247,7 @@ class BadBytes(Files):
 
 
 class DamagedPosition(Files):
-    SOURCE = "path: in.txt, format: raw, mode: group_subscribe, group_id: g"
+    SOURCE = "path: in.txt, format: lines, group: g, position_in_state_dir: false"
 
     def setUp(self):
         super().setUp()

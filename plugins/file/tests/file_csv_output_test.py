@@ -17,10 +17,11 @@ OBSERVED = [
     '{"id":3,"o":5,"s":"line\\nbreak"}',
 ]
 ROUTE = """
-rows:
-  exit_on_empty: true
-  input: {{file: {{path: in.jsonl, format: raw}}}}
-  output: {{file: {{path: out.csv, format: csv, csv: {csv}, delimiter: "{delimiter}"}}}}
+routes:
+  rows:
+    exit_on_empty: true
+    input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}
+    output: {{file: {{path: out.csv, format: csv, csv: {csv}, delimiter: "{delimiter}"}}}}
 """
 
 
@@ -38,18 +39,18 @@ class CsvOutput(bridge.Case):
 
     def test_observed_records(self):
         self.write("in.jsonl", "\n".join(OBSERVED) + "\n")
-        running, ledger = self.run_route()
+        running, ledger = self.run_route("{on_mismatch: warn}")
         self.assertEqual(ledger["delivered"], 3)
         rows = '1,1,"[1,2]","a,b",,true,1.50\n2,,,"q""uote",,,\n3,,,"line\nbreak",,,\n'
         self.assertEqual(self.out(), "id,o.x,o.y.z,s,n,t,f\n" + rows)
         self.assertEqual(running.text.count("the key 'extra' has no column"), 1)
         self.assertEqual(running.text.count("the column 'o.x' has no value"), 1)
-        self.run_route()
+        self.run_route("{on_mismatch: warn}")
         self.assertEqual(self.out(), "id,o.x,o.y.z,s,n,t,f\n" + rows + rows)
 
     def test_what_is_no_row_is_a_dead_letter(self):
         self.write("in.jsonl", 'not json\n[1]\n{}\n{"a":1}\n{"a":2,"b":3}\n')
-        _, ledger = self.run_route("{on_mismatch: fail}")
+        _, ledger = self.run_route()
         self.assertEqual((ledger["received"], ledger["delivered"], ledger["dead_lettered"]), (5, 1, 4))
         self.assertEqual(self.out(), "a\n1\n")
         letters = json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)
@@ -59,14 +60,14 @@ class CsvOutput(bridge.Case):
 
     def test_configured_columns_and_nested_json(self):
         self.write("in.jsonl", OBSERVED[0] + '\n{"id":4,"s":"x"}\n{"id":5,"s":"y","o":{},"extra":1}\n')
-        _, ledger = self.run_route("{columns: [id, o, s], nested: json, on_mismatch: fail}")
+        _, ledger = self.run_route("{columns: [id, o, s], nested: json}")
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
         self.assertEqual(self.out(), 'id,o,s\n1,"{""x"":1,""y"":{""z"":[1,2]}}","a,b"\n5,{},y\n')
 
-    def test_another_header_with_fail_stops_the_route(self):
+    def test_another_header_stops_the_route(self):
         self.write("in.jsonl", '{"a":1}\n')
         self.write("out.csv", "b\n")
-        running, ledger = self.run_route("{columns: [a], on_mismatch: fail}", expect=1)
+        running, ledger = self.run_route("{columns: [a]}", expect=1)
         self.assertEqual((ledger["state"], self.out()), ("failed", "b\n"))
         self.assertIn("has other columns than `csv.columns`: it lacks 'a' and has 'b'", running.text)
 
@@ -78,7 +79,7 @@ class CsvOutput(bridge.Case):
         for name, separator, quote in (("comma", ",", '"'), ("tab", "\t", "'"), ("semicolon", ";", '"'), ("pipe", "|", '"')):
             with self.subTest(name):
                 (self.folder / "out.csv").unlink(missing_ok=True)
-                self.run_route(json.dumps({"separator": name, "quote": quote}))
+                self.run_route(json.dumps({"separator": name, "quote": quote, "escape_formulas": False}))
                 rows = list(csv.reader(io.StringIO(self.out(), newline=""), delimiter=separator, quotechar=quote))
                 self.assertEqual(rows[0], list("abcd"))
                 self.assertEqual(rows[1:], records)
@@ -94,10 +95,11 @@ class CsvOutput(bridge.Case):
         if not os.environ.get("MQB_SANITIZED"):
             self.assertLess(peak, max(before, MOST_MEMORY_KIB))
         self.write("back.yaml", """
-back:
-  exit_on_empty: true
-  input: {file: {path: out.csv, format: csv}}
-  output: {file: {path: back.jsonl, format: raw}}
+routes:
+  back:
+    exit_on_empty: true
+    input: {file: {path: out.csv, format: csv}}
+    output: {file: {path: back.jsonl, format: lines}}
 """)
         self.assertEqual(self.start("run", "back.yaml").end(), 0)
         self.assertEqual((self.folder / "back.jsonl").read_bytes(), (self.folder / "in.jsonl").read_bytes())

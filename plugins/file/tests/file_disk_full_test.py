@@ -7,14 +7,16 @@ import subprocess
 import sys
 
 import bridge
+from file_routes import saved_offset
 
 LINES = 10_000
 INSIDE = "MQB_TEST_HAS_OWN_MOUNTS"
 ROUTE = """
-flow:
-  exit_on_empty: true
-  input: {file: {path: in.txt, format: raw, mode: group_subscribe, group_id: g}}
-  output: {file: {path: small/out.txt, %s}}
+routes:
+  flow:
+    exit_on_empty: true
+    input: {file: {path: in.txt}}
+    output: {file: {path: small/out.txt, %s}}
 """
 
 
@@ -37,10 +39,7 @@ class DiskFull(bridge.Case):
 
     def position(self):
         """How many lines are acknowledged."""
-        try:
-            return int((self.folder / "in.txt.g.offset").read_text()) // len(line(0))
-        except FileNotFoundError:
-            return 0
+        return saved_offset(self.folder) // len(line(0))
 
     def texts(self):
         """What is in the output files, in the order in which they were written."""
@@ -107,7 +106,7 @@ class DiskFull(bridge.Case):
             ballast = self.small / "ballast"
             space = os.statvfs(self.small)
             ballast.write_bytes(bytes(space.f_bavail * space.f_frsize - 40_000))
-            self.write("routes.yaml", "flow: {max_deliveries: 1, input: {file: {path: in.txt, format: raw}}, output: {%s}}" % output)
+            self.write("routes.yaml", "routes: {flow: {max_deliveries: 1, input: {file: {path: in.txt, resume: false}}, output: {%s}}}" % output)
             running = self.start("run", "--drain", "routes.yaml")
             self.assertTrue(running.wait_for("No space left on device"))
             ballast.unlink()
@@ -115,22 +114,22 @@ class DiskFull(bridge.Case):
             self.assert_delivered(running.ledgers()["flow"], 100)
 
     def test_C068_disk_full_while_writing(self):
-        self.full_then_room("format: raw")
+        self.full_then_room("format: lines")
 
     def test_C068_disk_full_while_writing_and_killed(self):
-        self.full_then_killed("format: raw")
+        self.full_then_killed("format: lines")
 
     def test_C068_disk_full_while_rolling(self):
-        self.full_then_room("format: raw, rolling: {max_bytes: 300k}")
+        self.full_then_room("format: lines, rolling: {max_bytes: 300k}")
 
     def test_C068_disk_full_while_rolling_and_killed(self):
-        self.full_then_killed("format: raw, rolling: {max_bytes: 300k}")
+        self.full_then_killed("format: lines, rolling: {max_bytes: 300k}")
 
     def test_C068_disk_full_with_periodic_syncs(self):
-        self.full_then_room("format: raw, fsync: periodic, fsync_interval_ms: 5")
+        self.full_then_room("format: lines, fsync: periodic, fsync_interval: 5ms")
 
     def test_C068_disk_full_with_synchronised_batches_and_killed(self):
-        self.full_then_killed("format: raw, fsync: batch")
+        self.full_then_killed("format: lines, fsync: batch")
 
 
 if __name__ == "__main__":

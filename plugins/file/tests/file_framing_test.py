@@ -5,7 +5,7 @@ import routes
 from routes import file, route
 
 TRACE = "2 failed\nException: x\n    at a.B.c(B.java:1)"
-JOINED = {"record_start": r"^\d ", "mode": "group_subscribe", "group_id": "g"}
+JOINED = {"record_start": r"^\d "}
 OUTPUT = file("out", delimiter="<>")
 
 
@@ -17,13 +17,13 @@ class Framing(routes.Case):
     def test_each_file_of_a_pattern_delivers_its_last_record_when_idle(self):
         self.write("a.log", f"1 start\n{TRACE}\n")
         self.write("b.log", " orphan\n3 other\n more\n")
-        running = self.host(r=route(file("*.log", record_timeout_ms=300, **JOINED), OUTPUT))
+        running = self.host(r=route(file("*.log", record_timeout="300ms", **JOINED), OUTPUT))
         self.until(lambda: len(self.records()) >= 4)
         self.stop(running)
         self.assertCountEqual(self.records(), ["1 start", TRACE, " orphan", "3 other\n more"])
 
     def test_a_restart_does_not_divide_a_record(self):
-        source = file("in", record_timeout_ms=3_600_000, **JOINED)
+        source = file("in", record_timeout="1h", position_in_state_dir=False, **JOINED)
         self.append(["1 start", TRACE])
         running = self.host(r=route(source, OUTPUT))
         self.until(self.records)
@@ -34,7 +34,7 @@ class Framing(routes.Case):
 
     def test_a_long_record_is_rejected_as_a_whole(self):
         self.append(["1 long", *[" line"] * 100_000, "2 short"])
-        running = self.host(r=route(file("in", max_record_bytes=100, **JOINED), OUTPUT))
+        running = self.host(r=route(file("in", max_message_bytes=100, **JOINED), OUTPUT))
         self.until(lambda: self.records() and self.status(running).get("dead_lettered") == 1)
         self.assertEqual(self.records(), ["2 short"])
 
@@ -48,8 +48,8 @@ class Framing(routes.Case):
         self.write("in", "")
         for options, text in (
             ({"record_start": "("}, "not a valid regular expression"),
-            ({"record_start": "a", "format": "jsonl"}, "needs `format: raw`"),
-            ({"record_timeout_ms": 5}, "needs `record_start`"),
+            ({"record_start": "a", "format": "jsonl"}, "needs `format: lines`"),
+            ({"record_timeout": "5ms"}, "needs `record_start`"),
             ({"delimiter": "0x123"}, "pairs of hex digits"),
         ):
             with self.subTest(text):

@@ -30,8 +30,8 @@ class FileIdle(bridge.Case):
         target = self.write("target", "first\n")
         (self.folder / "linked").symlink_to(target)
         sources = {name: name for name in files} | {"second_reader": "appended", "linked": "linked"}
-        form = "{0}:\n  input: {{file: {{path: {1}, format: raw}}}}\n  output: {{file: {{path: {0}.out, format: raw}}}}\n"
-        self.write("routes.yaml", "".join(form.format(route, path) for route, path in sources.items()))
+        form = "  {0}:\n    input: {{file: {{path: {1}, format: lines}}}}\n    output: {{file: {{path: {0}.out, format: lines}}}}\n"
+        self.write("routes.yaml", "routes:\n" + "".join(form.format(route, path) for route, path in sources.items()))
         running = self.start("run", "routes.yaml")
         # On overlayfs, fdinfo and stat can give one file different numbers.
         self.until(lambda: len(self.watched_inodes(running)) == len(files))

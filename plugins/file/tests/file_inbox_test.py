@@ -18,7 +18,7 @@ OUT = file("out")
 
 
 def inbox(path: str = "in/", **options: Any) -> dict[str, Any]:
-    return file(path, **{"stable_for_ms": 20} | options)
+    return file(path, **{"stable_for": "20ms"} | options)
 
 
 class Directories(Case):
@@ -32,9 +32,9 @@ class Directories(Case):
     def names(self, directory: str = "in") -> list[str]:
         return sorted(os.listdir(self.folder / directory))
 
-    def run_once(self, source: dict[str, Any], edition: int = 1) -> subprocess.CompletedProcess[str]:
+    def run_once(self, source: dict[str, Any]) -> subprocess.CompletedProcess[str]:
         """A drain that keeps its state."""
-        routes = {"edition": edition, "routes": {"r": {"input": source, "output": OUT}}}
+        routes = {"routes": {"r": {"input": source, "output": OUT}}}
         return self.bridge("run", "--drain", self.write("routes.json", json.dumps(routes)))
 
 
@@ -67,14 +67,14 @@ class Inbox(Directories):
 
     def test_an_archive_of_an_unsupported_kind_is_kept(self) -> None:
         self.put({"a.bz2": bz2.compress(b"n\n1\n"), "b.xz": lzma.compress(b"n\n2\n")})
-        for name in ("csv", "raw"):
+        for name in ("csv", "lines"):
             done = self.run_once(inbox(format=name, delete=True))
             self.assertEqual((done.returncode, self.lines(), self.names()), (1, [], ["a.bz2", "b.xz"]), done.stderr)
             self.assertRegex(done.stderr, "'in/a.bz2'.* is compressed with bzip2")
 
     def test_a_move_to_another_mount_is_refused_before_any_record(self) -> None:
         self.put({"a": b"1\n"})
-        self.write("routes.json", json.dumps({"r": route(inbox(move_to="done"), OUT)}))
+        self.write("routes.json", json.dumps({"routes": {"r": route(inbox(move_to="done"), OUT)}}))
         (self.folder / "done").mkdir()
         mounted = ["unshare", "--map-root-user", "--mount", "sh", "-c", 'mount --bind done done && exec "$@"', "sh"]
         if subprocess.run([*mounted, "true"], cwd=self.folder, check=False).returncode != 0:
@@ -110,8 +110,8 @@ class Inbox(Directories):
 
     def test_a_file_that_expands_beyond_the_limit_is_read_in_bounded_memory_and_kept(self) -> None:
         self.put({"a.gz": gzip.compress(bytes(8 << 20)) * 32 + gzip.compress(b"\nafter\n")})
-        source = inbox(delete=True, max_record_bytes=1000)
-        running = self.start("run", self.write("routes.json", json.dumps({"r": route(source, OUT)})))
+        source = inbox(delete=True, max_message_bytes=1000)
+        running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": route(source, OUT)}})))
         running.state = "state"
         self.until(self.lines)
         with open(f"/proc/{running.process.pid}/status") as status:
@@ -126,9 +126,9 @@ class Inbox(Directories):
     def test_check_refuses_what_run_refuses(self) -> None:
         for source, text in (
             (inbox(move_to="in"), "use a directory outside"),
-            (inbox("in/**", recursive=True, move_to="in/done"), "use a directory outside"),
-            (file("in/**/a/**/*", recursive=True), "use `**` only once"),
-            (inbox(delete=True, mode="group_subscribe", group_id="g"), "needs no position"),
+            (inbox("in/**", move_to="in/done"), "use a directory outside"),
+            (file("in/**/a/**/*"), "use `**` only once"),
+            (inbox(delete=True, group="g"), "needs no position"),
             (file("in/a", exclude=["b"]), "needs a `path` with a pattern"),
             (file("in/", format_by_name=True), "remove one of them"),
         ):
@@ -155,9 +155,9 @@ class Detection(Directories):
                 self.assertIn("c", self.names())
                 (self.folder / "in/e").unlink(missing_ok=True)
 
-    def test_a_copy_that_skips_a_file_delivers_the_others_and_exits_with_1(self) -> None:
+    def test_a_transfer_that_skips_a_file_delivers_the_others_and_exits_with_1(self) -> None:
         self.put({"a.csv": b"PK\3\4", "b.csv": b"n\n1\n"})
-        done = self.bridge("copy", "--drain", "file:in/*.csv?format=csv", "file:out?format=raw")
+        done = self.bridge("transfer", "--drain", "file:in/*.csv?format=csv", "file:out?format=lines")
         self.assertEqual((done.returncode, self.lines()), (1, ['{"n":"1"}']), done.stderr)
         self.assertIn("a file was not read completely: file source 'in/a.csv' is a ZIP archive", done.stderr)
 
@@ -166,31 +166,29 @@ class Detection(Directories):
         for compression, lines in (("none", ["2"]), ("gzip", ["1"])):
             self.assertEqual(self.received(file("in/", compression=compression), code=1), lines)
 
-    def test_each_name_selects_its_format_only_in_edition_2(self) -> None:
+    def test_each_name_selects_its_format(self) -> None:
         files = {"a.CSV.gz": gzip.compress("n\né\n".encode("utf-16")), "b.json": b"[1,\n2]", "c.log.1": b"a line\n", "d.pdf": b"%PDF\n"}
         for options in ({}, {"delete": True, "stable_for": "20ms"}):
             with self.subTest(options):
                 self.write("out", "")
                 self.put(files)
-                done = self.run_once({"file": {"path": "in/"} | options}, edition=2)
+                done = self.run_once({"file": {"path": "in/"} | options})
                 self.assertEqual((done.returncode, self.lines()), (1, ['{"n":"é"}', "1", "2", "a line"]), done.stderr)
                 self.assertRegex(done.stderr, "'in/d.pdf'.* has no extension of a text format")
-        self.put({"e.csv": b"n\n1\n"})
-        self.assertEqual(self.received({"file": {"path": "in/"}}), ["%PDF", "n", "1"])
 
     def test_check_asks_for_the_format_if_no_name_can_select_it(self) -> None:
         for options in ({"path": "in/*.dat"}, {"path": "in/*.dat*"}, {"path": "in/", "start": "latest"}):
-            self.assertIn("has no known extension", self.run_once({"file": options}, edition=2).stderr)
+            self.assertIn("has no known extension", self.run_once({"file": options}).stderr)
 
     def test_excluded_files_are_neither_read_nor_deleted(self) -> None:
         self.put({"a": b"1\n", "a.gz": b"x\n", "old/deep/b": b"x\n", "new/c": b"2\n", "new/d.gz": b"x\n", "new/e": b"x\n"})
-        options = {"recursive": True, "exclude": ["*.gz", "old/", "in/new/e"]}
+        options = {"exclude": ["*.gz", "old/", "in/new/e"]}
         self.assertEqual(self.received(file("in/**", **options)), ["1", "2"])
         self.assertEqual(self.received(inbox("in/**", delete=True, **options)), ["1", "2"])
         self.assertEqual((self.names(), self.names("in/new")), (["a.gz", "new", "old"], ["d.gz", "e"]))
 
     def test_start_latest_and_checkpoint_set_pass_over_compressed_files(self) -> None:
-        source = file("in/", mode="group_subscribe", group_id="g", start="latest")
+        source = file("in/", group="g", start="latest")
         self.put({"a.gz": gzip.compress(b"1\n")})
         self.assertEqual(self.run_once(source).returncode, 0)
         self.put({"b.gz": gzip.compress(b"2\n"), "c.gz": gzip.compress(b"3\n")})
@@ -203,7 +201,7 @@ class Kills(Directories):
     def test_gzipped_csv_files_pass_through_kills(self) -> None:
         kills, files_per_turn, rows = (10, 1000, 20) if LONG else (3, 100, 20)
         generator = random.Random(97)
-        self.write("routes.json", json.dumps({"r": route(inbox("in/*.csv.gz", format="csv", move_to="done"), OUT)}))
+        self.write("routes.json", json.dumps({"routes": {"r": route(inbox("in/*.csv.gz", format="csv", move_to="done"), OUT)}}))
         (self.folder / "done").mkdir()
         for turn in range(kills):
             for number in range(turn * files_per_turn, (turn + 1) * files_per_turn):

@@ -9,9 +9,9 @@ MOST_MEMORY_KIB = 64 * 1024
 
 
 class FileInput(bridge.Case):
-    def route(self, source, drain=True, form="raw"):
-        self.write("routes.yaml", f"flow:\n  exit_on_empty: {str(drain).lower()}\n  empty_batch_delay_ms: 1\n"
-                                  f"  input: {{file: {{{source}}}}}\n  output: {{file: {{path: out.txt, format: {form}}}}}\n")
+    def route(self, source, drain=True, form="lines"):
+        self.write("routes.yaml", f"routes:\n  flow:\n    exit_on_empty: {str(drain).lower()}\n    empty_batch_delay: 1ms\n"
+                                  f"    input: {{file: {{{source}}}}}\n    output: {{file: {{path: out.txt, format: {form}}}}}\n")
 
     def out(self):
         path = self.folder / "out.txt"
@@ -32,7 +32,7 @@ class FileInput(bridge.Case):
         for day in (3, 1, 2):
             self.write(f"days/{day}.txt", f"{day}a\n{day}b\n")
         self.write("days/4.txt.tmp", "not yet\n")
-        source = "path: days/*.txt, format: raw, mode: group_subscribe, group_id: g"
+        source = "path: days/*.txt"
         self.route(source)
         self.run_to_end()
         self.assertEqual(self.out(), b"1a\n1b\n2a\n2b\n3a\n3b\n")
@@ -51,12 +51,12 @@ class FileInput(bridge.Case):
         self.assertEqual(self.out(), b"1a\n1b\n2a\n2b\n3a\n3b\nnot yet\n1c\n")
 
     def test_a_folder_that_is_empty_or_not_there(self):
-        self.route("path: days/, format: raw")
+        self.route("path: days/, format: lines")
         self.assertIn("cannot read the directory 'days' of file source 'days/': No such file or directory", self.run_to_end(1).text)
         (self.folder / "days").mkdir()
         self.assert_delivered(self.run_to_end().ledgers()["flow"], 0)
         (self.folder / "days").rmdir()
-        self.route("path: days/, format: raw", drain=False)
+        self.route("path: days/, format: lines", drain=False)
         running = self.start("run", "routes.yaml")
         running.wait_for("cannot read the directory 'days'")
         (self.folder / "days").mkdir()
@@ -66,21 +66,21 @@ class FileInput(bridge.Case):
 
     def test_an_output_is_no_pattern(self):
         self.write("in.txt", "")
-        self.write("routes.yaml", "flow: {input: {file: {path: in.txt}}, output: {file: {path: 'out/*.txt'}}}\n")
+        self.write("routes.yaml", "routes: {flow: {input: {file: {path: in.txt}}, output: {file: {path: 'out/*.txt'}}}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
         self.assertIn('an output is one file; "out/*.txt" is a pattern, which only an input may be', done.stderr)
 
-    def test_a_copy_of_a_pattern(self):
+    def test_a_transfer_of_a_pattern(self):
         for name in "ba":
             self.write(f"{name}.in", name + "\n")
-        done = self.bridge("copy", "file://*.in?format=raw", "file://out.txt?format=raw", "--drain")
+        done = self.bridge("transfer", "file://*.in?format=lines", "file://out.txt?format=lines", "--drain")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.out(), b"a\nb\n")
 
     def test_deleting_leaves_an_empty_file_and_a_header(self):
         self.write("in.txt", "1\n2\n3")
-        self.route("path: in.txt, format: raw, delete: true")
+        self.route("path: in.txt, format: lines, delete: true")
         self.run_to_end()
         self.assertEqual((self.out(), (self.folder / "in.txt").read_bytes()), (b"1\n2\n3\n", b""))
         self.write("in.csv", "a,b\n1,2\n")
@@ -91,7 +91,7 @@ class FileInput(bridge.Case):
 
     def test_a_subscriber_gets_what_is_new(self):
         self.write("in.txt", "old\n")
-        self.route("path: in.txt, format: raw, mode: subscribe", drain=False)
+        self.route("path: in.txt, format: lines, mode: subscribe", drain=False)
         running = self.start("run", "routes.yaml")
         number = 0
 
@@ -111,7 +111,7 @@ class FileInput(bridge.Case):
 
     def test_where_a_message_is_from_ends_at_the_next_hop(self):
         self.write("in.txt", "1\n2\n")
-        self.route("path: in.txt, format: raw, source_metadata: true", form="normal")
+        self.route("path: in.txt, format: lines, source_metadata: true", form="envelope")
         self.run_to_end()
         records = [json.loads(line) for line in self.out().splitlines()]
         self.assertEqual([(r["payload"], r["metadata"]) for r in records], [(n, {"mq_bridge.original_format": "raw"}) for n in "12"])
@@ -121,15 +121,14 @@ class FileInput(bridge.Case):
         (self.folder / "many").mkdir()
         for number in range(2000):
             (self.folder / "many" / f"{number:05d}.txt").write_bytes(line * 200)
-        for source in ("path: many/, mode: group_subscribe, group_id: g", "path: large.txt, delete: true",
-                       "path: large.txt, mode: group_subscribe, group_id: g"):
+        for source in ("path: many/", "path: large.txt, delete: true", "path: large.txt"):
             with self.subTest(source):
                 # In pieces: the peak counts that of this process at its start too.
                 with open(self.folder / "large.txt", "wb") as file:
                     for _ in range(800):
                         file.write(line * 1000)
                 (self.folder / "out.txt").unlink(missing_ok=True)
-                self.route(f"{source}, format: raw")
+                self.route(f"{source}, format: lines")
                 with open(self.folder / "stderr", "wb") as errors:
                     before = os.getcwd()
                     os.chdir(self.folder)

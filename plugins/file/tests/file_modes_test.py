@@ -110,7 +110,7 @@ def table(works: dict[Cell, bool]) -> str:
 
 class Modes(Case):
     def routes_file(self, cells: list[Cell]) -> pathlib.Path:
-        return self.write("routes.json", json.dumps({"edition": 2, "routes": {cell.name: cell.route() for cell in cells}}))
+        return self.write("routes.json", json.dumps({"routes": {cell.name: cell.route() for cell in cells}}))
 
     def refusals(self, cells: list[Cell]) -> dict[str, str]:
         findings = json.loads(self.bridge("check", "--json", self.routes_file(cells)).stdout)["findings"]

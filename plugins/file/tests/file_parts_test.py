@@ -10,11 +10,12 @@ import bridge
 LINES = 200_000 if os.environ.get("MQB_LONG") else 30_000
 KILLS = 40 if os.environ.get("MQB_LONG") else 8
 ROUTE = """
-parts:
-  exit_on_empty: true
-  batch_size: 97
-  input: {file: {path: in.jsonl, format: raw, source_metadata: true}}
-  output: {file: {path: %s, format: raw, name_by: source_position}}
+routes:
+  parts:
+    exit_on_empty: true
+    batch_size: 97
+    input: {file: {path: in.jsonl, format: lines}}
+    output: {file: {path: %s, format: lines, name_by: source_position}}
 """
 
 

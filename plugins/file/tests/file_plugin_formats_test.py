@@ -8,8 +8,10 @@ import struct
 import subprocess
 
 import bridge
+from file_routes import saved_offset
 
-GROUP = {"mode": "group_subscribe", "group_id": "g"}
+GROUP = {"group": "g"}
+REPEATING = {"resume": False}
 END = b"\xff" * 4
 
 
@@ -43,14 +45,14 @@ class Routes(bridge.Case):
     FORMAT = "framed"
 
     def route(self, source, target, **options):
-        self.write("route.json", json.dumps({"r": {"input": {"file": source}, "output": {"file": target}} | options}))
+        self.write("route.json", json.dumps({"routes": {"r": {"input": {"file": source}, "output": {"file": target}} | options}}))
 
     def writes(self, source=None, route=None, **target):
         target = {"path": f"out.{self.FORMAT}", "format": self.FORMAT} | target
-        self.route({"path": "in", "format": "raw"} | (source or {}), target, **(route or {}))
+        self.route({"path": "in", "format": "lines"} | (source or {}), target, **(route or {}))
 
     def reads(self, route=None, **source):
-        self.route({"path": f"in.{self.FORMAT}", "format": self.FORMAT} | source, {"path": "out", "format": "raw"}, **(route or {}))
+        self.route({"path": f"in.{self.FORMAT}", "format": self.FORMAT} | source, {"path": "out", "format": "lines"}, **(route or {}))
 
     def feed(self, records):
         with (self.folder / "in").open("a") as file:
@@ -85,7 +87,7 @@ class Routes(bridge.Case):
         return self.content("out").decode().splitlines()
 
     def acknowledged(self):
-        return int(self.content("in.g.offset") or 0)
+        return saved_offset(self.folder)
 
     def run_until_acknowledged(self):
         running = self.launch()
@@ -108,7 +110,7 @@ class Routes(bridge.Case):
 class OneFile(Routes):
     def test_a_file_outgrows_the_window_and_is_never_replaced(self):
         self.feed(rows(20_000))
-        self.writes(route={"max_in_flight_bytes": 65536})
+        self.writes(REPEATING, route={"max_in_flight_bytes": 65536})
         self.assert_delivered(self.drain(), 20_000)
         self.feed(["more"])
         self.drain(fails=True)
@@ -120,14 +122,14 @@ class OneFile(Routes):
         self.feed(rows(5000))
         for options in ({"require": ["ordered"]}, {"concurrency": 4}):
             self.write("out.framed", "")
-            self.writes(route=options)
+            self.writes(REPEATING, route=options)
             self.drain()
             self.assert_same(self.stored(), rows(5000))
 
     def test_messages_after_an_early_flush_join_the_file(self):
         self.feed(rows(10))
-        buffer = {"buffer": {"max_messages": 7, "max_delay_ms": 600_000}}
-        target = {"file": {"path": "out.framed", "format": "framed"}, "middlewares": [buffer]}
+        buffer = {"buffer": {"max_messages": 7, "every": "10m"}}
+        target = {"file": {"path": "out.framed", "format": "framed"}, "steps": [buffer]}
         self.writes(GROUP, {"output": target, "batch_size": 7})
         running = self.launch()
         self.until(self.acknowledged)
@@ -141,7 +143,7 @@ class OneFile(Routes):
 
     def test_an_empty_input_gives_a_file_without_records_or_fails(self):
         self.feed([])
-        self.writes()
+        self.writes(REPEATING)
         self.drain()
         self.assertEqual(self.files("out.framed"), [[]])
         (self.folder / "out.framed").unlink()
@@ -195,7 +197,7 @@ class OneFile(Routes):
 
     def test_an_input_that_starts_again_is_not_duplicated(self):
         self.interrupt()
-        self.writes()
+        self.writes(REPEATING)
         other = self.write("out.framed", "other")
         self.drain(fails=True)
         self.assertIn("to 'out.framed.interrupted-TIME'", self.log)
@@ -274,7 +276,7 @@ class Series(Routes):
     def test_the_budget_and_the_window_finish_a_file(self):
         self.feed(rows(10_000))
         for name, options in (("a", {"max_in_flight_bytes": 100_000}), ("b", {"batch_size": 1}), ("c", {"concurrency": 4})):
-            self.writes(route=options, path=f"{name}.framed", rolling={"every": "3650d"})
+            self.writes(REPEATING, route=options, path=f"{name}.framed", rolling={"every": "3650d"})
             self.kill_after_progress(lambda name=name: len(self.stored(f"{name}-*")) >= 5000)
 
     def test_a_template_gives_files_for_each_value(self):
@@ -297,7 +299,7 @@ class Series(Routes):
 
     def test_parts_have_each_record_once_after_kills(self):
         options = {"name_by": "source_position", "rolling": {"max_bytes": 5000}, "format_options": {"max_record_bytes": 50}}
-        self.writes({"source_metadata": True}, path="parts", **options)
+        self.writes(path="parts", **options)
         for run in range(8):
             self.feed([*rows(2000, 2000 * run), "x" * 51])
             self.kill_after_progress(lambda: len(list(self.folder.glob("parts/*.framed"))))
@@ -307,7 +309,7 @@ class Series(Routes):
     def test_a_failed_write_is_retried(self):
         self.feed(rows(10_000))
         for name, options in (("one", {}), ("many", {"rolling": {"max_bytes": 150_000}})):
-            self.writes(route={"require": ["ordered"]}, path=f"{name}.framed", **options)
+            self.writes(REPEATING, route={"require": ["ordered"]}, path=f"{name}.framed", **options)
             running = self.launch("--drain", preexec_fn=size_limit(100_000))
             self.assertTrue(running.wait_for("File too large"), running.text)
             resource.prlimit(running.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY,) * 2)
@@ -323,12 +325,9 @@ class Reading(Routes):
         (self.folder / "t/a/loop").symlink_to("..")
         for pattern in ("t/**/*.framed", "**/x.framed", "t/**"):
             self.write("out", "")
-            self.reads(path=pattern)
+            self.reads(path=pattern, **REPEATING)
             self.drain()
             self.assertEqual(sorted(self.lines()), ["t", "t/a", "t/a/b/c"])
-        self.reads(path="t/**/*.txt", format="raw")
-        self.drain()
-        self.assertIn("only one directory", self.log)
 
     def put(self, name, content):
         (self.folder / ".new").write_bytes(content)
@@ -349,7 +348,7 @@ class Reading(Routes):
 
     def test_a_group_resumes_inside_a_file_after_kills(self):
         self.put("in.framed", encode(rows(20_000)))
-        target = {"file": {"path": "out", "format": "raw"}, "middlewares": [{"limiter": {"messages_per_second": 500}}]}
+        target = {"file": {"path": "out", "format": "lines"}, "steps": [{"limiter": {"messages_per_second": 500}}]}
         self.reads({"batch_size": 5, "output": target}, **GROUP)
         for _ in range(3):
             self.kill_after_progress(lambda: len(self.lines()) // 200)
@@ -383,18 +382,18 @@ class Reading(Routes):
 
     def test_the_checkpoint_command(self):
         self.put("in.framed", encode(list("abc")))
-        self.reads(read_from_tail=True, position_in_state_dir=True, **GROUP)
+        self.reads(read_from_tail=True, **GROUP)
         self.assertEqual(self.drain()["received"], 0)
         self.assertEqual(self.bridge("checkpoint", "set", "r", "route.json", "--to", "2").returncode, 0)
         self.drain()
         self.assertRegex(self.bridge("checkpoint", "show", "r", "route.json").stdout, r"\bend\b")
         self.assertEqual(self.bridge("checkpoint", "reset", "r", "route.json").returncode, 0)
-        self.reads(position_in_state_dir=True, **GROUP)
+        self.reads(**GROUP)
         self.drain()
         self.assertEqual(self.lines(), list("cabc"))
 
     def test_source_positions_tell_apart_the_files_of_one_path(self):
-        source = {"path": "in.framed", "format": "framed", "source_metadata": True}
+        source = {"path": "in.framed", "format": "framed"}
         self.writes(source, path="parts", name_by="source_position")
         for records in ("ab", "cd"):
             self.put("in.framed", encode(records))

@@ -16,12 +16,13 @@ MOST = 100_000  # bytes of a file
 BATCH = 128
 WINDOW = 4
 ROUTE = """
-flow:
-  exit_on_empty: true
-  batch_size: %d
-  send_window: %d
-  input: {file: {path: in.txt, format: raw, mode: group_subscribe, group_id: g}}
-  output: {file: {path: out/log.%s, format: %s, %s}}
+routes:
+  flow:
+    exit_on_empty: true
+    batch_size: %d
+    send_window: %d
+    input: {file: {path: in.txt}}
+    output: {file: {path: out/log.%s, format: %s, %s}}
 """
 
 
@@ -122,20 +123,20 @@ class Rolling(bridge.Case):
         print(f"{form}: {kills} kills, {LINES} records in {len(self.files(form))} files: 0 missing, 0 torn, {repeated} repeated")
 
     def test_nothing_is_missing_or_torn_after_kills(self):
-        self.kill("raw", f"rolling: {{max_bytes: {MOST}}}")
+        self.kill("lines", f"rolling: {{max_bytes: {MOST}}}")
 
     def test_nothing_is_missing_or_torn_after_kills_of_csv(self):
         self.kill("csv", f"rolling: {{max_bytes: {MOST}, every: 1s}}")
 
     def test_by_time_and_kept(self):
-        self.prepare(10, "raw", "rolling: {every: 1s, keep: 2}")
+        self.prepare(10, "lines", "rolling: {every: 1s, keep: 2}")
         self.write("routes.yaml", (self.folder / "routes.yaml").read_text().replace("exit_on_empty: true", "exit_on_empty: false"))
         running = self.start("run", "routes.yaml")
 
         def current():
             """Empty between the rename of one file and the creation of the next."""
             try:
-                return (self.out / "log.raw").read_text()
+                return (self.out / "log.lines").read_text()
             except FileNotFoundError:
                 return ""
 
@@ -148,7 +149,7 @@ class Rolling(bridge.Case):
         self.until(lambda: '"n": "59"' in current())
         running.process.send_signal(signal.SIGTERM)
         self.assertEqual(running.end(), 0, running.text)
-        files = self.files("raw")
+        files = self.files("lines")
         self.assertEqual(len(files), 3)
         self.assertEqual([path.read_text().count("\n") for path in files], [10, 10, 10])
         self.assertEqual([json.loads(path.read_text().splitlines()[0])["n"] for path in files], ["30", "40", "50"])

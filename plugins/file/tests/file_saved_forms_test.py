@@ -8,7 +8,7 @@ import subprocess
 import time
 
 import bridge
-from file_routes import GROUP, Files
+from file_routes import BESIDE, GROUP, Files
 
 CLEAN = 'id,name,city\n1,"bolt, long",Zürich\n2,"two\nlines",€5\n'
 ROWS = [{"id": "1", "name": "bolt, long", "city": "Zürich"}, {"id": "2", "name": "two\nlines", "city": "€5"}]
@@ -57,7 +57,7 @@ class Csv(Files):
             with (
                 self.subTest(name),
                 subprocess.Popen(
-                    [bridge.BINARY, "copy", "-?format=csv", "-?format=raw", "--drain"],
+                    [bridge.BINARY, "transfer", "-?format=csv", "-?format=lines", "--drain"],
                     cwd=self.folder,
                     env=bridge.environment(),
                     stdin=subprocess.PIPE,
@@ -75,7 +75,7 @@ class Csv(Files):
             encoding = {"UTF-16LE": "utf-16-le", "UTF-16BE": "utf-16-be"}.get(name, "ascii")
             first_row_end = content.index('"two'.encode(encoding)) - len("2,".encode(encoding))
             with self.subTest(name):
-                group = {"mode": "group_subscribe", "group_id": f"g{number}"}
+                group = {"group": f"g{number}"}
                 self.assertEqual(self.read(content[:first_row_end], **group), ROWS[:1], self.log)
                 self.assertEqual(self.read(content, **group), ROWS[1:], self.log)
                 self.assertEqual(self.read(content, **group), [], self.log)
@@ -138,17 +138,17 @@ class Csv(Files):
             with self.subTest(text):
                 names, *lines = [line.split(",") for line in text.split("\n") if line]
                 rows = [dict(zip(names, line, strict=False)) for line in lines]
-                self.assertEqual(self.read(text), rows)
+                self.assertEqual(self.read(text, on_unknown_field="warn"), rows)
                 self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows")
                 self.write("in.g.offset", f"{len(text):020}")
                 (self.folder / "in.g.offset.fingerprint").unlink(missing_ok=True)
-                self.assertEqual(self.read(text + text.splitlines(keepends=True)[-1], **GROUP), rows[-1:])
+                self.assertEqual(self.read(text + text.splitlines(keepends=True)[-1], on_unknown_field="warn", **BESIDE), rows[-1:])
 
     def test_decoding_takes_linear_time_with_small_batches(self):
         def cpu_seconds(codec):
             (self.folder / "a.csv").write_bytes(("id\n" + "1\n" * 100_000).encode(codec))
             before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
-            self.assertEqual(self.bridge("copy", "a.csv", "-", "--batch-size", "1").stdout.count("1"), 100_000)
+            self.assertEqual(self.bridge("transfer", "a.csv", "-", "--batch-size", "1").stdout.count("1"), 100_000)
             return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
 
         self.assertLess(cpu_seconds("utf-16"), 5 * cpu_seconds("utf-8") + 0.5)
@@ -179,10 +179,10 @@ class Csv(Files):
             self.assert_warns(line, "csv.quote: none")
             self.assertEqual(self.read(text, "tsv", csv={"quote": "none"})[-1]["size"], text.split("\t")[-1].strip())
 
-    def test_raw_names_the_option_for_utf16(self):
+    def test_lines_names_the_option_for_utf16(self):
         (self.folder / "a.txt").write_bytes("a\nZoë\n".encode("utf-16"))
-        self.assertIn("encoding: utf-16", self.bridge("copy", "a.txt", "null:").stderr)
-        self.assertEqual(self.bridge("copy", "a.txt?encoding=utf-16", "-").stdout, "a\nZoë\n")
+        self.assertIn("encoding: utf-16", self.bridge("transfer", "a.txt", "null:").stderr)
+        self.assertEqual(self.bridge("transfer", "a.txt?encoding=utf-16", "-").stdout, "a\nZoë\n")
 
     def test_encodings(self):
         self.read(SAVED_FORMS["Windows-1252"])
@@ -198,12 +198,12 @@ class Csv(Files):
 
     def test_dropped_cells_are_counted(self):
         text = 'id,name\n"0\n",a,\n1,bolt, long\n2,nut,big\n'
-        self.assertEqual(len(self.read(text)), 3)
-        self.assert_warns("line 4", "csv.on_mismatch")
+        self.assertEqual(len(self.read(text, on_unknown_field="warn")), 3)
+        self.assert_warns("line 4", "on_unknown_field")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
-        self.assertEqual(len(self.read(text, csv={"on_mismatch": "fail"})), 1)
+        self.assertEqual(len(self.read(text)), 1)
         self.assert_rejected(2, "line 5,", "3 fields instead of 2")
-        self.drain('{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late","more":1}\n', {"format": "raw"}, {"format": "csv"})
+        self.drain('{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late","more":1}\n', {"format": "lines"}, {"format": "csv", "on_unknown_field": "warn"})
         self.assert_warns("'more'", "record 3")
         self.assert_warns("'note'", "record 2")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
@@ -216,13 +216,13 @@ class Csv(Files):
 
     def test_strict_fails_only_when_cells_are_lost(self):
         for text, source, target, code in (
-            ("id,name\n1,bolt, long\n", "csv", "raw", 3),
-            ('{"id":1}\n{"id":2,"note":"x"}\n', "raw", "csv", 3),
-            ("id,name\n1\n", "csv", "raw", 0),
-            ('{"id":1,"a":2}\n{"id":2}\n', "raw", "csv", 0),
+            ("id,name\n1,bolt, long\n", "csv&on_unknown_field=warn", "lines", 3),
+            ('{"id":1}\n{"id":2,"note":"x"}\n', "lines", "csv&on_unknown_field=warn", 3),
+            ("id,name\n1\n", "csv&on_unknown_field=warn", "lines", 0),
+            ('{"id":1,"a":2}\n{"id":2}\n', "lines", "csv&on_unknown_field=warn", 0),
         ):
             self.write("in", text)
-            done = self.bridge("copy", f"file:in?format={source}", f"-?format={target}", "--drain", "--strict")
+            done = self.bridge("transfer", f"file:in?format={source}", f"-?format={target}", "--drain", "--strict")
             self.assertEqual(done.returncode, code, done.stderr)
 
     def test_title_lines(self):
@@ -232,7 +232,7 @@ class Csv(Files):
         self.assertEqual(len(self.read("Report\nname;city\nAnn;Rome\n")), 2)
         self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows: 1")
         self.assertEqual(self.read("Report\nname;city\nAnn;Rome\n", csv={"skip_rows": 1}), [{"name": "Ann", "city": "Rome"}])
-        self.assertEqual(self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0}), [{"Stock": "id"}, {"Stock": "1"}])
+        self.assertEqual(self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0, "on_mismatch": "warn"}), [{"Stock": "id"}, {"Stock": "1"}])
 
     def test_spaces_after_separators(self):
         text = 'id , name\t\n 1, " bolt,\nlong " \n'
@@ -258,7 +258,7 @@ class Csv(Files):
         self.assertEqual(len(self.warnings()), 1, self.log)
         self.assert_warns("line 4", "csv.drop_empty")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 1})
-        self.assertEqual(self.bridge("copy", "file:in?format=csv&csv.drop_empty=true", "-", "--drain", "--strict").returncode, 3)
+        self.assertEqual(self.bridge("transfer", "file:in?format=csv&csv.drop_empty=true", "-", "--drain", "--strict").returncode, 3)
 
     def test_booleans_in_any_case(self):
         self.assertEqual(self.read("paid\nTRUE\nFalse\n", csv={"types": {"paid": "boolean"}}), [{"paid": True}, {"paid": False}])
@@ -277,11 +277,12 @@ class Csv(Files):
     def test_formulas(self):
         record = '{"a":"=1+1","b":"+41 00","c":"-x","d":"\\u0040SUM(A1)","=e":-5,"f":"-5","g":"-1.5e-3"}\n'
         row = "{0}=1+1,{0}+41 00,{0}-x,{0}@SUM(A1),-5,-5,-1.5e-3\n"
-        self.assertEqual(self.drain(record, {"format": "raw"}, {"format": "csv"}), "a,b,c,d,=e,f,g\n" + row.format(""))
-        self.assert_warns("csv.escape_formulas")
-        escaping = {"format": "csv", "csv": {"escape_formulas": True}}
-        self.drain(record, {"format": "raw"}, escaping)
-        self.assertEqual(self.drain(record, {"format": "raw"}, escaping, keep=True), "a,b,c,d,'=e,f,g\n" + row.format("'") * 2)
+        unchanged = {"format": "csv", "csv": {"escape_formulas": False}}
+        self.assertEqual(self.drain(record, {"format": "lines"}, unchanged), "a,b,c,d,=e,f,g\n" + row.format(""))
+        self.assertEqual(self.warnings(), [])
+        escaping = {"format": "csv"}
+        self.drain(record, {"format": "lines"}, escaping)
+        self.assertEqual(self.drain(record, {"format": "lines"}, escaping, keep=True), "a,b,c,d,'=e,f,g\n" + row.format("'") * 2)
         self.assertEqual(self.warnings(), [])
 
     def test_repeated_names_of_a_wide_sheet(self):
@@ -312,13 +313,13 @@ class Json(Files):
             self.assertEqual((self.drain(text, {}), self.ledger["delivered"]), (text, 3))
 
     def test_delete_keeps_a_byte_order_mark_that_decides_the_encoding(self):
-        for codec, options in (("utf-16-be", "raw&encoding=utf-16"), ("utf-16-le", "jsonl"), ("utf-8", "raw&encoding=windows-1252")):
+        for codec, options in (("utf-16-be", "lines&encoding=utf-16"), ("utf-16-le", "jsonl"), ("utf-8", "lines&encoding=windows-1252")):
             with self.subTest(codec):
                 second = '"日"\n' if options == "jsonl" else "日本\n"
                 (self.folder / "in").write_bytes(f'\ufeff"a"\n{second}"ü"\n'.encode(codec))
-                copy = ("copy", f"file:in?delete=true&format={options}", "-?format=raw", "--drain")
-                self.assertEqual(self.bridge(*copy, "--limit", "1", "--batch-size", "1").stdout, '"a"\n')
-                self.assertEqual(self.bridge(*copy).stdout, second + '"ü"\n')
+                command = ("transfer", f"file:in?delete=true&format={options}", "-?format=lines", "--drain")
+                self.assertEqual(self.bridge(*command, "--limit", "1", "--batch-size", "1").stdout, '"a"\n')
+                self.assertEqual(self.bridge(*command).stdout, second + '"ü"\n')
                 self.assertEqual((self.folder / "in").read_bytes(), "\ufeff".encode(codec))
 
     def test_a_deleting_subscriber_leaves_whole_utf16_characters(self):
@@ -364,7 +365,7 @@ class Json(Files):
         ):
             with self.subTest(text[:30]):
                 self.write("out", text)
-                output = self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True)
+                output = self.drain("3\n", {"format": "lines"}, {"format": "json_array"}, keep=True)
                 if elements is None:
                     self.assertEqual((self.code, output), (1, text))
                 else:
@@ -381,7 +382,7 @@ class Json(Files):
         ):
             with self.subTest(content):
                 (self.folder / name).write_bytes(content)
-                done = self.bridge("copy", "a.jsonl", name, "--append")
+                done = self.bridge("transfer", "a.jsonl", name, "--append")
                 self.assertEqual((done.returncode, (self.folder / name).read_bytes()), (1, content))
                 self.assertIn(cause, done.stderr)
 
@@ -394,7 +395,7 @@ class Json(Files):
         ):
             (self.folder / "in").write_bytes(new)
             (self.folder / "out").write_bytes(before)
-            done = self.bridge("run", "--drain", self.routes({"format": "raw"}, target))
+            done = self.bridge("run", "--drain", self.routes({"format": "lines"}, target))
             self.assertEqual((done.returncode, (self.folder / "out").read_bytes()), (0, before + added), done.stderr)
 
     def test_a_document_is_named_and_has_a_format(self):
@@ -402,7 +403,7 @@ class Json(Files):
         self.read(document.replace("  ", ""), "json_array")
         self.assertEqual(self.output(), '{"id":1,"s":"a ]\\" }"}\n{"id":[2,{}]}\n3\n"x"\n')
         self.assertEqual(self.read('{\n "id": 1\n}\n{"id": 2}', "json_array"), [{"id": 1}, {"id": 2}])
-        self.drain(document, {"format": "json"})
+        self.drain(document, {"format": "envelope_json"})
         self.assert_warns("JSON document, not JSON Lines", "format: json_array")
         self.assertEqual((self.read(document, "jsonl"), self.code), ([], 1))
         self.assertIn("format: json_array", self.log)
@@ -414,7 +415,7 @@ class Json(Files):
         self.assert_rejected(1)
 
     def test_an_array_larger_than_a_block_is_resumed_by_a_group(self):
-        elements, group = [{"id": n, "list": [n] * 9} for n in range(20_000)], {"mode": "group_subscribe", "group_id": "g"}
+        elements, group = [{"id": n, "list": [n] * 9} for n in range(20_000)], {"group": "g"}
         text = json.dumps(elements, indent=1)
         self.write("in", text[: text.index('{\n  "id": 15000')])
         running = self.start("run", self.routes({"format": "json_array"} | group))
@@ -426,19 +427,19 @@ class Json(Files):
 
     def test_an_array_output_is_valid_after_each_run_and_after_a_crash(self):
         def append(text):
-            return json.loads(self.drain(text, {"format": "raw"}, {"format": "json_array"}, keep=True))
+            return json.loads(self.drain(text, {"format": "lines"}, {"format": "json_array"}, keep=True))
 
         self.assertEqual(append(""), [])
         self.assertEqual(append("[1]\nnot json\n"), [[1]])
         self.assert_rejected(1, "is not valid JSON")
         self.assertEqual(append(""), [[1]])
         self.write("in", "[2]\n")
-        running = self.start("run", self.routes({"format": "raw"}, {"format": "json_array"}))
+        running = self.start("run", self.routes({"format": "lines"}, {"format": "json_array"}))
         self.until(lambda: "[2]" in self.output())
         running.close()
         self.assertEqual(append('{"a":3}\n'), [[1], [2], {"a": 3}])
         self.write("out", "[1, 2]")
-        self.assertEqual((self.drain("3\n", {"format": "raw"}, {"format": "json_array"}, keep=True), self.code), ("[1, 2]", 1))
+        self.assertEqual((self.drain("3\n", {"format": "lines"}, {"format": "json_array"}, keep=True), self.code), ("[1, 2]", 1))
 
     def test_each_json_problem_has_its_cause(self):
         causes = {
@@ -452,14 +453,14 @@ class Json(Files):
             '{"id":': "ends before",
         }
         text = '{"id":1}\n' + "".join(line + "\n" for line in causes)
-        self.assertEqual(self.drain(text, {"format": "raw"}, {"format": "csv"}), "id\n1\n")
+        self.assertEqual(self.drain(text, {"format": "lines"}, {"format": "csv"}), "id\n1\n")
         self.assert_rejected(len(causes), '`{"id":NaN}`', *causes.values())
         self.assertEqual(self.read('{"id":1}\n\n{"id":1,}\n', "jsonl"), [{"id": 1}])
         self.assert_rejected(1, "line 3,")
 
     def test_ignored_keys_of_an_envelope(self):
         self.assertEqual(self.drain('{"message_id":"m-1","payload":"ok","customer":7,"x":1}\n' * 2, {}), "ok\nok\n")
-        self.assert_warns("'customer', 'x'", "format: raw")
+        self.assert_warns("'customer', 'x'", "format: lines")
 
     def test_a_payload_with_the_delimiter(self):
         line = json.dumps({"message_id": "1", "payload": '{\n "id": 1\n}'}) + "\n"
@@ -473,35 +474,35 @@ class Json(Files):
 
 class Paths(Files):
     def test_values_in_file_names(self):
-        self.drain('{"k":"a\\nb"}\n{"k":"\\u001b"}\n{"k":"N/A"}\n{}\n{"k":"ok"}\n', {"format": "raw"}, {"path": "to/${payload:k}"})
+        self.drain('{"k":"a\\nb"}\n{"k":"\\u001b"}\n{"k":"N/A"}\n{}\n{"k":"ok"}\n', {"format": "lines"}, {"path": "to/${payload:k}"})
         self.assertEqual(os.listdir(self.folder / "to"), ["ok"])
         self.assert_rejected(4, "${payload:k}")
         self.assertEqual([self.letters().count(reason) for reason in ("control character", "contains a /")], [2, 1], self.letters())
 
     def test_a_csv_path_without_a_format(self):
         self.write("a.CSV", "id\n1\n")
-        self.assertIn("format: csv", self.bridge("copy", "file:a.CSV", "null:", "--drain").stderr)
-        running = self.start("copy", "file:a.CSV?format=csv", "null:")
+        self.assertEqual(self.bridge("transfer", "file:a.CSV", "-", "--drain").stdout, '{"id":"1"}\n')
+        running = self.start("transfer", "file:a.CSV?format=csv", "null:")
         self.assertTrue(running.wait_for("waiting for more data"), running.text)
 
     def test_a_position_in_the_state_directory(self):
         self.write("in", "a\n")
         for path in ("in", "i?"):
-            group = {"path": path, "format": "raw", "mode": "group_subscribe", "group_id": "g", "position_in_state_dir": True}
+            group = {"path": path, "format": "lines", "resume": True}
             self.assertEqual([self.drain("a\n", group), self.drain("a\nb\n", group)], ["a\n", "b\n"])
         self.assertEqual(list(self.folder.glob("*.offset")) + list(self.folder.glob(".g.*")), [])
 
     def test_the_error_names_the_option(self):
         self.write("n" * 228, "a\n")  # a file beside it gets too long a name, which even root cannot write
-        self.drain("", {"path": "n" * 228, "mode": "group_subscribe", "group_id": "group"})
+        self.drain("", {"path": "n" * 228, "group": "group", "position_in_state_dir": False})
         self.assertIn("position_in_state_dir", self.log)
 
-    def test_a_copy_that_stops_at_a_record_names_the_state_directory(self):
+    def test_a_transfer_that_stops_at_a_record_names_the_state_directory(self):
         self.write("a.jsonl", "x\n")
-        self.assertIn("pass --state-dir", self.bridge("copy", "a.jsonl", "null:").stderr)
+        self.assertIn("pass --state-dir", self.bridge("transfer", "a.jsonl", "null:").stderr)
 
     def test_no_file_matches(self):
-        self.assertIn("no file matches", self.bridge("copy", "file:*.cvs", "-", "--drain").stderr)
+        self.assertIn("no file matches", self.bridge("transfer", "file:*.cvs?format=csv", "-", "--drain").stderr)
 
 
 if __name__ == "__main__":

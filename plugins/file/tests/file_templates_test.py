@@ -14,8 +14,8 @@ README = (pathlib.Path(__file__).parents[1] / "README.md").read_text()
 class FileTemplates(dead_letters.Letters):
     def run_through(self, lines, path="out/${payload:c}.jsonl", more="", code=0, route=""):
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
-        self.write("routes.yaml", f"r:\n  exit_on_empty: true\n{route}  input: {{file: {{path: in.jsonl, format: raw}}}}\n"
-                                  f"  output: {{file: {{path: '{path}', format: raw{more}}}}}\n")
+        self.write("routes.yaml", f"routes:\n  r:\n    exit_on_empty: true\n{route}    input: {{file: {{path: in.jsonl, format: lines}}}}\n"
+                                  f"    output: {{file: {{path: '{path}', format: lines{more}}}}}\n")
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), code, running.text)
         self.said = running.text
@@ -28,7 +28,7 @@ class FileTemplates(dead_letters.Letters):
 
     def test_a_file_for_each_value_in_the_order_of_the_messages(self):
         lines = [b'{"c":"%s","n":%d}' % (b"abcde"[i % 5:i % 5 + 1], i) for i in range(5_000)]
-        self.assertEqual(self.run_through(lines, more=", max_open_files: 3", route="  batch_size: 100\n"), {"delivered": 5_000})
+        self.assertEqual(self.run_through(lines, more=", max_open_files: 3", route="    batch_size: 100\n"), {"delivered": 5_000})
         self.assertEqual(self.files(), {f"{c}.jsonl": lines[k::5] for k, c in enumerate("abcde")})
 
     def test_folders_are_made_and_rolling_and_compression_hold_for_each_file(self):
@@ -60,27 +60,27 @@ class FileTemplates(dead_letters.Letters):
 
     def test_what_check_says(self):
         for route, said in (
-                ("output: {file: {path: 'out/${payload:c|base64}'}}",
-                 "r.yaml:1:56: r.output.file.path: base64 cannot be used in a file path, because its output may contain /\n  out/${payload:c|base64}\n                  ^^^^^^\n"),
-                ("output: {file: {path: 'out/${message:x}'}}",
-                 "r.yaml:1:56: r.output.file.path: unknown selector: ${message:…} supports id and payload\n  out/${message:x}\n                ^\n"),
-                ("output: {file: {path: '${payload:c}', name_by: source_position}}",
-                 "r.yaml:1:72: r.output.file.name_by: the path of a directory of parts cannot be a template\n")):
+                ("output: {file: {path: 'out/${payload:c|base64}', format: lines}}",
+                 "r.yaml:2:57: routes.r.output.file.path: base64 cannot be used in a file path, because its output may contain /\n  out/${payload:c|base64}\n                  ^^^^^^\n"),
+                ("output: {file: {path: 'out/${message:x}', format: lines}}",
+                 "r.yaml:2:57: routes.r.output.file.path: unknown selector: ${message:…} supports id and payload\n  out/${message:x}\n                ^\n"),
+                ("output: {file: {path: '${payload:c}', format: lines, name_by: source_position}}",
+                 "r.yaml:2:88: routes.r.output.file.name_by: the path of a directory of parts cannot be a template\n")):
             with self.subTest(route):
-                self.write("r.yaml", "r: {input: {memory: {topic: t}}, " + route + "}\n")
+                self.write("r.yaml", "routes:\n r: {input: {memory: {topic: t}}, " + route + "}\n")
                 done = self.bridge("check", "r.yaml")
                 self.assertEqual((done.stderr, done.returncode), (said, 2))
-        self.write("r.yaml", "r: {input: {file: {path: 'in/${payload:c}'}}}\n")
+        self.write("r.yaml", "routes:\n r: {input: {file: {path: 'in/${payload:c}.log'}}, output: {null: {}}}\n")
         self.assertEqual(self.bridge("check", "r.yaml").stderr,
-                         "r.yaml:1:20: r.input.file.path: the path of an input cannot be a template\n")
-        self.write("r.yaml", "a: {input: {memory: {topic: t}}, output: {file: {path: 'out/${payload:c}'}}}\n"
-                             "b: {input: {memory: {topic: u}}, output: {file: {path: 'out/${payload:c}'}}}\n")
+                         "r.yaml:2:21: routes.r.input.file.path: the path of an input cannot be a template\n")
+        self.write("r.yaml", "routes:\n a: {input: {memory: {topic: t}}, output: {file: {path: 'out/${payload:c}.log'}}}\n"
+                             " b: {input: {memory: {topic: u}}, output: {file: {path: 'out/${payload:c}.log'}}}\n")
         self.assertIn("out/${payload:c}", self.bridge("check", "r.yaml").stderr)
 
     def test_the_example_of_the_page(self):
         section = README.split("## A file for each value")[1].split("\n## ")[0]
         route = re.search(r"```yaml\n(.*?)```", section, flags=re.S)[1]
-        self.write("routes.yaml", "edition: 2\nroutes:\n  by_country:\n    exit_on_empty: true\n" + textwrap.indent(route, "    "))
+        self.write("routes.yaml", "routes:\n  by_country:\n    exit_on_empty: true\n" + textwrap.indent(route, "    "))
         (self.folder / "orders.jsonl").write_bytes(b'{"country":"DE","n":1}\n{"country":"FR","n":2}\n')
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
@@ -89,8 +89,8 @@ class FileTemplates(dead_letters.Letters):
     def test_after_a_kill_every_record_is_whole_and_none_is_missing(self):
         count = 20_000
         (self.folder / "in.jsonl").write_bytes(b"".join(b'{"c":%d,"n":%d}\n' % (i % 10, i) for i in range(count)))
-        self.write("routes.yaml", "r:\n  exit_on_empty: true\n  batch_size: 50\n  input: {file: {path: in.jsonl, format: raw, mode: group_subscribe, group_id: g}}\n"
-                                  "  output: {file: {path: 'out/${payload:c}.jsonl', format: raw, max_open_files: 4}}\n")
+        self.write("routes.yaml", "routes:\n  r:\n    exit_on_empty: true\n    batch_size: 50\n    input: {file: {path: in.jsonl, format: lines}}\n"
+                                  "    output: {file: {path: 'out/${payload:c}.jsonl', format: lines, max_open_files: 4}}\n")
         running = self.start("run", "routes.yaml")
         self.until(lambda: (self.folder / "out/9.jsonl").exists())
         running.process.send_signal(signal.SIGKILL)

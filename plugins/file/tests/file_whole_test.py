@@ -17,7 +17,7 @@ OUTBOX = file("outbox/${metadata:filename}", format="whole")
 
 
 def inbox(path="inbox/", **options):
-    return file(path, **{"format": "whole", "stable_for_ms": 20} | options)
+    return file(path, **{"format": "whole", "stable_for": "20ms"} | options)
 
 
 class Directories(Case):
@@ -46,7 +46,7 @@ class Whole(Directories):
         self.assertIn("on_delete: needs `format: whole`", self.check(inbox(), file("out", on_delete="delete")).stderr)
 
     def test_a_group_reads_only_new_changed_and_renamed_files(self):
-        source = inbox(mode="group_subscribe", group_id="g")
+        source = inbox(position_in_state_dir=False)
         self.put({"a": b"1", "b": b"2", "c": b"3"})
         self.assertEqual(self.received(source), list("123"))
         self.put({"b": b"22", "e": b"4"})
@@ -55,7 +55,7 @@ class Whole(Directories):
 
     def test_a_tree_is_moved_including_a_file_that_a_crash_has_hidden(self):
         self.put({"a": b"1", "sub/.b.mqb-taken": b"2"})
-        messages = self.received(inbox("inbox/**", move_to="done"), "text")
+        messages = self.received(inbox("inbox/**", move_to="done"), "envelope_text")
         self.assertEqual([message["metadata"]["filename"] for message in messages], ["a", "sub/b"])
         self.assertEqual(self.content("done"), {"a": b"1", "sub/b": b"2"})
         self.assertEqual(self.content("inbox"), {})
@@ -165,10 +165,10 @@ class Whole(Directories):
     def test_contradictions_are_refused(self):
         for source, text in (
             (inbox(delete=True, move_to="done"), "remove one of them"),
-            (inbox(delete=True, mode="group_subscribe", group_id="g"), "needs no position"),
+            (inbox(delete=True, group="g"), "needs no position"),
             (inbox(format_options={}), "only to a format from a plugin"),
             (inbox(compression="gzip"), "one unchanged payload"),
-            (file("in", stable_for_ms=1), "needs `format: whole`"),
+            (file("in", stable_for="1ms"), "needs `format: whole`"),
         ):
             with self.subTest(text):
                 self.assertIn(text, self.check(source, OUTBOX).stderr)

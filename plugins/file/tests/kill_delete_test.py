@@ -12,12 +12,13 @@ LINES = 1_000_000 if LONG else 100_000
 KILLS = 100 if LONG else 8
 BATCH = 512
 ROUTE = """
-flow:
-  batch_size: {batch}
-  exit_on_empty: {ends}
-  empty_batch_delay_ms: 1
-  input: {{file: {{path: in.txt, format: raw, delete: true}}}}
-  output: {{file: {{path: out.txt, format: raw}}}}
+routes:
+  flow:
+    batch_size: {batch}
+    exit_on_empty: {ends}
+    empty_batch_delay: 1ms
+    input: {{file: {{path: in.txt, format: lines, delete: true}}}}
+    output: {{file: {{path: out.txt, format: lines}}}}
 """
 
 

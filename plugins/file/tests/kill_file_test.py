@@ -6,6 +6,7 @@ import signal
 import time
 
 import bridge
+from file_routes import saved_offset
 
 LONG = bool(os.environ.get("MQB_LONG"))
 LINES = 1_000_000 if LONG else 60_000
@@ -14,12 +15,13 @@ TERMS = 10 if LONG else 3
 BATCH = 512
 WINDOW = 8
 ROUTE = """
-flow:
-  exit_on_empty: true
-  batch_size: %d
-  send_window: %d
-  input: {file: {path: in.txt, format: raw, mode: group_subscribe, group_id: g}}
-  output: {file: {%s}}
+routes:
+  flow:
+    exit_on_empty: true
+    batch_size: %d
+    send_window: %d
+    input: {file: {path: in.txt}}
+    output: {file: {%s}}
 """
 
 
@@ -29,7 +31,7 @@ def line(number):
 
 
 class KillFile(bridge.Case):
-    OUTPUT = "path: out.txt, format: raw"
+    OUTPUT = "path: out.txt, format: lines"
 
     def setUp(self):
         super().setUp()
@@ -48,10 +50,7 @@ class KillFile(bridge.Case):
             return 0
 
     def position(self):
-        try:
-            return int((self.folder / "in.txt.g.offset").read_text())
-        except FileNotFoundError:
-            return 0
+        return saved_offset(self.folder)
 
     def interrupt(self, number, most):
         """Starts the program and sends the signal when it has written a random share more; its exit code, None if it ended first."""

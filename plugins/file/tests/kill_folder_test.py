@@ -13,12 +13,13 @@ LINES = 1000
 KILLS = 100 if LONG else 8
 BATCH = 512
 ROUTE = """
-flow:
-  batch_size: {batch}
-  exit_on_empty: {ends}
-  empty_batch_delay_ms: 1
-  input: {{file: {{path: days/*.txt, format: raw, mode: group_subscribe, group_id: g}}}}
-  output: {{file: {{path: out.txt, format: raw}}}}
+routes:
+  flow:
+    batch_size: {batch}
+    exit_on_empty: {ends}
+    empty_batch_delay: 1ms
+    input: {{file: {{path: days/*.txt}}}}
+    output: {{file: {{path: out.txt, format: lines}}}}
 """
 
 

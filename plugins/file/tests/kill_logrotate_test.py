@@ -73,7 +73,7 @@ class Logrotate(Case):
             name: {"batch_size": BATCH, "input": {"file": {"path": path, "format": "lines"}}, "output": {"file": {"path": f"{name}.txt"}}}
             for name, path in paths.items()
         }
-        self.write("routes.json", json.dumps({"edition": 2, "routes": routes}))
+        self.write("routes.json", json.dumps({"routes": routes}))
 
     def stored_lines(self, mode: str) -> set[str]:
         """The complete ones. `copytruncate` drops what is written between its copy and its truncation."""

@@ -12,18 +12,18 @@ class Packed(kill_file_test.KillFile):
 
 
 class KillGzip(Packed):
-    OUTPUT = "path: out.gz, format: raw, compression: gzip"
+    OUTPUT = "path: out.gz, format: lines, compression: gzip"
 
     def open_output(self):
         return gzip.open(self.folder / "out.gz")
 
 
 class KillSealed(Packed):
-    HOW = "path: out.enc, format: raw, compression: zstd, encryption: {key: AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=}"
+    HOW = "path: out.enc, format: lines, compression: zstd, encryption: {key: AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=}"
     OUTPUT = HOW + ", fsync: batch"
 
     def open_output(self):
-        self.write("open.yaml", f"flow: {{exit_on_empty: true, input: {{file: {{{self.HOW}}}}}, output: {{file: {{path: out.txt, format: raw}}}}}}\n")
+        self.write("open.yaml", f"routes: {{open: {{exit_on_empty: true, input: {{file: {{{self.HOW}}}}}, output: {{file: {{path: out.txt, format: lines}}}}}}}}\n")
         running = self.start("run", "open.yaml")
         self.assertEqual(running.end(), 0, running.text)
         return super().open_output()

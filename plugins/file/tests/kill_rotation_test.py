@@ -14,12 +14,13 @@ FILES = 400 if LONG else 40  # rotations
 LINES = 2000  # of each file
 BATCH = 512
 ROUTE = """
-flow:
-  batch_size: {batch}
-  exit_on_empty: {ends}
-  empty_batch_delay_ms: 1
-  input: {{file: {{path: in.log, format: raw, mode: group_subscribe, group_id: g, read_from_tail: {tail}}}}}
-  output: {{file: {{path: out.txt, format: raw}}}}
+routes:
+  flow:
+    batch_size: {batch}
+    exit_on_empty: {ends}
+    empty_batch_delay: 1ms
+    input: {{file: {{path: in.log, start: {start}}}}}
+    output: {{file: {{path: out.txt, format: lines}}}}
 """
 
 
@@ -35,6 +36,9 @@ class KillRotation(bridge.Case):
         path = self.folder / "out.txt"
         return os.path.getsize(path) if path.exists() else 0
 
+    def has_position(self):
+        return any(self.folder.glob("state/**/*.offset"))
+
     def rotate(self, keep):
         """What a log rotator does: in.log becomes in.log.1 and so on."""
         for number in range(keep, 0, -1):
@@ -47,7 +51,7 @@ class KillRotation(bridge.Case):
             number, rng = 0, random.Random(self.random.random())
             if not self.is_tail:
                 (self.folder / "in.log").touch()
-            self.until((self.folder / "in.log.g.offset").exists)  # the group has begun, with the first file or before it
+            self.until(self.has_position)  # the group has begun, with the first file or before it
             for _ in range(FILES):
                 with open(self.folder / "in.log", "ab", buffering=0) as file:
                     left = LINES
@@ -74,15 +78,16 @@ class KillRotation(bridge.Case):
 
     def kill_while_it_rotates(self, copies, is_tail=False):
         self.is_tail = is_tail
+        start = "latest" if is_tail else "earliest"
         self.number, self.done = None, False
         writer = threading.Thread(target=self.write_all, args=(copies,))
         writer.start()
         self.addCleanup(writer.join)
-        self.write("routes.yaml", ROUTE.format(batch=BATCH, ends="false", tail=str(is_tail).lower()))
+        self.write("routes.yaml", ROUTE.format(batch=BATCH, ends="false", start=start))
         kills = 0
         if is_tail:  # killed before there is a file, and not there for its first lines
             running = self.start("run", "routes.yaml")
-            self.until((self.folder / "in.log.g.offset").exists)
+            self.until(self.has_position)
             running.process.send_signal(signal.SIGKILL)
             self.assertEqual(running.end(), -signal.SIGKILL, running.text)
             self.until(lambda: self.done or (self.folder / "in.log.1").exists())
@@ -101,7 +106,7 @@ class KillRotation(bridge.Case):
         writer.join()
         if self.failed:
             raise self.failed
-        self.write("routes.yaml", ROUTE.format(batch=BATCH, ends="true", tail=str(is_tail).lower()))
+        self.write("routes.yaml", ROUTE.format(batch=BATCH, ends="true", start=start))
         running = self.start("run", "routes.yaml")
         self.assertEqual(running.end(), 0, running.text)
         self.assert_exact(running.ledgers()["flow"])

@@ -141,9 +141,10 @@ class ExternalManager:
     def input(self, queue, /, **options):
         if queue not in QUEUES or options.keys() & {"topic", "token"}:
             raise unittest.SkipTest("needs another queue, a topic or a token")
-        return {"ibmmq": self.connection | {"queue": queue, "wait_timeout_ms": 100} | options}
+        return {"ibmmq": self.connection | {"queue": queue, "wait_timeout": "100ms"} | options}
 
-    output = input
+    def output(self, queue, /, **options):
+        return self.input(queue, **{"target": "mq"} | options)
 
     def sql(self, *_):
         raise unittest.SkipTest("administers the simulated queue manager")

@@ -19,7 +19,7 @@ from routes import file, route
 UUID = "123e4567-e89b-12d3-a456-426614174000"
 PASS_CORREL_ID = 0x40
 ALL_HEADERS = ["dlh", "cih", "iih", "rfh"]
-STATIC_REPLY = {"static": {"body": "done", "raw": True}}
+STATIC_REPLY = {"static": {"body": "done"}}
 
 
 def pick(dictionary, *names):
@@ -49,13 +49,13 @@ class Case(ibm_manager.Case):
     def read(self, **options):
         """Returns the messages of the queue and the host that read them."""
         self.write("out", "")
-        host = self.drain(self.server.input(self.name, **options), file("out", format="text"))
+        host = self.drain(self.server.input(self.name, **options), file("out", format="envelope_text"))
         return list(map(json.loads, self.lines())), host
 
     def publish(self, payload, *metadata, **options):
         """Sends one message to OUT for each set of metadata."""
         lines = [json.dumps({"message_id": UUID, "payload": payload, "metadata": entries}) + "\n" for entries in metadata or [{}]]
-        return self.drain(file(self.write("in", "".join(lines)), format="text"), self.server.output(OUT, **options))
+        return self.drain(file(self.write("in", "".join(lines)), format="envelope_text"), self.server.output(OUT, **options))
 
     def forward(self, **options):
         return self.drain(self.source, self.server.output(OUT, **options))
@@ -164,7 +164,7 @@ class Fields(Case):
         ):
             with self.subTest(change):
                 self.program.put(self.name, **self.complete_message())
-                host = self.drain(self.source, self.server.output(OUT) | {"middlewares": [{"metadata": change}]})
+                host = self.drain(self.source, self.server.output(OUT) | {"steps": [{"metadata": change}]})
                 data = self.get()["data"]
                 self.assertEqual(re.findall(b"<%s>([^<]*)" % element, data), expected)
                 self.assertNotIn(b"<JMS", data)
@@ -220,8 +220,8 @@ class Replies(Case):
 
     def start_association(self, input_options, **reply_options):
         store = {"store": "sqlite://index.db?table=requests"}
-        service = self.server.output(OUT) | {"middlewares": [{"association": store | {"reply_queue": REPLIES}}]}
-        requester = self.server.output(BACK, **reply_options) | {"middlewares": [{"association_reply": store}]}
+        service = self.server.output(OUT) | {"steps": [{"association": store | {"reply_queue": REPLIES}}]}
+        requester = self.server.output(BACK, **reply_options) | {"steps": [{"association_reply": store}]}
         requester["ibmmq"]["queue"] = "${metadata:mqb.src.association_to}"
         return self.host(
             r=route(self.server.input(self.name, **input_options), service), replies=route(self.server.input(REPLIES), requester)
@@ -266,14 +266,14 @@ class Replies(Case):
             self.stop(host)
 
     def test_the_reply_of_an_association_has_the_format_of_its_request(self):
-        for options, text in (({}, b"done"), ({"reply_format": "request"}, "done"), ({"target": "jms"}, "done")):
+        for options, text in (({}, "done"), ({"reply_format": "none"}, b"done"), ({"target": "jms"}, "done"), ({"target": None}, b"done")):
             host = self.start_association({}, **options)
             for request, reply, expected in (("text", b"done", text), (b"bytes", b"done", b"done"), ("text", b"\xff", b"\xff")):
                 self.request(request, correlation_id=None)
                 self.program.put(REPLIES, reply, correlation=self.get()["correlation"])
                 self.assertEqual(self.get_jms(BACK)["body"], expected)
             self.stop(host)
-            self.assertEqual("reply_format: request" in host.text, not options)
+            self.assertEqual("reply_format: request" in host.text, options == {"target": None})
 
 
 class Text(Case):
@@ -282,6 +282,7 @@ class Text(Case):
         unchanged = [text.replace("\n", "\x85"), "\ufeff" + text, text]
         for options, expected in (
             ({}, unchanged),
+            ({"target": "mq"}, unchanged),
             ({"ebcdic_newline": "nel", "byte_order_mark": "keep"}, unchanged),
             ({"ebcdic_newline": "lf", "byte_order_mark": "remove"}, [text] * 3),
             ({"target": "jms"}, [text] * 3),
@@ -294,7 +295,7 @@ class Text(Case):
             self.assertEqual([fix in host.text for fix in ("ebcdic_newline: lf", "byte_order_mark: remove")], [not options] * 2)
 
     def test_newlines_on_output(self):
-        self.assertIn("ebcdic_newline: lf", self.publish("a\nb", format="MQSTR", ccsid=1047).text)
+        self.assertNotIn("ebcdic_newline", self.publish("a\nb", format="MQSTR", ccsid=1047).text)
         self.assertEqual(self.get()["data"], b"\x81\x25\x82")
         for options in (
             {"ccsid": 1047, "format": "MQSTR", "ebcdic_newline": "lf"},
@@ -305,7 +306,7 @@ class Text(Case):
             self.assertEqual(self.get_jms()["body"], "a\nb")
 
     def test_ccsid_without_a_format_is_reported(self):
-        self.assertIn("needs format: MQSTR", self.check({"static": "x"}, self.server.output(OUT, ccsid=37)).stderr)
+        self.assertIn("needs format: MQSTR", self.check({"static": "x"}, self.server.output(OUT, ccsid=37, target=None)).stderr)
         self.assertIn("is sent unconverted", self.publish("ü", ccsid=37).text)
         self.assertEqual(pick(self.get(), "ccsid", "data"), (1208, "ü".encode()))
         self.assertNotIn("needs format", self.publish("ü", ccsid=37, format="MQSTR").text)
@@ -492,7 +493,7 @@ class Connecting(Case):
 
     def test_a_subscription_has_a_selector(self):
         topic = {"queue": None, "topic": "prices"}
-        subscription = topic | {"subscription": "eu", "selector": "region = 'EU'"}
+        subscription = topic | {"group": "eu", "selector": "region = 'EU'"}
         self.read(**subscription)
         self.publish("x", {"region": "US"}, {"region": "EU", "correlation_id": UUID}, target="jms", **topic)
         self.assertEqual([pick(row["metadata"], "region", "correlation_id") for row in self.read(**subscription)[0]], [("EU", UUID)])

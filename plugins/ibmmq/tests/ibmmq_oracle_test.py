@@ -254,7 +254,7 @@ class Plugin(JmsCase):
 
     def test_the_whole_correlation_id_is_read(self):
         self.put_jms("text", correlation_id=UUID, properties={"text": PROPERTIES["text"]})
-        (row,) = self.received(self.server.input(IN), "text")
+        (row,) = self.received(self.server.input(IN), "envelope_text")
         self.assertEqual((row["payload"], row["metadata"]["correlation_id"], row["metadata"]["text"]), ("text", UUID, PROPERTIES["text"]))
 
     def test_the_text_behind_each_header_is_converted(self):
@@ -305,7 +305,7 @@ class CodePages(ibm_manager.Case):
     def assert_read(self, texts, **options):
         for ccsid, text in texts.items():
             self.program.put(IN, self.oracle.encode(text, ccsid), format=b"MQSTR", ccsid=ccsid, encoding=273)
-        for (ccsid, text), row in zip(texts.items(), self.received(self.server.input(IN, **options), "normal"), strict=True):
+        for (ccsid, text), row in zip(texts.items(), self.received(self.server.input(IN, **options), "envelope"), strict=True):
             with self.subTest(ccsid):
                 self.assertNotIn("ibmmq.unconverted", row["metadata"])
                 self.assert_same_text(payload_of(row).decode(), text)
@@ -327,7 +327,7 @@ class CodePages(ibm_manager.Case):
                 envelope = {"message_id": UUID, "payload": texts[ccsid] + "\n", "metadata": {}}
                 source = self.write(f"{ccsid}.jsonl", json.dumps(envelope) + "\n")
                 target = self.server.output(OUT, format="MQSTR", ccsid=ccsid, ebcdic_newline="lf", properties=False)
-                routes[f"r{ccsid}"] = route(file(source, format="text"), target)
+                routes[f"r{ccsid}"] = route(file(source, format="envelope_text"), target)
             running = self.host("--drain", **routes)
             self.assertEqual(running.end(), 0, running.text)
             self.assertEqual([letter["error"] for letter in self.dead_letters(running)], [])
@@ -344,7 +344,7 @@ class CodePages(ibm_manager.Case):
     def test_an_unsupported_page_keeps_its_bytes(self):
         for ccsid in self.UNSUPPORTED:
             self.program.put(IN, b"A\xa4", format=b"MQSTR", ccsid=ccsid)
-        rows = self.received(self.server.input(IN), "normal")
+        rows = self.received(self.server.input(IN), "envelope")
         self.assertEqual([(payload_of(row), "ibmmq.unconverted" in row["metadata"]) for row in rows], [(b"A\xa4", True)] * 3)
 
 

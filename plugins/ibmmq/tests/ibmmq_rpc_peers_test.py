@@ -32,7 +32,7 @@ class WaitingCallers(Case):
         return callers
 
     def test_waiting_gets_hold_up_nothing_else(self):
-        self.serve(max_wait_ms=FOREVER_MS)
+        self.serve(max_wait=f"{FOREVER_MS}ms")
         callers = self.start_waits(20)
         self.until(lambda: self.status(self.running)["received"] == 20)
         self.ok("send", parameters="alone")
@@ -47,7 +47,7 @@ class WaitingCallers(Case):
         self.assertEqual(sorted(int(json.load(caller.getresponse())["parameters"]) for caller in callers), list(range(20)))
 
     def test_max_waiting_refuses_only_waits(self):
-        self.serve(max_wait_ms=FOREVER_MS, max_connections=1, max_waiting=2)
+        self.serve(max_wait=f"{FOREVER_MS}ms", max_connections=1, max_waiting=2)
         callers = self.start_waits(2)
         self.assertTrue(self.running.wait_for("further waits are queued"))
         self.assert_error(self.rpc("call", parameters="refused"), 429, "too_many_waiting")
@@ -59,7 +59,7 @@ class WaitingCallers(Case):
         self.assert_error(self.rpc("call", parameters="accepted", wait_ms=1), 504, "timeout")
 
     def test_a_backout_ends_the_wait_of_its_conversation(self):
-        self.serve(max_wait_ms=FOREVER_MS)
+        self.serve(max_wait=f"{FOREVER_MS}ms")
         conversation = self.open()
         [caller] = self.start_waits(1, **conversation)
         self.until(lambda: self.status(self.running)["received"] == 2)
@@ -71,7 +71,7 @@ class Records(Case):
     FIELDS = ({"name": "n", "length": 8}, {"name": "v", "length": 5, "type": "integer"})
 
     def test_lengths_in_bytes_and_integers(self):
-        self.serve(fields=self.FIELDS, length_unit="bytes")
+        self.serve(fields=self.FIELDS)
         for value, record in ((42, "Müller 00042"), (-42, "Müller -0042"), (0, "Müller 00000"), (None, "Müller      ")):
             self.ok("send", parameters={"n": "Müller", "v": value})
             self.assertEqual(self.program.get("OUT")["data"], record.encode())
@@ -90,15 +90,15 @@ class Records(Case):
             self.assertEqual(base64.b64decode(response["body_base64"]), record.encode())
 
     def test_each_field_has_its_own_shift_bytes(self):
-        self.serve(fields=[{"name": "a", "length": 6}, {"name": "b", "length": 5}], length_unit="bytes", ccsid=939)
+        self.serve(fields=[{"name": "a", "length": 6}, {"name": "b", "length": 5}], ccsid=939)
         record = ibm_oracle.shared().encode("日本", 939) + ibm_oracle.shared().encode("語 ", 939)
         self.ok("send", parameters={"a": "日本", "b": "語"})
         message = self.program.get("OUT")
         self.assertEqual((message["data"], message["ccsid"]), (record, 939))
         self.assertEqual(self.received_parameters(record, format=b"MQSTR", ccsid=939), {"a": "日本", "b": "語"})
 
-    def test_lengths_still_count_characters_but_with_a_warning(self):
-        self.serve(fields=[{"name": "n", "length": 8}, {"name": "v", "length": 5}])
+    def test_lengths_count_characters_with_a_warning_if_the_byte_order_mark_is_kept(self):
+        self.serve(fields=[{"name": "n", "length": 8}, {"name": "v", "length": 5}], byte_order_mark="keep")
         self.assertEqual(self.received_parameters("Müller 00042".encode()), {"n": "Müller 0", "v": "0042"})
         self.stop(self.running)
         self.assertIn("set length_unit: bytes", self.running.text)
@@ -136,9 +136,9 @@ class Records(Case):
 class ManagerCodePage(Case):
     def test_text_and_records_are_sent_in_it(self):
         self.sql("UPDATE manager SET ccsid = 500")
-        record = {"fields": [{"name": "a", "length": 5}], "length_unit": "bytes"}
+        record = {"fields": [{"name": "a", "length": 5}]}
         for options, parameters, foreign in (({}, "Grüße", "語"), (record, {"a": "Grüße"}, {"a": "語"})):
-            self.serve(queue_manager_ccsid=True, **options)
+            self.serve(**options)
             self.assertIn(self.rpc("send", parameters=foreign)["http"], (400, 422))
             self.ok("send", parameters=parameters)
             message = self.program.get("OUT")
@@ -147,7 +147,7 @@ class ManagerCodePage(Case):
 
     def test_an_unknown_one_fails_the_route(self):
         self.sql("UPDATE manager SET ccsid = 9")
-        done = self.check({"static": "x"}, self.endpoint(queue_manager_ccsid=True), "--connect")
+        done = self.check({"static": "x"}, self.endpoint(), "--connect")
         self.assertIn("code page 9; set ccsid", done.stdout + done.stderr)
 
 
@@ -231,7 +231,7 @@ class Jms(Case):
         self.assertEqual((other["correlation_id"], other["backout_count"]), (similar, 0))
 
     def test_jms_services(self):
-        self.serve(target="jms", max_wait_ms=PATIENCE_MS)
+        self.serve(target="jms", max_wait=f"{PATIENCE_MS}ms")
         self.ok("send", parameters="sent", correlation_id="order-17")
         self.assertEqual(self.jms_get()["correlation_id"], "order-17")
         for returned in ("message_id", "correlation_id"):

@@ -44,8 +44,8 @@ class Case(routes.Case):
             | more
         }
 
-    def serve(self, *options, middlewares=(), **more):
-        output = self.endpoint(**more) | {"middlewares": list(middlewares)}
+    def serve(self, *options, steps=(), **more):
+        output = self.endpoint(**more) | {"steps": list(steps)}
         self.running = self.until_state(self.host(*options, r=route({"http": {"url": f"127.0.0.1:{self.port}"}}, output, batch_size=1)))
 
     def post(self, body):
@@ -105,7 +105,7 @@ class DepartedCallers(Case):
         self.until(lambda: self.status(self.running)["in_flight"] == 0)
 
     def test_receive_and_call_take_nothing_for_a_caller_that_has_gone(self):
-        self.serve(max_wait_ms=600_000)
+        self.serve(max_wait="10m")
         self.hang_up("receive")
         self.hang_up("call", parameters="question")
         question = self.program.get("OUT")
@@ -116,7 +116,7 @@ class DepartedCallers(Case):
         self.assertEqual([self.running.ledgers()["r"][name] for name in ("discarded", "delivered", "replied")], [1, 1, 1])
 
     def test_a_conversation_whose_receive_was_abandoned_cannot_be_committed(self):
-        self.serve(max_wait_ms=600_000)
+        self.serve(max_wait="10m")
         conversation = self.open()
         self.ok("send", parameters="uncommitted", **conversation)
         self.hang_up("receive", **conversation)
@@ -158,7 +158,7 @@ class Calls(Case):
         self.assertEqual(self.ok("receive", correlation_id=late["correlation_id"])["parameters"], "late")
 
     def test_bad_requests(self):
-        self.serve(max_message_size=10)
+        self.serve(max_message_bytes=10)
         for body, text in (
             ("{", "not valid JSON"),
             ("[]", "operation must be"),
@@ -167,11 +167,11 @@ class Calls(Case):
             ('{"operation":"commit"}', "need a conversation"),
             ('{"operation":"send","parameters":"x","conversaton":"1"}', 'no key "conversaton"'),
             ('{"operation":"send","parameters":"x","conversation":null}', "conversation must be a string"),
-            ('{"operation":"receive","wait_ms":25001}', "max_wait_ms"),
+            ('{"operation":"receive","wait_ms":25001}', "max_wait"),
             ('{"operation":"call","parameters":"x","conversation":"1"}', "cannot be part"),
         ):
             self.assert_error(self.post(body), 400, "bad_request", text)
-        self.assert_error(self.rpc("send", parameters="x" * 11), 422, "rejected", "max_message_size")
+        self.assert_error(self.rpc("send", parameters="x" * 11), 422, "rejected", "max_message_bytes")
         self.assertEqual(self.visible("OUT"), [])
 
     def test_failures_of_the_queue_manager(self):
@@ -263,10 +263,10 @@ class Conversations(Case):
             self.assert_error(self.rpc("commit", **talk), 404, "unknown_conversation")
 
     def test_an_idle_conversation_expires(self):
-        self.serve(conversation_timeout_ms=3000, max_conversations=1)
+        self.serve(conversation_timeout="3s", max_conversations=1)
         talk = self.begin()
         self.until(lambda: self.sql("SELECT count(*) FROM messages WHERE unit != 0") == [(0,)])
-        self.assert_error(self.rpc("commit", **talk), 410, "conversation_expired", "conversation_timeout_ms")
+        self.assert_error(self.rpc("commit", **talk), 410, "conversation_expired", "conversation_timeout (3s)")
         self.assert_backed_out()
         self.open()
 
@@ -294,7 +294,7 @@ class Conversations(Case):
         self.assert_backed_out()
 
     def test_a_cancelled_call_backs_out(self):
-        self.serve(middlewares=[{"timeout": {"timeout_ms": 3000}}])
+        self.serve(steps=[{"timeout": {"timeout": "3s"}}])
         talk = self.begin()
         self.assertEqual(self.rpc("receive", wait_ms=25000, **talk)["http"], 500)
         self.until(lambda: self.sql("SELECT count(*) FROM messages WHERE unit != 0") == [(0,)])
@@ -393,7 +393,7 @@ class Rfh2(Case):
         second = struct.pack(">4s4i8s3i", "RFH ".encode("cp500"), 2, 100, 785, 500, "MQSTR   ".encode("cp500"), 0, 1200, 60) + folder
         body = first[:12] + struct.pack("<2i", 785, 500) + first[20:] + second + "Grüße".encode("cp500")
         self.program.put("IN", body, format=b"MQHRF2")
-        [got] = self.received(self.server.input("IN"), "text")
+        [got] = self.received(self.server.input("IN"), "envelope_text")
         wanted = {
             "ibmmq.property.mcd.Msd": "jms_text",
             "n": "-7",

@@ -101,7 +101,7 @@ class Delivery(contract.Queues, Case):
         self.inject("MQPUT", 2053, skip=30)
         self.inject("MQCMIT", 2009, skip=3)
         output = self.server.output(self.name, properties=False)  # or a retried message has its attempt in an MQRFH2
-        target = {"fanout": [output], "middlewares": [{"retry": {}}]}
+        target = {"fanout": [output], "steps": [{"retry": {}}]}
         self.send(numbers(200), target, batch_size=20, require=["ordered"])
         self.assertLess(self.sql("SELECT count(*) FROM calls WHERE verb = 'MQCMIT'")[0][0], 20)
         self.assertEqual([self.program.get(self.name)["data"].decode() for _ in range(200)], numbers(200))
@@ -123,7 +123,7 @@ class Delivery(contract.Queues, Case):
         bad, _ = self.put_poison()
         for _ in range(2):
             self.write("script.log", "")
-            running = self.host(r=route(self.source, self.scripted({"delay_ms": 60000})))
+            running = self.host(r=route(self.source, self.scripted({"delay": "1m"})))
             self.until(self.sends)
             running.close()
         self.assertEqual(self.received(self.server.input("ALIAS")), numbers(5))
@@ -160,10 +160,10 @@ class Delivery(contract.Queues, Case):
         self.alter(max_length=10 << 20)
         bodies = [b"a" * 100, bytes(range(256)) * 20480, b"", b"b" * 100]
         self.put(*bodies)
-        self.assertTrue(list(map(payload_of, self.received(self.server.input(self.name, max_message_size="10 MiB"), "normal"))) == bodies)
+        self.assertTrue(list(map(payload_of, self.received(self.server.input(self.name, max_message_bytes="10 MiB"), "envelope"))) == bodies)
         self.put(*bodies)
         self.assertEqual(([one["error"] for one in self.dead_letters(self.drain(self.source, file("out")))], len(self.lines())),
-                         (["5242880 bytes exceed max_message_size (4194304)"], 3))
+                         (["5242880 bytes exceed max_message_bytes (4194304)"], 3))
 
     def test_C058_the_queue_manager_ends_at_any_moment_and_no_connection_is_left(self):
         self.program.close()
@@ -205,12 +205,12 @@ class Delivery(contract.Queues, Case):
     def test_browsing_leaves_all_and_a_durable_subscription_keeps_all(self):
         self.put(*numbers(600))
         self.assertEqual((self.received(self.server.input(self.name, browse=True)), self.depth()), (numbers(600), 600))
-        durable, passing = (self.server.input(self.name, queue=None, topic="prices/+", subscription=name) for name in ("kept", None))
+        durable, passing = (self.server.input(self.name, queue=None, topic="prices/+", **more) for more in ({"group": "kept"}, {"resume": False}))
         self.assertEqual(self.received(durable) + self.received(passing), [])
         for topic in ("prices/a", "other", "prices/b"):
             self.send([topic], self.server.output(self.name, queue=None, topic=topic))
         self.assertEqual((self.received(durable), self.received(passing)), (["prices/a", "prices/b"], []))
-        self.assertIn("belongs to another topic", self.drain(self.server.input(self.name, queue=None, topic="x", subscription="kept"), None, code=1).text)
+        self.assertIn("belongs to another topic", self.drain(self.server.input(self.name, queue=None, topic="x", group="kept"), None, code=1).text)
 
     def test_M09_browsing_finds_a_message_that_arrives_before_its_cursor(self):
         self.put("low", priority=0)
@@ -222,12 +222,12 @@ class Delivery(contract.Queues, Case):
         self.assertEqual(self.lines(), ["low", "high"])
 
     def test_M23_id_and_correlation_id_cross_a_topic(self):
-        source = self.server.input(self.name, queue=None, topic="t/#", subscription="kept")
+        source = self.server.input(self.name, queue=None, topic="t/#", group="kept")
         self.received(source)
         sent = [{"message_id": f"0199f3ab-0000-7000-8000-00000000000{n}", "payload": "x", "metadata": more} for n, more in ((1, {"correlation_id": "c"}), (2, {}))]
         self.append(map(json.dumps, sent))
-        self.drain(file("in", format="text"), self.server.output(self.name, queue=None, topic="t/${message:payload}"))
-        self.assertEqual([(row["message_id"], row["metadata"].get("correlation_id")) for row in self.received(source, "text")],
+        self.drain(file("in", format="envelope_text"), self.server.output(self.name, queue=None, topic="t/${message:payload}"))
+        self.assertEqual([(row["message_id"], row["metadata"].get("correlation_id")) for row in self.received(source, "envelope_text")],
                          [(sent[0]["message_id"], "c"), (sent[1]["message_id"], None)])
 
     def test_M23_a_reason_that_a_message_causes_fails_it_alone(self):
@@ -243,7 +243,7 @@ class Messages(Case):
         for converts in (True, False):
             for form, ccsid, body in rows:
                 self.put(body, format=form, ccsid=ccsid, encoding=785)
-            got = self.received(self.server.input(self.name, convert=converts), "normal")
+            got = self.received(self.server.input(self.name, convert=converts), "envelope")
             self.assertEqual([(row["metadata"]["ibmmq.format"].encode(), int(row["metadata"]["ibmmq.ccsid"]), payload_of(row)) for row in got],
                              [(b"MQSTR", 1208, b"DOTBCTON") if converts else rows[0]] + rows[1:])
             self.assertEqual([(row["metadata"]["ibmmq.encoding"], "ibmmq.unconverted" in row["metadata"]) for row in got], [("785", False)] * 3 + [("785", converts)])
@@ -256,7 +256,7 @@ class Messages(Case):
         self.put(body, format=b"MQHRF2", type=1, report=64, priority=7, persistence=0, expiry=6000, correlation=b"\1\0\2", reply_to=b"BACK", reply_manager=b"FAR")
         sent = self.program.get(self.name, mqi.SYNCPOINT)
         self.program.call("MQBACK", self.program.handle)
-        self.drain(self.source, {"fanout": [self.server.output("OUT", pass_context=True), file("out", format="text")]})
+        self.drain(self.source, {"fanout": [self.server.output("OUT", pass_context=True), file("out", format="envelope_text")]})
         got, row = self.program.get("OUT"), json.loads(self.lines()[0])
         self.assertEqual((got | {"expiry": 0}, got["data"], 5000 < got["expiry"] < 6000), (sent | {"expiry": 0}, body, True))
         self.assertEqual([row["payload"], *map(row["metadata"].get, ("i", "x", "a-b", "ibmmq.property.mcd.Msd", "priority", "persistent", "reply_to", "correlation_id"))],
@@ -264,7 +264,7 @@ class Messages(Case):
 
     def test_two_messages_with_one_msgid_have_two_ids_which_stay(self):
         self.put("a", "b", id=b"used again")
-        first, again = ([row["message_id"] for row in self.received(self.server.input(self.name, browse=True), "text")] for _ in range(2))
+        first, again = ([row["message_id"] for row in self.received(self.server.input(self.name, browse=True), "envelope_text")] for _ in range(2))
         self.assertEqual((len(set(first)), first), (2, again))
 
     def test_groups_come_whole_and_in_order_and_segments_are_put_together(self):
@@ -279,8 +279,8 @@ class Messages(Case):
     def test_reports_are_asked_for_sent_and_read(self):
         back = self.server.input("BACK")
         self.send(["x"], self.server.output(self.name, reply_queue="BACK", report=["coa", "cod", "pan"]))
-        (row,) = self.received(self.server.input(self.name, action_reports=True), "text")
-        self.assertEqual([tuple(map(one["metadata"].get, ("ibmmq.message_type", "ibmmq.feedback", "correlation_id"))) for one in self.received(back, "text")],
+        (row,) = self.received(self.server.input(self.name, action_reports=True), "envelope_text")
+        self.assertEqual([tuple(map(one["metadata"].get, ("ibmmq.message_type", "ibmmq.feedback", "correlation_id"))) for one in self.received(back, "envelope_text")],
                          [("4", feedback, row["metadata"]["ibmmq.message_id"]) for feedback in ("259", "260", "275")])
 
     def test_a_responder_does_what_the_report_options_ask(self):
@@ -317,7 +317,7 @@ class Messages(Case):
                 self.assertEqual(self.depth("SHARED"), 1)
 
     def asker_of(self, fields):
-        return self.server.output(self.name, request_reply=True, request_timeout_ms=3000, **fields)
+        return self.server.output(self.name, request_reply=True, request_timeout="3s", **fields)
 
     def test_exits_of_another_plugin_change_descriptor_options_and_message(self):
         def drain(*ends, code=0):
@@ -326,8 +326,8 @@ class Messages(Case):
             return running
 
         self.append(json.dumps({"message_id": 1, "payload": text}) for text in ("a", "", "b"))
-        both = self.server.input(self.name, exit="transaction_code", exit_data="ORDERS01")
-        self.assertIn("exit transaction_code: a transaction needs data", self.dead_letters(drain(file("in", format="text"), both))[0]["error"])
+        both = self.server.input(self.name, exit="transaction_code", exit_data="ORDERS01", target="mq")
+        self.assertIn("exit transaction_code: a transaction needs data", self.dead_letters(drain(file("in", format="envelope_text"), both))[0]["error"])
         got = self.program.get(self.name)
         self.assertEqual((got["data"], got["correlation"], got["id"][:4]), (b"ORDERS01a", b"ORDERS01", b"AMQ "))
         self.put("of others"), self.put("no code", correlation=b"ORDERS01")
@@ -356,7 +356,7 @@ class Connecting(Case):
                                (elsewhere | {"ccdt_url": "file:///t.json", "queue_manager": "*ANY"}, 0)):
             with self.subTest(fields):
                 self.sql("UPDATE manager SET cipher = '' WHERE ?", "ccdt_url" in fields)
-                said = self.drain(self.server.input(self.name, **right | fields), None, code=int(reason != 0), **{"startup_timeout_ms": 2000} if reason == 2538 else {}).text
+                said = self.drain(self.server.input(self.name, **right | fields), None, code=int(reason != 0), **{"startup_timeout": "2s"} if reason == 2538 else {}).text
                 self.assertEqual((f"{reason} MQRC_" in said, servers.PASSWORD in said), (reason != 0, False), said)
 
     def test_without_a_client_library_plugins_says_so_and_other_routes_run(self):
@@ -372,7 +372,7 @@ class Connecting(Case):
             self.assertEqual((running.end(), self.lines(), "is missing" in running.ledgers()["r"]["cause"]), (1, numbers(3), True))
         (self.folder / "lib64").symlink_to(bridge.BUILD / "tests/mqi")
         with mock.patch.dict(os.environ, MQB_IBMMQ_LIBRARY="", MQ_INSTALLATION_PATH=str(self.folder)):
-            done = self.bridge("copy", "file:in?format=raw", f"ibm-mq://127.0.0.1:{self.server.front}/{self.name}?queue_manager=QM1&channel=APP.SVRCONN", "--drain")
+            done = self.bridge("transfer", "file:in?format=lines", f"ibm-mq://127.0.0.1:{self.server.front}/{self.name}?queue_manager=QM1&channel=APP.SVRCONN&target=mq", "--drain")
             self.assertEqual(self.received(self.source), numbers(3), done.stderr)
 
     def test_bad_input(self):

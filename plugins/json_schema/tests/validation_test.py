@@ -159,10 +159,10 @@ class Validation(Case):
         ):
             with self.subTest(schema):
                 said = self.check({"transform": {"schema": schema, "validate": True}}, code=2)
-                self.assertIn("r.input.middlewares[0].transform.schema: " + reason, said)
+                self.assertIn("r.input.steps[0].transform.schema: " + reason, said)
         self.assertIn("validate: needs schema or schema_file", self.check({"transform": {"validate": True}}, code=2))
-        transform = {"schema": MINIMUM, "validate": True, "on_error": "pass_through"}
-        self.assertIn("validate: cannot be combined with on_error: pass_through", self.check({"transform": transform}, code=2))
+        transform = {"schema": MINIMUM, "validate": True, "on_error": "pass"}
+        self.assertIn("validate: cannot be combined with on_error: pass", self.check({"transform": transform}, code=2))
         self.assertEqual(self.check({"transform": {"schema_file": "none.json", "validate": True}}, code=2).count("none.json"), 1)
 
 

@@ -68,7 +68,7 @@ class LineProtocol(conversion.Case):
     def test_a_write_of_the_client_becomes_one_message_for_each_point(self):
         points = random_points(300)
         source = self.step(self.listener(path="/write"), to="json", newlines="escape")
-        self.until_state(self.host(r=route(source, file("out", format="json"), batch_size=7)))
+        self.until_state(self.host(r=route(source, file("out", format="envelope_json"), batch_size=7)))
         with contextlib.closing(influxdb.InfluxDBClient("127.0.0.1", self.port)) as client:
             client.write({"points": points}, expected_response_code=202)
         self.assertEqual([typed(message["payload"]) for message in self.messages()], [typed(point) for point in points])

@@ -33,7 +33,7 @@ class Case(routes.Case):
             "envelopes",
             "".join(json.dumps({"message_id": 1, "payload": payload, "metadata": metadata}) + "\n" for payload, metadata in rows),
         )
-        return file("envelopes", format="text")
+        return file("envelopes", format="envelope_text")
 
 
 class StandIn(Case):
@@ -61,7 +61,7 @@ class Messages(Case):
         self.sql("UPDATE messages SET endian = 1 WHERE is_recoverable")
         shared = {"reply_to": f"7.{self.program.primary}"}
         self.assertEqual(
-            [row["metadata"] for row in self.received(self.endpoint, "text")],
+            [row["metadata"] for row in self.received(self.endpoint, "envelope_text")],
             [
                 shared
                 | {
@@ -106,7 +106,7 @@ class Messages(Case):
                 self.sql("UPDATE bus SET version = ?", version)
                 endpoint = self.server.input(self.name, version=version)
                 self.drain(self.envelopes(("a", {"priority": "9", "correlation_id": "c"}), ("x" * 40000, {})), endpoint)
-                got = self.received(endpoint, "text")
+                got = self.received(endpoint, "envelope_text")
                 self.assertEqual(
                     (len(got), got[0]["metadata"]["priority"], got[0]["metadata"].get("correlation_id")), (delivered, "1", None)
                 )
@@ -118,7 +118,7 @@ class Messages(Case):
         self.drain(
             self.envelopes(("x" * 40000, {"correlation_id": "c"})), self.server.output(self.name, recoverable_delivery_mode=25, **right)
         )
-        [got] = self.received(self.server.input(self.name, select_mode=-20, **right), "text")
+        [got] = self.received(self.server.input(self.name, select_mode=-20, **right), "envelope_text")
         self.assertEqual((len(got["payload"]), got["metadata"]["correlation_id"]), (40000, "c"))
 
     def test_a_request_needs_a_reply_queue(self):

@@ -33,37 +33,37 @@ class Blobs(durable.Served, Case):
         cls.server = cls.enterClassContext(azurite.Azurite())
 
     def through(self, front, side):
-        return getattr(self.server, side)(self.name, endpoint_url=self.server.url(port=front.port), request_timeout_ms=1000)
+        return getattr(self.server, side)(self.name, endpoint_url=self.server.url(port=front.port), request_timeout="1s")
 
     def signed(self, permission, hours=1):
-        return self.server.output(self.name, format="raw", azure={"sas_token": "?" + self.server.signature(permission, hours)})
+        return self.server.output(self.name, format="lines", azure={"sas_token": "?" + self.server.signature(permission, hours)})
 
     def test_microsofts_client_reads_and_writes_the_same_blobs(self):
-        self.send(["ours"], self.server.output(self.name + "/a b+ü&=", format="raw", compression="gzip"))
+        self.send(["ours"], self.server.output(self.name + "/a b+ü&=", format="lines", compression="gzip"))
         self.assertEqual(list(map(gzip.decompress, self.server.objects(self.name + "/a b+ü&=").values())), [b"ours\n"])
         self.server.put(self.name + "/a b+ü&=/z %41#?<", "theirs\n")
         self.server.put(self.name + "/a b+ü&=/empty", "")
-        self.assertEqual(self.received(self.server.output(self.name + "/a b+ü&=", format="raw", compression="auto")), ["ours", "theirs"])
+        self.assertEqual(self.received(self.server.output(self.name + "/a b+ü&=", format="lines", compression="auto")), ["ours", "theirs"])
 
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_a_large_blob_is_staged_in_blocks_and_read_in_ranges(self):
         lines = [f"{n:0999}" for n in range(12000)]
-        self.send(lines, self.server.output(self.name, format="raw", rolling={"every": "1h"}, part_bytes="5MiB"))
+        self.send(lines, self.server.output(self.name, format="lines", rolling={"every": "1h"}, part_bytes="5MiB"))
         (key,) = self.server.list_keys(self.name)
         committed, _ = self.server.container.get_blob_client(key).get_block_list()
         self.assertEqual(len({block.id for block in committed}), 3)
         self.assertTrue(self.server.get(key).decode().split() == lines)
-        self.assertTrue(self.received(self.server.input(self.name, format="raw")) == lines)
+        self.assertTrue(self.received(self.server.input(self.name, format="lines")) == lines)
 
     def test_the_position_can_be_a_blob_and_a_replaced_blob_is_read_again(self):
-        source = self.server.input(self.name, format="raw", checkpoint_store=f"az://box/positions/{self.name}")
+        source = self.server.input(self.name, format="lines", checkpoint_store=f"az://box/positions/{self.name}")
         for content in ("first", "second"):
             self.server.put(self.name + "/a", content)
             self.assertEqual((self.received(source), self.received(source)), ([content], []))
         self.assertEqual(len(self.server.list_keys(f"positions/{self.name}")), 1)
 
     def test_positions_make_a_repeat_harmless(self):
-        target = self.server.output(self.name, format="raw", name_by="source_position")
+        target = self.server.output(self.name, format="lines", name_by="source_position")
         for count, duplicates in ((25, 0), (40, 25)):
             self.write("in", "".join(f"{n}\n" for n in range(count)))
             self.assertEqual(self.drain(file("in", source_metadata=True), target).ledgers()["r"]["duplicate"], duplicates)
@@ -91,7 +91,7 @@ class Blobs(durable.Served, Case):
                 self.assertNotRegex(log, "S3cr3t|sig=")
 
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
-    def test_copy_takes_the_account_from_the_environment(self):
+    def test_transfer_takes_the_account_from_the_environment(self):
         address = {"AZURE_STORAGE_ENDPOINT": self.server.url(), "AZURE_ALLOW_HTTP": "true"}
         key = {"AZURE_STORAGE_ACCOUNT_KEY": self.server.key}
         connection = f"BlobEndpoint={self.server.url()};AccountName=mqb;AccountKey={self.server.key}"
@@ -103,12 +103,12 @@ class Blobs(durable.Served, Case):
             ("azure://box", {"AZURE_STORAGE_CONNECTION_STRING": connection}),
         ):
             with self.subTest(container), mock.patch.dict(os.environ, variables):
-                self.copy("file://in?format=raw", f"{container}/{self.name}?format=raw")
+                self.transfer("file://in?format=lines", f"{container}/{self.name}?format=lines")
         self.assertEqual(list(self.server.objects(self.name).values()), [b"a\n"] * 4)
 
     def test_a_key_that_cannot_name_a_blob_is_one_dead_letter(self):
         rows = [json.dumps({"app": app}) for app in ("a\\b", "web", "a/" * 300)]
-        running = self.send(rows, self.server.output(self.name, key_prefix="${payload:app}", format="raw"))
+        running = self.send(rows, self.server.output(self.name, key_prefix="${payload:app}", format="lines"))
         self.assertEqual(["a blob name can have" in error for error in self.errors(running)], [True, True])
         self.assertEqual(list(self.server.objects(self.name).values()), [b'{"app": "web"}\n'])
 
@@ -117,7 +117,7 @@ class Blobs(durable.Served, Case):
         for key in ("a.txt", "a.txt.bak", "b/c.txt"):
             self.server.put(f"{self.name}/{key}", key)
         for name, keys in (("a.txt", ["a.txt"]), ("**/*.txt", ["a.txt", "b/c.txt"])):
-            self.assertEqual(self.received(self.server.output(f"{self.name}/{name}", format="raw")), keys)
+            self.assertEqual(self.received(self.server.output(f"{self.name}/{name}", format="lines")), keys)
 
     def test_check_names_the_wrong_option(self):
         self.assert_refused(
@@ -148,7 +148,7 @@ class Blobs(durable.Served, Case):
             return call.reply(f"<EnumerationResults><Blobs>{pages[page]}</Blobs><NextMarker>{marker}</NextMarker></EnumerationResults>")
 
         stub = self.enterContext(Stub(script))
-        running = self.drain(self.server.output("", format="raw", endpoint_url=stub.url), file("out"), 1)
+        running = self.drain(self.server.output("", format="lines", endpoint_url=stub.url), file("out"), 1)
         self.assertEqual((self.lines(), self.counts(running)), (["1", "2"], {"source_gaps": 2}))
         self.assertRegex("".join(self.errors(running)), "az://box/cold .*BlobArchived")
         self.assertIn(("/box/a-%EF%BF%BF2", '"0x1"'), [(call.path, call.headers["if-match"]) for call in stub.seen])
@@ -165,7 +165,7 @@ class Blobs(durable.Served, Case):
         stub = self.enterContext(Stub(script))
         for order, keys in {"hierarchical": ("a/1", "a-2"), "flat": ("a-1", "a/2")}.items():
             pages, runs = list(map(entry, keys)), []
-            source = self.server.output("", format="raw", endpoint_url=stub.url, cursor_id="c", checkpoint_store=order)
+            source = self.server.output("", format="lines", endpoint_url=stub.url, group="c", checkpoint_store=order)
             for run in range(3):
                 page_count = 2 if run else 1
                 runs.append(self.received(source))
@@ -208,7 +208,7 @@ class OAuth(Case):
         return call.reply({"access_token": access_token(form["scope"].removesuffix("/.default")), "expires_in": 1})
 
     def endpoint(self, **login):
-        return self.server.output(self.name, format="raw", azure=login, tls={"ca_file": str(self.server.folder / "ca.pem")})
+        return self.server.output(self.name, format="lines", azure=login, tls={"ca_file": str(self.server.folder / "ca.pem")})
 
     def test_a_client_secret_is_exchanged_for_a_token(self):
         self.send(["x"], self.endpoint(client_secret="right", **self.client))

@@ -27,14 +27,14 @@ class Directory(Case):
             path.write_bytes(content)
 
     def resuming(self, **options: Any) -> dict[str, Any]:
-        return self.source(format="raw", cursor_id="c", checkpoint_store=f"file://{self.folder}/saved.json", **options)
+        return self.source(format="lines", group="c", checkpoint_store=f"file://{self.folder}/saved.json", **options)
 
     def source(self, name: str = "", **options: Any) -> dict[str, Any]:
         return {"object_store": {"url": f"file://{self.folder}/store/{name}"} | options}
 
-    def drain_in_edition_2(self, source: dict[str, Any]) -> subprocess.CompletedProcess[str]:
+    def drain_with_state(self, source: dict[str, Any]) -> subprocess.CompletedProcess[str]:
         routes = {"r": {"input": source, "output": {"file": {"path": "-", "format": "lines"}}}}
-        path = self.write("r.json", json.dumps({"edition": 2, "routes": routes}))
+        path = self.write("r.json", json.dumps({"routes": routes}))
         result: subprocess.CompletedProcess[str] = self.bridge("run", path, "--drain")
         return result
 
@@ -44,30 +44,30 @@ class Directory(Case):
 
     def test_a_configured_compression_is_not_overridden(self) -> None:
         self.put({"a": gzip.compress(b"1\n"), "b": b"2\n"})
-        self.drain(self.source(format="raw", compression="none"), file("out"), 1)
+        self.drain(self.source(format="lines", compression="none"), file("out"), 1)
         self.assertEqual(self.lines(), ["2"])
 
     def test_a_detected_archive_that_grows_delivers_only_its_new_records(self) -> None:
-        source = self.source(format="raw", on_change="continue", cursor_id="c", checkpoint_store=f"file://{self.folder}/saved.json")
+        source = self.source(format="lines", group="c", checkpoint_store=f"file://{self.folder}/saved.json")
         members = b""
         for lines in (numbers(3), numbers(3, 3)):
             members += gzip.compress(text_of(lines), compresslevel=0)
             self.put({"a": members})
             self.assertEqual(self.received(source), lines)
 
-    def test_each_name_selects_its_format_in_edition_2(self) -> None:
+    def test_each_name_selects_its_format(self) -> None:
         self.put({"a.csv.gz": gzip.compress(b"n\n1\n"), "b.json": b'[{"n":2}]', "d=x/c.jsonl": b'{"n":3}\n', "d=x/e.log.1": b"four\n"})
-        result = self.drain_in_edition_2(self.source())
+        result = self.drain_with_state(self.source())
         self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(result.stdout.split(), ['{"n":"1"}', '{"n":2}', '{"n":3,"d":"x"}', "four"])
 
     def test_a_drain_that_skips_objects_fails_and_keeps_the_position_of_the_others(self) -> None:
         self.put({"a.log": b"1\n", "b.pdf": b"%PDF", "c.log.gz": gzip.compress(b"2\n")[:-4], "d.log": b"3\n"})
-        result = self.drain_in_edition_2(self.source())
+        result = self.drain_with_state(self.source())
         self.assertEqual((result.returncode, result.stdout.split()), (1, list("123")), result.stderr)
         self.assertRegex(result.stderr, "2 files were not read completely; the first: .*b.pdf")
         self.assertEqual(len(list((self.folder / "store").iterdir())), 4)
-        self.assertEqual(self.drain_in_edition_2(self.source()).stdout, "")
+        self.assertEqual(self.drain_with_state(self.source()).stdout, "")
 
     def test_a_corrected_route_reads_the_objects_that_it_could_not_decode(self) -> None:
         self.put({"a": b"1\n", "b": b"2\n" * 100, "c": b"3\n"})
@@ -96,34 +96,34 @@ class Directory(Case):
 
     def test_a_drain_that_skips_a_file_or_an_object_delivers_what_the_output_holds(self) -> None:
         self.put({"a": b"1\n", "b": gzip.compress(b"2\n")[:-4], "c": b"3\n"})
-        sources = {"objects": self.source(format="raw"), "files": file("store/*"), "inbox": file("store/*", move_to="done")}
+        sources = {"objects": self.source(format="lines"), "files": file("store/*"), "inbox": file("store/*", move_to="done")}
         for name, source in sources.items():
-            target = {"url": f"file://{self.folder}/{name}/", "format": "raw", "rolling": {"every": "5m"}}
+            target = {"url": f"file://{self.folder}/{name}/", "format": "lines", "rolling": {"every": "5m"}}
             self.assertIn("was not read completely", self.drain(source, {"object_store": target}, 1).text)
-            self.assertEqual(self.received({"object_store": {"url": target["url"], "format": "raw"}}), list("123"), name)
+            self.assertEqual(self.received({"object_store": {"url": target["url"], "format": "lines"}}), list("123"), name)
 
     def test_a_prefix_without_text_objects_needs_a_format(self) -> None:
         self.put({"a.parquet": b"1\n", "b": b"2\n"})
-        result = self.drain_in_edition_2(self.source())
+        result = self.drain_with_state(self.source())
         self.assertEqual(result.returncode, 1)
         self.assertRegex(result.stderr, "format: is missing, and objects such as .*a.parquet")
         self.assertNotIn("skipped", result.stderr)
         self.assertIn("format: is missing", self.bridge("check", "r.json", "--connect").stdout)
-        self.assertEqual(self.drain_in_edition_2(self.source(format="lines")).stdout.split(), ["1", "2"])
+        self.assertEqual(self.drain_with_state(self.source(format="lines")).stdout.split(), ["1", "2"])
 
     def test_an_unknown_name_before_the_text_objects_is_kept_for_a_later_run(self) -> None:
         self.put({"a.dat": b"1\n", "b.log": b"2\n"})
-        self.assertEqual(self.drain_in_edition_2(self.source()).stdout.split(), ["2"])
-        self.assertEqual(self.drain_in_edition_2(self.source(format="lines")).stdout.split(), ["1"])
+        self.assertEqual(self.drain_with_state(self.source()).stdout.split(), ["2"])
+        self.assertEqual(self.drain_with_state(self.source(format="lines")).stdout.split(), ["1"])
 
     def test_excluded_objects_are_not_read(self) -> None:
         self.put({"a.log": b"1\n", "a.crc": b"2\n", "old/1/b.log": b"3\n", "new/b.crc": b"4\n", "new/old.log": b"5\n"})
         for name in ("", "**"):
-            self.assertEqual(self.received(self.source(name, format="raw", exclude=["*.crc", "old/"])), ["1", "5"])
+            self.assertEqual(self.received(self.source(name, format="lines", exclude=["*.crc", "old/"])), ["1", "5"])
 
     def test_a_loop_of_links_fails_the_route(self) -> None:
         (self.folder / "store").symlink_to("store")
-        self.assertIn("symbolic links", self.send(["1"], self.source("below/", format="raw"), code=1).text)
+        self.assertIn("symbolic links", self.send(["1"], self.source("below/", format="lines"), code=1).text)
 
 
 class Transcoding(Case):
@@ -150,7 +150,7 @@ class Transcoding(Case):
             call.wfile.write(body)
 
         stub = self.enterContext(Stub(script))
-        return {"object_store": {"url": "s3://bucket/", "format": "raw", "endpoint_url": stub.url} | databases.Aws.login}
+        return {"object_store": {"url": "s3://bucket/", "format": "lines", "endpoint_url": stub.url} | databases.Aws.login}
 
     def three_objects(self) -> dict[str, bytes]:
         return {"a": text_of(numbers(100)), "b": gzip.compress(text_of(numbers(100, 100))), "c": text_of(numbers(100, 200))}

@@ -17,7 +17,7 @@ def text_of(lines):
 
 class Directory(Case):
     def source(self, **options):
-        defaults = {"format": "raw", "cursor_id": "c", "checkpoint_store": "saved.json", "polling_interval_ms": 20, "on_change": "continue"}
+        defaults = {"format": "lines", "group": "c", "checkpoint_store": "saved.json", "poll_interval": "20ms"}
         return {"object_store": {"url": f"file://{self.folder}/{self.name}/"} | defaults | options}
 
     def put(self, content, key="a"):
@@ -34,7 +34,7 @@ class Directory(Case):
         ids = []
         for number, (content, expected) in enumerate(versions):
             self.put(content)
-            messages = self.received(self.source(**options), "text", code=int(number == truncated))
+            messages = self.received(self.source(**options), "envelope_text", code=int(number == truncated))
             payloads = [message["payload"] for message in messages]
             self.assertTrue(payloads == expected, f"{options}, version {number}: {payloads[:5]}")
             ids += [message["message_id"] for message in messages]
@@ -60,13 +60,13 @@ class Directory(Case):
 
     def test_a_redelivery_from_a_longer_version_keeps_its_id(self):
         self.put("a\nb\nc\n")
-        original = self.received(self.source(cursor_id="other", checkpoint_store="other.json"), "text")
+        original = self.received(self.source(group="other", checkpoint_store="other.json"), "envelope_text")
         running = self.host(r=route(self.source(), self.scripted({}, *[{"answer": "again"}] * 1000), batch_size=1, send_window=1))
         saved = self.folder / "saved.json"
         self.until(lambda: saved.exists() and re.search(r"partial\W+\d+ 1\b", saved.read_text()))
         running.close()
         self.put("a\nb\nc\nd\n")
-        *repeated, new = self.received(self.source(), "text")
+        *repeated, new = self.received(self.source(), "envelope_text")
         self.assertEqual((repeated, new["payload"]), (original[1:], "d"))
 
     def test_an_object_that_was_seen_deleted_is_new(self):
@@ -109,9 +109,8 @@ class Directory(Case):
             self.assertEqual(self.warns_of_repeat(), warns, content)
         self.assertEqual(self.lines(), list("xaxyz"))
 
-    def test_edition_1_reads_a_rewritten_object_again_and_warns(self):
-        source = self.source()
-        del source["object_store"]["on_change"]
+    def test_auto_reads_a_rewritten_object_again_and_warns(self):
+        source = self.source(on_change="auto")
         self.put("a\n")
         running = self.host(r=route(source, file("out")))
         self.until(self.lines)
@@ -158,7 +157,7 @@ class Azure(Case):
         self.assertEqual(len(self.received(source)), 1001)
 
     def test_a_change_of_metadata_repeats_nothing(self):
-        source = self.server.input(self.name, format="raw")
+        source = self.server.input(self.name, format="lines")
         self.append_blob().append_block("a\n")
         self.server.put(f"{self.name}/block", "b\n")
         self.assertEqual(self.received(source), ["a", "b"])

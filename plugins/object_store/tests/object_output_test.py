@@ -78,7 +78,7 @@ class Partitions(Local):
             finally:
                 call.reply()
 
-        self.upload(put, 12, max_concurrent_uploads=4)
+        self.upload(put, 12, concurrency=4)
         self.assertEqual((together.broken, len(connections)), (False, 4))
 
     def test_a_failed_upload_neither_loses_nor_repeats_the_others(self):
@@ -112,13 +112,15 @@ class Partitions(Local):
         self.assertIn("not one object", self.send(["1"], self.output(url=f"file://{self.store}/a.jsonl")).text)
         self.assertNotIn("not one object", self.send(["1"], self.output(url=f"file://{self.store}/a.jsonl/")).text)
 
-    def test_hive_directories_of_a_built_in_format_keep_their_names_with_a_warning(self):
-        running = self.send(['{"c":"a?b"}'], self.output(key_prefix="c=${payload:c}", date_partition=False))
-        self.assertEqual((self.objects()[0].parent.name, "set escape_partitions" in running.text), ("c=a?b", True))
+    def test_hive_directories_are_escaped_unless_that_is_turned_off(self):
+        for options, name, warns in (({}, "c=a%3Fb", False), ({"escape_partitions": False}, "c=a?b", False), ({"escape_partitions": None}, "c=a?b", True)):
+            running = self.send(['{"c":"a?b"}'], self.output(key_prefix="c=${payload:c}", date_partition=False, **options))
+            self.assertEqual((self.objects()[0].parent.name, "set escape_partitions" in running.text), (name, warns))
+            shutil.rmtree(self.store)
 
     def test_hive_columns_replace_no_field_and_need_an_object(self):
         self.send(['{"c":1}', "{ }", "[]"], self.output(key_prefix="c=x"))
-        running = self.drain({"object_store": {"url": f"file://{self.store}", "format": "jsonl", "partition_columns": True}}, file("out"))
+        running = self.drain({"object_store": {"url": f"file://{self.store}", "format": "jsonl"}}, file("out"))
         self.assertEqual((self.lines(), len(self.errors(running))), (['{"c":1}', '{"c":"x"}'], 1))
 
     def test_options_without_effect_are_refused(self):
@@ -134,7 +136,7 @@ class PositionIndex(Local):
     def archive(self, rows, options=BY_EVENT_TIME, **more):
         """Each row's `n` is its Kafka offset. Returns the number of duplicates."""
         position = {"mqb.src.kafka_topic": "t", "mqb.src.kafka_partition": "0", "mqb.src.kafka_offset": "${payload:n}"}
-        target = self.output(name_by="source_position", **options) | {"middlewares": [{"metadata": {"set": position | more}}]}
+        target = self.output(name_by="source_position", **options) | {"steps": [{"metadata": {"set": position | more}}]}
         self.running = self.send(rows, target)
         return self.running.ledgers()["r"]["duplicate"]
 
@@ -144,7 +146,7 @@ class PositionIndex(Local):
     def test_interleaved_partitions_get_whole_objects_and_no_repeats(self):
         self.assertEqual((self.archive(events(300)), len(self.objects())), (0, 3))
         self.assertEqual((self.archive(events(300, 100)), self.stored()), (200, list(range(400))))
-        self.assertEqual(len(self.received({"object_store": {"url": f"file://{self.store}", "format": "raw"}})), 400)
+        self.assertEqual(len(self.received({"object_store": {"url": f"file://{self.store}", "format": "lines"}})), 400)
 
     def test_an_object_that_a_crash_left_out_is_written_again(self):
         self.archive(events(30))
@@ -175,8 +177,8 @@ class PositionIndex(Local):
         self.assertIn(f"{page.name} is damaged", self.running.text)
 
     def test_without_the_index_gaps_end_objects_and_its_objects_cover_nothing(self):
-        self.archive(events(300)[::2], {"position_index": True})
-        self.assertEqual((self.archive(events(300)[1::2], {}), len(self.objects())), (0, 151))
+        self.archive(events(300)[::2], {})
+        self.assertEqual((self.archive(events(300)[1::2], {"position_index": None}), len(self.objects())), (0, 151))
         self.assertIn("set position_index: true", self.running.text)
 
 
@@ -201,10 +203,10 @@ class Parquet(Local):
         self.assertEqual(len(self.errors(self.send(['{"v":"text"}', '{"v":2}'], self.output()))), 1)
         self.assertEqual(query("select v from TABLE order by v", self.store), [(1,), (2,)])
 
-    def test_copy_fails_for_a_mistyped_name(self):
-        for name, code in (("typo.parquet?format=parquet", 1), ("typo.parquet", 1), ("typo*.csv", 1), ("typo.csv?format=csv", 0)):
+    def test_transfer_fails_for_a_mistyped_name(self):
+        for name, code in (("typo.parquet?format=parquet", 1), ("typo.parquet", 1), ("typo*.csv", 1), ("typo.csv?format=csv", 1), ("typo.csv?must_exist=false", 0)):
             self.assertFalse((self.folder / "copy.parquet").exists(), name)
-            done = self.bridge("copy", f"local-store://{self.store}/{name}", "copy.parquet", "--drain")
+            done = self.bridge("transfer", f"local-store://{self.store}/{name}", "copy.parquet", "--drain")
             self.assertEqual((done.returncode, "no object at or below" in done.stderr), (code, code == 1), done.stderr)
 
     def test_hive_columns_of_pyarrow_are_added_or_reported(self):
@@ -213,8 +215,8 @@ class Parquet(Local):
         rows = [{"id": n, "inner": {"c": "x" * 20_000}, "c": ("de", 'a/"ü%', None)[n % 3]} for n in range(900)]
         pq.write_to_dataset(pa.Table.from_pylist(rows), self.store, partition_cols=["c"])
         source = {"url": f"file://{self.store}", "format": "parquet"}
-        self.assertEqual(self.drain({"object_store": source}, None).text.count('lack the partition column "c"'), 1)
-        running = self.drain({"object_store": source | {"partition_columns": True}}, file("out"))
+        self.assertEqual(self.drain({"object_store": source | {"partition_columns": None}}, None).text.count('lack the partition column "c"'), 1)
+        running = self.drain({"object_store": source}, file("out"))
         self.assertNotIn(" warn", running.text)
         self.assertTrue(sorted(map(json.loads, self.lines()), key=lambda row: row["id"]) == rows)
 
@@ -235,7 +237,7 @@ class Parquet(Local):
         self.write("in", "\n".join(rows) + "\n")
         target = self.output(name_by="source_position", format_options={"row_group_bytes": "1MiB"})
         for _ in range(2):
-            self.drain(file("in", source_metadata=True), target)
+            self.drain(file("in"), target)
         self.assertEqual((query("select count(*), count(late) from TABLE", self.store), len(self.objects())), ([(3000, 500)], 2))
 
 
@@ -246,7 +248,7 @@ class Kills(Case):
         layouts = {"plain": {}, "hive": BY_EVENT_TIME}
         routes = {
             name: route(
-                kafka.input(self.name, group_id=name, source_metadata=True, consumer_options=[["group.instance.id", "only"]]),
+                kafka.input(self.name, group=name, consumer_options=[["group.instance.id", "only"]]),
                 minio.output(name, format="parquet", name_by="source_position", rolling={"every": "1s", "max_bytes": "32KiB"}, **options),
             )
             for name, options in layouts.items()

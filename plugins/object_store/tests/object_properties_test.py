@@ -10,7 +10,7 @@ from routes import Case
 TAGS = {"team": "a b", "path": "x/y"}
 CONTENT_TYPE = "text/plain; charset=utf-8"
 LINES = {"one_part": ["x"], "two_parts": ["x" * 999] * 6000}
-OPTIONS = {"format": "raw", "rolling": {"every": "1h"}, "part_bytes": "5MiB", "content_type": CONTENT_TYPE, "tags": TAGS}
+OPTIONS = {"format": "lines", "rolling": {"every": "1h"}, "part_bytes": "5MiB", "content_type": CONTENT_TYPE, "tags": TAGS}
 
 
 class MinioWithKms(databases.Minio):
@@ -40,14 +40,14 @@ class S3(Case):
             self.assertEqual({tag["Key"]: tag["Value"] for tag in tags}, TAGS)
 
     def test_an_object_with_a_content_encoding_is_read_back(self):
-        self.send(["x"], self.server.output(self.name, format="raw", compression="gzip", content_encoding="gzip"))
+        self.send(["x"], self.server.output(self.name, format="lines", compression="gzip", content_encoding="gzip"))
         self.assertEqual([head["ContentEncoding"] for head in self.heads(self.name).values()], ["gzip"])
-        self.assertEqual(self.received(self.server.input(self.name, format="raw", compression="auto")), ["x"])
+        self.assertEqual(self.received(self.server.input(self.name, format="lines", compression="auto")), ["x"])
 
     def test_the_position_index_is_only_encrypted(self):
         position = {"mqb.src.kafka_topic": "t", "mqb.src.kafka_partition": "0", "mqb.src.kafka_offset": "${payload:n}"}
-        target = self.server.output(self.name, name_by="source_position", position_index=True, server_side_encryption="AES256", **OPTIONS)
-        self.send(['{"n":0}', '{"n":2}'], target | {"middlewares": [{"metadata": {"set": position}}]})
+        target = self.server.output(self.name, name_by="source_position", server_side_encryption="AES256", **OPTIONS)
+        self.send(['{"n":0}', '{"n":2}'], target | {"steps": [{"metadata": {"set": position}}]})
         found = {("_mqbridge/" in key, head["ContentType"], head["ServerSideEncryption"]) for key, head in self.heads(self.name).items()}
         self.assertEqual(found, {(False, CONTENT_TYPE, "AES256"), (True, "application/octet-stream", "AES256")})
 

@@ -35,8 +35,8 @@ class LateUploads(Case):
             return call.reply(*forward(call, server))
 
         front, is_down = self.enterContext(Stub(script)), True
-        target = server.output(self.name, format="raw", name_by="source_position", endpoint_url=front.url, rolling={"every": "1s"})
-        source = {"file": self.append(numbers(3))["file"] | {"source_metadata": True}}
+        target = server.output(self.name, format="lines", name_by="source_position", endpoint_url=front.url, rolling={"every": "1s"})
+        source = self.append(numbers(3))
         running = self.host(r=route(source, target))
         self.until(lambda: delayed)
         self.append(numbers(3, 3))
@@ -48,14 +48,14 @@ class LateUploads(Case):
         self.assertEqual(b"".join(server.objects(self.name).values()).decode().split(), numbers(6))
 
     def test_a_late_upload_of_an_earlier_run_is_reported(self):
-        store, source = self.folder / "store", file("in", source_metadata=True)
+        store, source = self.folder / "store", file("in")
         for has_index in (False, True):
             target = {"object_store": {"url": f"file://{store}", "name_by": "source_position", "position_index": has_index}}
-            self.write("in", "a\n")
+            self.write("in", "1\n")
             self.assertNotIn("completed late", self.drain(source, target).text)
             (late,) = store.glob("*.jsonl")
             hidden = late.rename(self.folder / "hidden")
-            self.append(["b"])
+            self.append(["2"])
             running = self.host(r=route(source, target))
             self.until(lambda: list(store.glob("*.jsonl")))
             hidden.rename(late)
@@ -79,7 +79,7 @@ class Listings(Case):
 
         front = self.enterContext(Stub(script))
         server.put(key, "a\n")
-        self.host(r=route(server.input(self.name, format="raw", on_change="continue", endpoint_url=front.url), file("out")))
+        self.host(r=route(server.input(self.name, format="lines", endpoint_url=front.url), file("out")))
         self.until(self.lines)
         overwrites.append("a\nb\n")
         self.until(lambda: "b" in self.lines())

@@ -38,7 +38,7 @@ class S3(Case):
         content = encode(ROWS)
         self.server.put(self.name + "/a", content)
         options = {"format": encode.__name__, "source_metadata": True}
-        whole = self.received(self.server.output(self.name, **options), "text")
+        whole = self.received(self.server.output(self.name, **options), "envelope_text")
         self.assertTrue([json.loads(message["payload"]) for message in whole] == ROWS)
 
         stalling = self.scripted(*[{}] * 105, *[{"answer": "again"}] * 1000)
@@ -51,7 +51,7 @@ class S3(Case):
         front = self.enterContext(proxy.Proxy())
         front.target = self.server.port
         front.rewrite = lambda data: traffic.append(len(data)) or data
-        rest = self.received(self.server.input(self.name, endpoint_url=self.server.url(port=front.port), **options), "text")
+        rest = self.received(self.server.input(self.name, endpoint_url=self.server.url(port=front.port), **options), "envelope_text")
         self.assertEqual([message["message_id"] for message in rest], [message["message_id"] for message in whole[105:]])
         self.assertTrue(rest == whole[105:])
         return sum(traffic) / len(content)

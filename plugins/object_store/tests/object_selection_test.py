@@ -29,11 +29,10 @@ class Selection:
                 self.assertEqual(self.received(self.source(name)), keys)
         self.assertIn("there are no objects", self.drain(self.source("part"), None).text)
 
-    def test_hidden_objects_below_a_prefix_are_reported_or_skipped(self):
+    def test_hidden_objects_below_a_prefix_are_skipped(self):
         self.put_all(*JOB, "_mqbridge/parquet-schema.1", "t/_mqbridge/positions/part-0")
-        self.assertEqual(self.drain(self.source(""), file("out")).text.count("set skip_hidden: true"), 1)
-        self.assertEqual(self.lines(), list(JOB))
-        self.assertEqual(self.received(self.source("", skip_hidden=True)), list(JOB[2:]))
+        self.assertEqual(self.received(self.source("")), list(JOB[2:]))
+        self.assertEqual(self.received(self.source("", skip_hidden=False)), list(JOB))
         self.assertEqual(self.received(self.source("**", skip_hidden=False)), list(JOB))
 
     def test_a_prefix_that_looks_like_a_name_or_a_pattern_stays_a_prefix(self):
@@ -43,26 +42,26 @@ class Selection:
 
     def test_other_objects_under_mqbridge_and_keys_with_wildcards_are_data(self):
         self.put_all("[a]*", "_mqbridge/mine")
-        self.assertEqual(self.received(self.source("")), ["[a]*", "_mqbridge/mine"])
+        self.assertEqual(self.received(self.source("", skip_hidden=False)), ["[a]*", "_mqbridge/mine"])
 
     def test_an_empty_prefix_that_matches_as_a_pattern_is_read_once_it_has_objects(self):
         self.put_all("run1")
         self.assertEqual(self.received(self.source("run[1]", prefix_only=True)), [])
-        running = self.host(r=route(self.source("run[1]", polling_interval_ms=20), file("out")))
+        running = self.host(r=route(self.source("run[1]", poll_interval="20ms"), file("out")))
         self.assertTrue(running.wait_for("set prefix_only: true"))
         self.put_all("run[1]/a")
         self.until(lambda: self.lines() == ["run1", "run[1]/a"])
 
     def test_must_exist_fails_a_drain_of_a_mistyped_name(self):
         self.put("empty.csv", b"")
-        self.assertIn("no object at or below", self.drain(self.source("typo.csv", must_exist=True), None, 1).text)
-        self.assertEqual(self.received(self.source("empty.csv", must_exist=True)), [])
-        self.assertEqual(self.received(self.source("typo.csv", format="csv")), [])
+        self.assertIn("no object at or below", self.drain(self.source("typo.csv"), None, 1).text)
+        self.assertEqual(self.received(self.source("empty.csv")), [])
+        self.assertEqual(self.received(self.source("typo.csv", must_exist=False)), [])
 
     def test_a_running_input_finds_what_appears_later_and_resumes(self):
         keys = {"one": "one", "below": "below/a", "*.txt": "b.txt"}
         sources = {
-            name: self.source(name, cursor_id="c", checkpoint_store=f"saved{len(key)}", polling_interval_ms=20)
+            name: self.source(name, group="c", checkpoint_store=f"saved{len(key)}", poll_interval="20ms")
             for name, key in keys.items()
         }
         for name, key in keys.items():
@@ -75,7 +74,7 @@ class Selection:
 
     def test_a_pattern_cannot_match_the_checkpoint(self):
         inside = self.source("saved/at.json")["object_store"]["url"]
-        self.assertIn("must be outside url", self.check(self.source("**/*.json", cursor_id="c", checkpoint_store=inside), None).stderr)
+        self.assertIn("must be outside url", self.check(self.source("**/*.json", group="c", checkpoint_store=inside), None).stderr)
 
 
 @unittest.skipUnless(LONG, "runs in ./dev ci long")
@@ -88,7 +87,7 @@ class S3(Selection, Case):
         self.server.put(f"{self.name}/{key}", content)
 
     def source(self, name, **more):
-        return self.server.output(f"{self.name}/{name}", **{"format": "raw"} | more)
+        return self.server.output(f"{self.name}/{name}", **{"format": "lines"} | more)
 
 
 class Directory(Selection, Case):
@@ -99,7 +98,7 @@ class Directory(Selection, Case):
         (self.folder / "staged").rename(path)
 
     def source(self, name, **more):
-        return {"object_store": {"url": f"file://{self.folder}/store/{name}", "format": "raw"} | more}
+        return {"object_store": {"url": f"file://{self.folder}/store/{name}", "format": "lines"} | more}
 
 
 if __name__ == "__main__":

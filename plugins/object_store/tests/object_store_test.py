@@ -27,7 +27,7 @@ class S3(durable.Served, Case):
         cls.server = cls.enterClassContext(databases.Minio())
 
     def through(self, front, side):
-        return getattr(self.server, side)(self.name, endpoint_url=self.server.url(port=front.port), request_timeout_ms=1000)
+        return getattr(self.server, side)(self.name, endpoint_url=self.server.url(port=front.port), request_timeout="1s")
 
     def test_keys_have_the_date_and_the_extension_and_each_csv_object_its_header(self):
         options = {"format": "csv", "compression": "gzip", "date_partition_style": "hive", "rolling": {"max_bytes": 8}}
@@ -42,15 +42,15 @@ class S3(durable.Served, Case):
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_a_large_object_is_uploaded_in_parts_and_read_in_ranges(self):
         lines = [f"{n:0999}" for n in range(12000)]
-        self.send(lines, self.server.output(self.name, format="raw", rolling={"every": "1h"}, part_bytes="5MiB"))
+        self.send(lines, self.server.output(self.name, format="lines", rolling={"every": "1h"}, part_bytes="5MiB"))
         (listed,) = self.server.client("s3").list_objects_v2(Bucket="bucket", Prefix=self.name)["Contents"]
         self.assertRegex(listed["ETag"], '-3"')
-        self.assertTrue(self.received(self.server.input(self.name, format="raw")) == lines)
+        self.assertTrue(self.received(self.server.input(self.name, format="lines")) == lines)
 
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_messages_are_acknowledged_when_their_object_is_rolled_by_time(self):
         running = self.host(
-            r=route(self.append(numbers(3)), self.server.output(self.name, format="raw", rolling={"every": "2s"}), batch_size=1)
+            r=route(self.append(numbers(3)), self.server.output(self.name, format="lines", rolling={"every": "2s"}), batch_size=1)
         )
         self.until(lambda: self.status(running).get("delivered"))
         self.assertEqual(list(self.server.objects(self.name).values()), [b"0\n1\n2\n"])
@@ -62,13 +62,13 @@ class S3(durable.Served, Case):
         self.assertEqual((self.received(source), self.received(source)), (numbers(1100), []))
 
     def test_positions_make_a_repeat_harmless_whatever_the_batches(self):
-        target = self.server.output(self.name, format="raw", name_by="source_position")
+        target = self.server.output(self.name, format="lines", name_by="source_position")
         for count, batch_size, duplicates in ((250, 7, 0), (400, 100, 250)):
             self.write("in", "".join(f"{n}\n" for n in range(count)))
-            running = self.drain(file("in", source_metadata=True), target, batch_size=batch_size)
+            running = self.drain(file("in"), target, batch_size=batch_size)
             self.assertEqual(running.ledgers()["r"]["duplicate"], duplicates)
             self.assertEqual(b"".join(self.server.objects(self.name).values()).decode().split(), numbers(count))
-        self.assert_fails(file("in"), target, "source_metadata: true")
+        self.assert_fails(file("in", source_metadata=False), target, "source_metadata: true")
 
     def test_wrong_credentials_and_a_missing_bucket_fail_the_route(self):
         self.assert_fails(self.append(["x"]), self.server.output(self.name, secret_key="wrong"), "SignatureDoesNotMatch")
@@ -110,13 +110,13 @@ class S3(durable.Served, Case):
             self.send(["x"], self.server.output(self.name, endpoint_url=self.enterContext(Stub(script)).url)).ledgers()["r"], 1
         )
 
-    def test_copy_takes_a_uri_and_other_clouds_are_refused_by_name(self):
-        uri = f"s3://bucket/{self.name}?format=raw&{urllib.parse.urlencode(self.server.service_options())}"
+    def test_transfer_takes_a_uri_and_other_clouds_are_refused_by_name(self):
+        uri = f"s3://bucket/{self.name}?format=lines&{urllib.parse.urlencode(self.server.service_options())}"
         self.write("in", "a\nb\n")
-        self.copy("file://in?format=raw", uri)
-        self.copy(uri, f"local-store://{self.folder}/store?format=raw&compression=zstd")
-        self.assertEqual(self.copy(f"local-store://{self.folder}/store?format=raw", "-?format=raw"), ["a", "b"])
-        self.assertIn("gs:// is not supported yet", self.bridge("copy", "gs://b/p", "null:").stderr)
+        self.transfer("file://in?format=lines", uri)
+        self.transfer(uri, f"local-store://{self.folder}/store?format=lines&compression=zstd")
+        self.assertEqual(self.transfer(f"local-store://{self.folder}/store?format=lines", "-?format=lines"), ["a", "b"])
+        self.assertIn("gs:// is not supported yet", self.bridge("transfer", "gs://b/p", "null:").stderr)
         self.assert_refused([("input", {"checkpoint_store": f"s3://bucket/{self.name}/p"}, "must be outside url")])
 
 
@@ -129,7 +129,7 @@ class Directory(Case):
         self.store.mkdir()
 
     def source(self, **more):
-        return local(self.store, **{"format": "raw", "cursor_id": "c", "checkpoint_store": "saved.json", "polling_interval_ms": 20} | more)
+        return local(self.store, **{"format": "lines", "group": "c", "checkpoint_store": "saved.json", "poll_interval": "20ms"} | more)
 
     def test_a_late_object_is_read_wherever_its_key_sorts(self):
         for names in ("m", "az", "b"):
@@ -170,7 +170,7 @@ class Directory(Case):
             "5": gzip.compress(b"last\n"),
         }.items():
             (self.store / name).write_bytes(content)
-        source = local(self.store, format="raw", compression="gzip")
+        source = local(self.store, format="lines", compression="gzip")
         running = self.drain(source, file("out"), 1)
         self.assertEqual(
             ([re.search(r"store/(\d) cannot be read", error)[1] for error in self.errors(running)], self.lines()[-1]), (list("234"), "last")
@@ -182,14 +182,14 @@ class Directory(Case):
     def test_an_invalid_record_and_an_oversized_object_fail_alone(self):
         (self.store / "1").write_text('{"a":1}\n{"a":\n"' + "x" * 200 + '"\n{"a":2}\n')
         (self.store / "2").write_text("1\n" * 600)
-        running = self.drain(self.source(format="jsonl", max_record_bytes=100, max_object_bytes=1000), file("out"), 1)
+        running = self.drain(self.source(format="jsonl", max_message_bytes=100, max_object_bytes=1000), file("out"), 1)
         self.assertEqual(self.lines(), ['{"a":1}', '{"a":2}'])
-        self.assertRegex("\n".join(self.errors(running)), "record 2.*\n.*max_record_bytes.*\n.*max_object_bytes")
+        self.assertRegex("\n".join(self.errors(running)), "record 2.*\n.*max_message_bytes.*\n.*max_object_bytes")
 
     def test_the_route_stops_while_it_skips_an_enormous_record(self):
         zeros = gzip.compress(bytes(16 << 20))
         (self.store / "1").write_bytes(gzip.compress(b"first\n") + zeros * 4096)  # 64 GiB
-        running = self.host(r=route(self.source(compression="gzip", max_record_bytes=100), file("out"), batch_size=1))
+        running = self.host(r=route(self.source(compression="gzip", max_message_bytes=100), file("out"), batch_size=1))
         self.until(lambda: self.status(running).get("delivered"))
         self.stop(running)
         self.assertEqual(self.lines(), ["first"])
@@ -201,7 +201,7 @@ class Directory(Case):
         self.assertEqual(self.received(self.source(compression="gzip")), ["first", "last"])
 
     def test_an_encrypted_object_needs_its_key(self):
-        options = {"compression": "zstd", "encryption": {"key": KEY}}
+        options = {"format": "jsonl", "compression": "zstd", "encryption": {"key": KEY}}
         self.send(numbers(100), local(self.store, **options))
         self.assertEqual([path.name[36:] for path in self.store.rglob("*.enc")], [".jsonl.zst.enc"])
         self.assertEqual(self.received(local(self.store, **options)), numbers(100))
@@ -210,7 +210,7 @@ class Directory(Case):
 
     def test_a_templated_prefix_cannot_leave_the_store(self):
         rows = [json.dumps({"app": app}) for app in ("web", "..", "../x", "/etc", "", "db", "web")]
-        running = self.send(rows, local(self.store, key_prefix="${payload:app}", date_partition=False, format="raw"))
+        running = self.send(rows, local(self.store, key_prefix="${payload:app}", date_partition=False, format="lines"))
         written = {path.parent.name: len(path.read_text().splitlines()) for path in self.folder.rglob("*.bin")}
         self.assertEqual((written, len(self.errors(running))), ({"web": 2, "db": 1}, 4))
 
@@ -221,9 +221,9 @@ class Directory(Case):
     def test_kafka_positions_name_objects_until_the_topic_is_recreated(self):
         def archive(timestamp):
             position = {"mqb.src.kafka_topic": "t", "mqb.src.kafka_partition": "3", "mqb.src.kafka_offset": "${payload:n}"}
-            stamped = {"middlewares": [{"metadata": {"set": position | {"timestamp": timestamp}}}]}
+            stamped = {"steps": [{"metadata": {"set": position | {"timestamp": timestamp}}}]}
             return self.send(
-                [json.dumps({"n": n, "at": timestamp}) for n in range(5)], local(self.store, format="raw") | stamped
+                [json.dumps({"n": n, "at": timestamp}) for n in range(5)], local(self.store, format="lines") | stamped
             ).ledgers()["r"]
 
         self.assertEqual(

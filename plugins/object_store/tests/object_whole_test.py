@@ -36,7 +36,7 @@ class Whole:
 
     def test_an_equal_upload_is_read_again_and_an_oversized_one_is_kept(self):
         self.put({"large": b"12345"})
-        source = self.place("in", delete=True, max_record_bytes=4, polling_interval_ms=20, **self.removal)
+        source = self.place("in", delete=True, max_message_bytes=4, poll_interval="20ms", **self.removal)
         running = self.host(r=route(source, file("out")))
         for count in (1, 2):
             self.put({"small": b"1"})
@@ -76,8 +76,8 @@ class S3(Whole, Case):
     def test_an_overwrite_despite_unique_keys_fails_the_route(self):
         """The join withholds the first acknowledgement until a second message arrives."""
         self.put({"a": b"1"})
-        join = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout_ms": 600_000}}
-        source = self.place("in", delete=True, polling_interval_ms=20, **self.removal) | {"middlewares": [join]}
+        join = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout": "10m"}}
+        source = self.place("in", delete=True, poll_interval="20ms", **self.removal) | {"steps": [join]}
         running = self.host(r=route(source, file("out")))
         self.until(lambda: self.status(running).get("received") == 1)
         self.put({"a": b"2", "b": b"3"})

@@ -17,10 +17,10 @@ def mqb(*payloads):
 
 
 class Pack(dead_letters.Letters):
-    def pack(self, options="", rows=ROWS, more="  batch_size: 10\n"):
+    def pack(self, options="", rows=ROWS, more="    batch_size: 10\n"):
         (self.folder / "in.jsonl").write_text("".join(row + "\n" for row in rows))
-        self.write("routes.yaml", f"out:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: raw}}}}\n"
-                                  f"  output:\n    dir_spool: {{path: in, emit_done: success, fsync: off}}\n    middlewares: [pack: {{{options}}}]\n")
+        self.write("routes.yaml", f"routes:\n  out:\n    exit_on_empty: true\n{more}    input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}\n"
+                                  f"    output:\n      dir_spool: {{path: in, emit_done: success, fsync: off}}\n      steps: [pack: {{{options}}}]\n")
         ledger = self.run_to_end().ledgers()["out"]
         self.assert_delivered(ledger, len(rows))
         return sorted((self.folder / "in").glob("*.bin"))
@@ -31,9 +31,9 @@ class Pack(dead_letters.Letters):
             (self.folder / "in" / f"{i:09}.bin").write_bytes(payload)
         (self.folder / "in" / "DONE").write_text("")
 
-    def unpack(self, options="", more="", output="{file: {path: out.jsonl, format: raw}}", code=0):
-        self.write("routes.yaml", f"orders:\n  exit_on_empty: true\n{more}  input:\n    dir_spool: {{path: in, stop_on_done: true}}\n    middlewares: [unpack: {{{options}}}]\n"
-                                  f"  output: {output}\n")
+    def unpack(self, options="", more="", output="{file: {path: out.jsonl, format: lines}}", code=0):
+        self.write("routes.yaml", f"routes:\n  orders:\n    exit_on_empty: true\n{more}    input:\n      dir_spool: {{path: in, stop_on_done: true}}\n      steps: [unpack: {{{options}}}]\n"
+                                  f"    output: {output}\n")
         running = self.run_to_end(code=code)
         ledger = running.ledgers()["orders"]
         self.assert_exact(ledger)
@@ -46,9 +46,9 @@ class Pack(dead_letters.Letters):
     def test_what_goes_out_is_packed_and_comes_back(self):
         for form, batch in (("mqb", 7), ("benthos_binary", 512)):
             with self.subTest(form):
-                chunks = self.pack(f"format: {form}, max_messages: 8", more="  batch_size: 512\n")
+                chunks = self.pack(f"format: {form}, max_messages: 8", more="    batch_size: 512\n")
                 self.assertEqual(len(chunks), 13)
-                self.assertEqual(self.unpack(f"format: {form}", f"  batch_size: {batch}\n"), {"delivered": 13})
+                self.assertEqual(self.unpack(f"format: {form}", f"    batch_size: {batch}\n"), {"delivered": 13})
                 self.assertEqual(self.out(), ROWS)
                 (self.folder / "out.jsonl").unlink()
 
@@ -98,25 +98,25 @@ class Pack(dead_letters.Letters):
         self.assertEqual(base64.b64decode(self.dlq("show", str(letter["id"]))["payload_base64"]), mqb(b"a", b"b"))
         shutil.rmtree(self.folder / "in")
         self.spool(mqb(b"c", b"d"))
-        self.unpack(output="{middlewares: [dlq: {endpoint: {file: {path: dead.jsonl, format: raw}}}], " + scripted + "}")
+        self.unpack(output="{steps: [dlq: {endpoint: {file: {path: dead.jsonl, format: lines}}}], " + scripted + "}")
         self.assertEqual(self.out("dead.jsonl"), ["c"])
 
     def test_a_refused_pack_leaves_each_message_as_it_was(self):
         self.lines([b"one", b"two"])
         self.answers([dead_letters.REFUSED])
-        self.write("routes.yaml", self.route(output="{middlewares: [pack: {}, dlq: {endpoint: {file: {path: dead.jsonl, format: raw}}}], scripted: {script: orders.json, log: orders.log}}"))
+        self.write("routes.yaml", self.route(output="{steps: [dlq: {endpoint: {file: {path: dead.jsonl, format: lines}}}, pack: {}], scripted: {script: orders.json, log: orders.log}}"))
         ledger = self.run_to_end().ledgers()["orders"]
         self.assertEqual(self.out("dead.jsonl"), ["one", "two"])
         self.assertEqual(ledger["dead_lettered"], 2)
 
     def test_wrong_settings_and_places(self):
-        rows = [("input", "pack: {}", "r.input.middlewares[0].pack: "), ("output", "unpack: {}", "r.output.middlewares[0].unpack: "),
+        rows = [("input", "pack: {}", "r.input.steps[0].pack: "), ("output", "unpack: {}", "r.output.steps[0].unpack: "),
                 ("output", "pack: {max_messages: 0}", "pack.max_messages: must be at least 1"), ("output", "pack: {max_bytes: 0}", "pack.max_bytes: must be at least 1"),
                 ("output", "pack: {format: zip}", '"zip" is not a valid value; expected mqb or benthos_binary'), ("input", "unpack: {max_bytes: 3}", "unpack.max_bytes: unknown key")]
         for side, what, said in rows:
             with self.subTest(what):
                 other = "output" if side == "input" else "input"
-                self.write("routes.yaml", f"r:\n  {other}:\n    file: {{path: a.txt}}\n  {side}:\n    file: {{path: b.txt}}\n    middlewares:\n      - {what}\n")
+                self.write("routes.yaml", f"routes:\n  r:\n    {other}:\n      file: {{path: a.txt}}\n    {side}:\n      file: {{path: b.txt}}\n      steps:\n        - {what}\n")
                 done = self.bridge("check", "routes.yaml")
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(said, done.stderr)

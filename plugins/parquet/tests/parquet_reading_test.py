@@ -68,9 +68,9 @@ class Reading(bridge.Case):
 
     def run_route(self, **options):
         self.write("out", "")
-        source = {"path": self.file.name, "format": "parquet", "format_options": options}
-        route = {"input": {"file": source}, "output": {"file": {"path": "out", "format": "raw"}}}
-        result = self.bridge("run", "--drain", "--strict", self.write("r.json", json.dumps({"r": route})))
+        source = {"path": self.file.name, "resume": False, "format_options": options}
+        route = {"input": {"file": source}, "output": {"file": {"path": "out", "format": "lines"}}}
+        result = self.bridge("run", "--drain", "--strict", self.write("r.json", json.dumps({"routes": {"r": route}})))
         return result, (self.folder / "out").read_text().splitlines()
 
     def lines(self):

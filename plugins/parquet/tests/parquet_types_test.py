@@ -29,7 +29,7 @@ class Types(bridge.Case):
             "steps": [{"filter": "id >= 0"}],
             "output": output or {"file": {"path": self.target.name}},
         }
-        return self.succeed("run", "--drain", "--strict", self.write("r.json", json.dumps({"edition": 2, "routes": {"r": route}})))
+        return self.succeed("run", "--drain", "--strict", self.write("r.json", json.dumps({"routes": {"r": route}})))
 
     def create(self, columns, name="in.parquet"):
         query(f"COPY (SELECT id, {columns} FROM range(-1, 2) t(id)) TO '{self.folder / name}'")
@@ -97,11 +97,11 @@ class Types(bridge.Case):
             files = f"read_parquet('{self.lake}/{prefix}*/**/*.parquet', union_by_name=true)"
             self.assertEqual(query(f"SELECT count(*), sum(v), count(w) FROM {files}"), [(8, 9, 2)])
 
-    def test_edition_1_uses_types_only_on_request(self):
+    def test_a_transfer_with_steps_keeps_the_types_unless_that_is_turned_off(self):
         self.create("DATE '2026-01-31' AS v")
-        self.assertIn("source_types=true", self.succeed("copy", "in.parquet|delay?delay_ms=1", "old.parquet"))
-        self.assertEqual(pq.read_schema(self.folder / "old.parquet").field("v").type, pa.string())
-        self.assertNotIn("warning", self.succeed("copy", "in.parquet?source_types=true|delay?delay_ms=1", "out.parquet"))
+        self.succeed("transfer", "in.parquet?source_types=false|delay?delay=1ms", "untyped.parquet")
+        self.assertEqual(pq.read_schema(self.folder / "untyped.parquet").field("v").type, pa.string())
+        self.assertNotIn("warning", self.succeed("transfer", "in.parquet|delay?delay=1ms", "out.parquet"))
         self.assertEqual(self.described(self.target), self.described(self.source))
 
     def test_declared_columns_keep_the_offset_of_a_local_timestamp_in_utc(self):
@@ -109,7 +109,7 @@ class Types(bridge.Case):
         row = {"id": 1} | dict.fromkeys(schema, "1970-01-01T00:00:01Z")
         types = dict.fromkeys(schema, "local_timestamp as utc")
         self.write("in", json.dumps({"message_id": 1, "payload": json.dumps(row), "metadata": {"mqb.types": json.dumps(types)}}) + "\n")
-        output = {"file": {"path": self.target.name, "format_options": {"schema": schema, "unknown_fields": "ignore"}}}
+        output = {"file": {"path": self.target.name, "format_options": {"schema": schema, "on_unknown_field": "ignore"}}}
         self.convert({"file": {"path": "in", "format": "envelope"}}, output)
         self.assertEqual(query(f"SELECT epoch_ms(instant), text FROM '{self.target}'"), [(1000, row["text"])])
 
@@ -118,9 +118,9 @@ class Types(bridge.Case):
         self.convert(output={"file": {"path": "out", "format": "envelope"}})
         self.assertNotIn("mqb.types", (self.folder / "out").read_text())
 
-    def test_a_copy_that_passes_no_row_keeps_the_types(self):
+    def test_a_transfer_that_passes_no_row_keeps_the_types(self):
         self.create("INTERVAL 1 DAY AS v, MAP {1: 1.5} AS m")
-        self.succeed("copy", "in.parquet", "out.parquet", "--filter", "id > 5")
+        self.succeed("transfer", "in.parquet", "out.parquet", "--filter", "id > 5")
         self.assertEqual(query(f"DESCRIBE '{self.target}'"), query(f"DESCRIBE '{self.source}'"))
 
     def test_whole_prices_can_be_inferred_as_fractions(self):

@@ -16,9 +16,9 @@ class Writing(Case):
 
     def run_route(self, rows, output, command=("run", "--drain")):
         self.write("in.jsonl", "".join((row if isinstance(row, str) else json.dumps(row)) + "\n" for row in rows))
-        dead_letters = {"middlewares": [{"dlq": {"endpoint": {"file": {"path": "dead.jsonl", "format": "text"}}}}]}
-        route = {"input": {"file": {"path": "in.jsonl", "format": "raw"}}, "output": output | dead_letters}
-        return self.bridge(*command, self.write("routes.json", json.dumps({"archive": route})))
+        dead_letters = {"steps": [{"dlq": {"endpoint": {"file": {"path": "dead.jsonl", "format": "envelope_text"}}}}]}
+        route = {"input": {"file": {"path": "in.jsonl", "format": "lines", "resume": False}}, "output": output | dead_letters}
+        return self.bridge(*command, self.write("routes.json", json.dumps({"routes": {"archive": route}})))
 
     def output(self, options, **settings):
         return {"file": {"path": self.file, "format": "parquet", "format_options": options} | settings}
@@ -121,7 +121,7 @@ class Writing(Case):
     def test_unknown_fields_can_be_inferred_or_ignored(self):
         for policy, row in {"infer": (1, "x"), "ignore": (1,)}.items():
             self.file = str(self.folder / f"{policy}.parquet")
-            self.convert([{"extra": "x", "id": "1"}], schema={"id": "int32"}, unknown_fields=policy)
+            self.convert([{"extra": "x", "id": "1"}], schema={"id": "int32"}, on_unknown_field=policy)
             self.assertEqual(self.select(), [row])
 
     def test_types_stay_the_same_after_a_restart(self):
@@ -155,7 +155,7 @@ class Writing(Case):
         source = self.folder / "source.parquet"
         numbers = "SELECT 'nan'::DOUBLE AS d UNION ALL SELECT pow(1.1, i) FROM range(-900, 900) t(i)"
         query(f"COPY (SELECT d, d::FLOAT AS f FROM ({numbers})) TO '{source}'")
-        rows = self.bridge("copy", source.name, "-").stdout.splitlines()
+        rows = self.bridge("transfer", source.name, "-").stdout.splitlines()
         self.convert(rows, initial_state=json.dumps({"schema": {"d": "double", "f": "float"}}))
         self.assertEqual(query(f"FROM '{source}' EXCEPT FROM '{self.file}'"), [])
 
@@ -167,7 +167,7 @@ class Writing(Case):
                 "object_store": {"url": f"file://{lake}/objects", "format": "parquet", "name_by": "write_time"},
                 "file": {"path": f"{lake}/rows.parquet", "format": "parquet", "rolling": {"every": "1h"}},
             }
-            declared = {"format_options": {"schema": {"id": "int64", "s": {"p": "double"}}, "unknown_fields": policy}}
+            declared = {"format_options": {"schema": {"id": "int64", "s": {"p": "double"}}, "on_unknown_field": policy}}
             for name, settings in endpoints.items():
                 self.run_route([{"id": 1, "s": {"p": 10}}], {name: settings})
                 result = self.run_route([{"id": 2, "s": {"p": 1.6}}], {name: settings | declared})
@@ -204,11 +204,11 @@ class Writing(Case):
             self.assertEqual(result.returncode, 2)
             self.assertIn(error, result.stdout + result.stderr)
 
-    def test_copy_converts_csv_to_parquet_and_back(self):
+    def test_transfer_converts_csv_to_parquet_and_back(self):
         text = 'id,name,price\n007,"Doe, Jane",1.50\n8,,2\n'
         self.write("in.csv", text)
         for names in (("in.csv", "out.parquet"), ("out.parquet", "back.csv")):
-            result = self.bridge("copy", *names)
+            result = self.bridge("transfer", *names)
             self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual(self.select(), [("007", "Doe, Jane", "1.50"), ("8", "", "2")])
         self.assertEqual((self.folder / "back.csv").read_text(), text)

@@ -36,7 +36,7 @@ class Protobuf(conversion.Case):
     def types(self, **options):
         steps = [{"protobuf": {"to": "json", "source_types": True} | options}, {"transform": {"expression": "{t: meta['mqb.types']}"}}]
         self.write("in", '{"message_id":1,"payload":""}\n')
-        self.drain(file("in", format="normal") | {"steps": steps}, file("out"))
+        self.drain(file("in", format="envelope") | {"steps": steps}, file("out"))
         return json.loads(self.messages()[-1]["t"])
 
     def test_both_directions_agree_with_python(self):
@@ -91,7 +91,7 @@ class Protobuf(conversion.Case):
         types = {"id": "timestamp(ms) as ms", "paid_at": "timestamp(ms) as ms", "raw": "binary as hex", "total": "decimal(9,2)"}
         self.write("in", '{"id":1000,"paid_at":1000,"raw":"00ff","total":1.50,"rates":{"1":"inf"}}\n')
         steps = [{"types": types}, {"protobuf": SCHEMA | {"to": "protobuf"}}, {"protobuf": SCHEMA | {"to": "json"}}]
-        self.drain(file("in") | {"steps": steps}, file("out", format="json"))
+        self.drain(file("in") | {"steps": steps}, file("out", format="envelope_json"))
         (message,) = self.messages()
         values = {"id": 1000, "raw": "AP8=", "prices": [], "rates": {"1": "Infinity"}, "paid_at": "1970-01-01T00:00:01Z", "total": "1.50"}
         self.assertEqual(message["payload"], values)

@@ -7,15 +7,15 @@ import bridge
 
 
 class Case(bridge.Case):
-    def run_through(self, messages, *middlewares, code=0, output=None, source=None, **more):
+    def run_through(self, messages, *steps, code=0, output=None, **more):
         """The messages are payloads, or payloads with metadata. Returns what the output got, as envelopes."""
         rows = [one if isinstance(one, tuple) else (one, {}) for one in messages]
         self.write("in", "".join(json.dumps({"message_id": n + 1, "payload": text, "metadata": data}) + "\n"
                                  for n, (text, data) in enumerate(rows)))
         self.write("out", "")
-        ends = {"input": {"file": {"path": "in", "format": "text"} | (source or {}), "middlewares": list(middlewares)},
-                "output": output or {"file": {"path": "out", "format": "text"}}}
-        self.running = self.start("run", self.write("routes.json", json.dumps({"r": ends | more})), "--drain")
+        ends = {"input": {"file": {"path": "in", "format": "envelope_text", "resume": False}, "steps": list(steps)},
+                "output": output or {"file": {"path": "out", "format": "envelope_text"}}}
+        self.running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": ends | more}})), "--drain")
         self.assertEqual(self.running.end(), code, self.running.text)
         self.ledger = self.running.ledgers()["r"]
         return [json.loads(line) for line in (self.folder / "out").read_text().splitlines()]
@@ -85,8 +85,8 @@ class Split(Case):
         self.assertIn("one of the 3 messages in it", self.errors()[0])
 
     def test_elements_are_not_taken_for_repeats_of_one_source_position(self):
-        parts = {"file": {"path": "parts", "name_by": "source_position"}}
-        self.run_through(["[1,2]"], {"split": {}}, output=parts, source={"source_metadata": True}, code=1)
+        parts = {"file": {"path": "parts", "format": "lines", "name_by": "source_position"}}
+        self.run_through(["[1,2]"], {"split": {}}, output=parts, code=1)
         self.assertIn("cannot name messages from `split`", self.running.text)
 
 
@@ -110,9 +110,9 @@ class LargeResults(Case):
 
     def assert_bounded(self, middleware, side, payload="{}", count=600):
         self.write("in", (payload + "\n") * count)
-        ends = {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"null": {}}, "max_in_flight_bytes": "8MiB"}
-        ends[side]["middlewares"] = [middleware]
-        running = self.start("run", self.write("routes.json", json.dumps({"r": ends})), "--drain")
+        ends = {"input": {"file": {"path": "in", "format": "lines", "resume": False}}, "output": {"null": {}}, "max_in_flight_bytes": "8MiB"}
+        ends[side]["steps"] = [middleware]
+        running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": ends}})), "--drain")
         peak_kib = 0
         while running.process.poll() is None:
             with open(f"/proc/{running.process.pid}/status") as status:
@@ -133,7 +133,7 @@ class LargeResults(Case):
             self.assert_bounded({"aggregate": options}, side, json.dumps({"k": 1, "part": self.LARGE[:5000]}))
 
     def test_weak_join(self):
-        join = {"group_by": "none", "expected_count": 10, "timeout_ms": 1000}
+        join = {"group_by": "none", "expected_count": 10, "timeout": "1s"}
         self.assert_bounded({"weak_join": join}, "input", f'"{self.LARGE[:50000]}"', 4000)
 
 

@@ -17,8 +17,8 @@ ROWS = [{"@id": "1", "item": "nut"}, {"@id": "2", "item": "é"}]
 
 
 class Records(web.Case):
-    def copy(self, *arguments):
-        done = self.bridge("copy", *arguments)
+    def transfer(self, *arguments):
+        done = self.bridge("transfer", *arguments)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
@@ -31,21 +31,19 @@ class Records(web.Case):
     def errors(self):
         return "\n".join(letter["error"] for letter in self.dead_letters(self.last))
 
-    def test_copy_converts_in_both_directions(self):
+    def test_transfer_converts_in_both_directions(self):
         (self.folder / "orders.xml.gz").write_bytes(gzip.compress(ORDERS.encode()))
-        self.copy("orders.xml.gz", "orders.jsonl")
+        self.transfer("orders.xml.gz", "orders.jsonl")
         self.assertEqual(self.messages("orders.jsonl"), ROWS)
-        self.copy("orders.jsonl", "back.xml")
+        self.transfer("orders.jsonl", "back.xml")
         self.assertEqual(xmltodict.parse((self.folder / "back.xml").read_bytes()), {"records": {"record": ROWS}})
-        for arguments in (["back.xml", "-", "--edition", "2"], ["back.xml?format_options.record=record", "-"]):
-            self.assertEqual(list(map(json.loads, self.copy(*arguments).splitlines())), ROWS)
+        for arguments in (["back.xml", "-"], ["back.xml?format_options.record=record", "-"]):
+            self.assertEqual(list(map(json.loads, self.transfer(*arguments).splitlines())), ROWS)
 
-    def test_other_copies_of_edition_1_take_the_file_as_text(self):
+    def test_the_step_converts_a_file_that_is_read_as_text(self):
         self.write("orders.xml", ORDERS)
-        self.copy("orders.xml", "same.xml")
-        self.assertEqual(self.copy("same.xml", "-"), ORDERS)
-        self.copy("orders.xml?delimiter=0x00|xml?to=json", "whole.jsonl")
-        self.copy("whole.jsonl", "line.xml|xml?to=xml")
+        self.transfer("orders.xml?format=lines&delimiter=0x00|xml?to=json", "whole.jsonl")
+        self.transfer("whole.jsonl", "line.xml?format=lines|xml?to=xml")
         self.assertEqual(self.lines("line.xml"), ["".join(ORDERS.split("\n")[1:])])
 
     def test_a_path_selects_records_and_nothing_is_guessed_silently(self):
@@ -63,7 +61,7 @@ class Records(web.Case):
             self.assertEqual(self.last.text.count("attributes of the root"), warnings)
 
     def test_a_route_stops_while_it_skips_data(self):
-        self.write("r.yaml", "edition: 2\nroutes: {r: {input: {file: {path: sparse.xml}}, output: {file: {path: out.jsonl}}}}")
+        self.write("r.yaml", "routes: {r: {input: {file: {path: sparse.xml}}, output: {file: {path: out.jsonl}}}}")
         self.write("sparse.xml", "<l>text<r>")
         os.truncate(self.folder / "sparse.xml", 1 << 38)
         run = self.start("run", "r.yaml")
@@ -93,7 +91,7 @@ class Records(web.Case):
 
     def test_a_group_resumes_inside_a_file(self):
         self.write("orders.xml", ORDERS)
-        self.write("r.yaml", "edition: 2\nroutes: {r: {input: {file: {path: orders.xml}}, output: {file: {path: out.jsonl}}}}")
+        self.write("r.yaml", "routes: {r: {input: {file: {path: orders.xml}}, output: {file: {path: out.jsonl}}}}")
         for arguments in (["run", "r.yaml", "--drain"], ["checkpoint", "set", "r", "r.yaml", "--to", "1"], ["run", "r.yaml", "--drain"]):
             done = self.bridge(*arguments)
             self.assertEqual(done.returncode, 0, done.stderr)

@@ -1,17 +1,16 @@
-"""The common names of the object_store endpoint and its defaults in edition 2, on a local store."""
+"""The defaults of the object_store endpoint, on a local store."""
 
 import json
 
 import bridge
-import editions
+import resolving
 
 PRINT = {"file": {"path": "-", "format": "lines"}}
 
 
 class Objects(bridge.Case):
-    def routes(self, source, target, edition=2):
-        document = {"edition": 2} if edition == 2 else {}
-        document["routes"] = {"r": {"input": source, "output": target}}
+    def routes(self, source, target):
+        document = {"routes": {"r": {"input": source, "output": target}}}
         return self.write("routes.json", json.dumps(document, indent=2))
 
     def drain(self, path):
@@ -28,17 +27,17 @@ class Objects(bridge.Case):
 
     def test_each_default_suits_the_other_options(self):
         for side, endpoint, expected in (
-            ("input", self.store("a.csv.gz"), {"format": "csv", "compression": "auto", "must_exist": True, "cursor_id": "r"}),
-            ("input", self.store("*.log", group="g"), {"format": "raw", "must_exist": None, "partition_columns": None, "cursor_id": "g"}),
-            ("input", self.store("*.jsonl"), {"on_change": "continue"}),
-            ("input", self.store(format="envelope", resume=False), {"format": "normal", "cursor_id": None}),
+            ("input", self.store("a.csv.gz"), {"format": "csv", "compression": "auto", "must_exist": True, "group": "r"}),
+            ("input", self.store("*.log", group="g"), {"format": "lines", "must_exist": None, "partition_columns": None, "group": "g"}),
+            ("input", self.store("*.jsonl"), {"skip_hidden": True}),
+            ("input", self.store(format="envelope", resume=False), {"format": "envelope", "group": None}),
             ("output", self.store(key_prefix="day=1"), {"format": "jsonl", "escape_partitions": None, "position_index": None}),
             ("output", self.store(extension="csv.gz"), {"format": "csv", "compression": "gzip"}),
             ("output", self.store(name_by="source_position"), {"position_index": True}),
         ):
             with self.subTest(endpoint):
                 path = self.routes(endpoint, PRINT) if side == "input" else self.routes({"file": {"path": "in.jsonl"}}, endpoint)
-                options = editions.resolved(self, path)["routes"]["r"][side]["options"]
+                options = resolving.resolved(self, path)["routes"]["r"][side]["options"]
                 self.assertEqual({name: options.get(name) for name in expected}, expected)
                 self.assertEqual(self.bridge("check", path).stderr, "")
 
@@ -64,17 +63,9 @@ class Objects(bridge.Case):
 
     def test_nothing_is_read_if_the_position_has_no_store(self):
         self.put("a", "1\n")
-        result = self.bridge("copy", f"local-store://{self.folder}/store?format=raw&cursor_id=c", "-", "--drain")
+        result = self.bridge("transfer", f"local-store://{self.folder}/store?format=lines&group=c", "-", "--drain")
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn("needs checkpoint_store", result.stderr)
-
-    def test_an_upgraded_route_misses_and_repeats_nothing(self):
-        self.put("day=1/a.csv", "n\n1\n")
-        path = self.routes(self.store(format="csv", cursor_id="c"), PRINT, edition=1)
-        self.assertEqual(self.drain(path).stdout, '{"n":"1"}\n')
-        editions.upgrade(self, path)
-        self.put("day=1/b.csv", "n\n2\n")
-        self.assertEqual(self.drain(path).stdout, '{"n":"2"}\n')
 
 
 if __name__ == "__main__":

@@ -1,11 +1,11 @@
-"""The common names of the file endpoint, its defaults in edition 2, and the warnings that edition 1 gets instead."""
+"""The defaults of the file endpoint, and its warnings of options that contradict each other."""
 
 import gzip
 import json
 import os
 
 import bridge
-import editions
+import resolving
 
 ROW = '{"n":1}\n'
 SOURCE = {"file": {"path": "in", "format": "lines"}}
@@ -17,9 +17,8 @@ def file(path, **options):
 
 
 class Case(bridge.Case):
-    def routes(self, source=SOURCE, target=TARGET, edition=2, **options):
-        document = {"edition": 2} if edition == 2 else {}
-        document["routes"] = {"r": {"input": source, "output": target} | options}
+    def routes(self, source=SOURCE, target=TARGET, **options):
+        document = {"routes": {"r": {"input": source, "output": target} | options}}
         return self.write("routes.json", json.dumps(document, indent=2))
 
     def drain(self, path):
@@ -37,35 +36,38 @@ class Case(bridge.Case):
 
 class Defaults(Case):
     def test_each_default_suits_the_other_options(self):
-        saved = {"mode": "group_subscribe", "group_id": "r", "position_in_state_dir": True}
-        unsaved = {"mode": "consume", "group_id": None}
+        saved = {"resume": True, "group": "r", "position_in_state_dir": True}
+        unsaved = {"group": None, "position_in_state_dir": False}
         rows = [
-            ("input", file("logs/*.log"), saved | {"format": "raw"}),
+            ("input", file("logs/*.log"), saved | {"format": "lines"}),
             ("input", file("a.JSON"), saved | {"format": "json_array"}),
             ("input", file("a.json", start="latest"), {"format": "jsonl"}),
-            ("input", file("a.tsv", group="g"), saved | {"format": "tsv", "group_id": "g"}),
+            ("input", file("a.tsv", group="g"), saved | {"format": "tsv", "group": "g"}),
             ("input", file("a.ndjson.zst"), unsaved | {"format": "jsonl", "compression": "auto"}),
             ("input", file("a.txt", delete=True), unsaved),
             ("input", file("a.txt", resume=False), unsaved),
-            ("input", {"stdin": {}}, unsaved | {"format": "raw"}),
+            ("input", {"stdin": {}}, unsaved | {"format": "lines"}),
             ("output", file("a.json"), {"format": "json_array"}),
             ("output", file("a.json.gz"), {"format": "jsonl"}),
             ("output", file("a.json", rolling={"every": "1h"}), {"format": "jsonl"}),
             ("output", file("by/${payload:n}.csv"), {"format": "csv"}),
-            ("output", file("a.jsonl", format="envelope"), {"format": "normal"}),
+            ("output", file("a.jsonl", format="envelope"), {"format": "envelope"}),
         ]
         for side, endpoint, expected in rows:
             with self.subTest(endpoint):
                 path = self.routes(source=endpoint) if side == "input" else self.routes(target=endpoint)
-                options = editions.resolved(self, path)["routes"]["r"][side]["options"]
+                options = resolving.resolved(self, path)["routes"]["r"][side]["options"]
                 self.assertEqual({name: options.get(name) for name in expected}, expected)
                 self.assertEqual(self.bridge("check", path).stderr, "")
 
     def test_an_unclear_choice_is_refused_with_its_fix(self):
         for source, advice in (
             (file("a.dat"), "set it to lines, jsonl"),
-            (file("a.json", format="json"), "format: json_array"),
+            (file("a.json", format="json"), "format: envelope_json"),
             (file("a.log", mode="consume"), "resume: false"),
+            (file("a.log", mode="subscribe", resume=True), "remove one of them"),
+            (file("a.csv", on_unknown_field="warn", csv={"on_mismatch": "warn"}), "remove one of them"),
+            (file("a.log", max_message_bytes=0), "at least 1"),
             (file("a.log.gz", start="latest"), "cannot be read from its end"),
             (file("a.log", start="earliest", read_from_tail=True), "contradicts"),
         ):
@@ -100,26 +102,23 @@ class Defaults(Case):
         (self.folder / "logs/b/c").mkdir(parents=True)
         for name in ("a", "b/b", "b/c/c"):
             self.write(f"logs/{name}.log", name[-1] + "\n")
-        for pattern, edition, expected in (("logs/**/*.log", 1, "b\n"), ("logs/**/*.log", 2, "a\nb\nc\n"), ("logs/**", 2, "a\nb\nc\n")):
-            result = self.drain(self.routes(file(pattern, format="lines"), file("-", format="lines"), edition))
-            self.assertEqual((result.stdout, "warning" in result.stderr), (expected, edition == 1), result.stderr)
+        for pattern in ("logs/**/*.log", "logs/**"):
+            result = self.drain(self.routes(file(pattern), file("-")))
+            self.assertEqual((result.stdout, "warning" in result.stderr), ("a\nb\nc\n", False), result.stderr)
 
-    def test_edition_1_warns_of_contradictions(self):
+    def test_contradictions_get_a_warning(self):
         for source, target, advice in (
-            (SOURCE, file("a.jsonl"), "format: jsonl"),
-            (SOURCE, file("a.parquet"), "differs from the extension"),
-            (SOURCE, file("a.json", format="json"), "format: json_array"),
+            (SOURCE, file("a.parquet", format="jsonl"), "differs from the extension"),
             (SOURCE, file("a.csv", format="jsonl"), "contradicts the extension"),
-            (SOURCE, file("a.jsonl.gz", format="jsonl"), "compression: auto"),
-            (SOURCE, file("a.gz", format="raw", compression="zstd"), "compression: auto"),
-            (file("a.csv"), TARGET, "format: csv"),
-            (file("in", group_id="g"), TARGET, "resume: true"),
+            (SOURCE, file("a.gz", format="lines", compression="zstd"), "compression: auto"),
+            (file("a.csv", format="envelope"), TARGET, "format: csv"),
+            (file("in.log", group="g", resume=False), TARGET, "resume: true"),
             (file("in.jsonl", group="g"), file("a.jsonl", format="envelope"), ""),
-            (file("in", resume=True), file("a.csv.gz", format="raw", compression="gzip"), ""),
+            (file("in.log", group_id="g"), file("a.csv.gz", format="lines", compression="gzip"), ""),
             (SOURCE, TARGET | {"steps": [{"dlq": {"endpoint": file("dead.jsonl")}}]}, ""),
         ):
             with self.subTest(source=source, target=target):
-                result = self.bridge("check", self.routes(source, target, edition=1))
+                result = self.bridge("check", self.routes(source, target))
                 self.assertEqual((result.returncode, result.stderr.count("warning")), (0, 1 if advice else 0), result.stderr)
                 self.assertIn(advice, result.stderr)
 
@@ -138,7 +137,7 @@ class Positions(Case):
 
     def test_nothing_is_read_if_the_position_has_no_state_directory(self):
         self.write("in", "1\n")
-        result = self.bridge("copy", "in?mode=group_subscribe&group_id=g&position_in_state_dir=true", "-")
+        result = self.bridge("transfer", "in?format=lines&group=g&position_in_state_dir=true", "-")
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn("without a state directory", result.stderr)
 
@@ -151,26 +150,8 @@ class Positions(Case):
         self.assertEqual(self.text(), "2\n")
 
     def test_a_followed_pattern_without_a_position_gets_a_hint(self):
-        running = self.start("run", self.routes(file("*.log", format="raw"), edition=1))
+        running = self.start("run", self.routes(file("*.log", resume=False)))
         self.assertTrue(running.wait_for("each start repeats all records; set `resume: true`"), running.text)
-
-    def test_an_upgraded_route_misses_and_repeats_nothing(self):
-        group = {"mode": "group_subscribe", "group_id": "g"}
-        for source in (
-            file("a.csv", format="csv", **group),
-            file("b*.csv", format="csv", **group),
-            file("c.csv", format="csv", position_in_state_dir=True, **group),
-            file("d.csv", format="csv", delete=True),
-        ):
-            with self.subTest(source):
-                name = source["file"]["path"].replace("*", "")
-                self.write(name, "n\n=1\n")
-                path = self.routes(source, file(f"out-{name}", format="csv"), edition=1)
-                self.drain(path)
-                editions.upgrade(self, path)
-                self.append(name, "=2\n")
-                self.drain(path)
-                self.assertEqual(self.text(f"out-{name}"), "n\n=1\n=2\n")
 
 
 class Pipes(Case):
@@ -178,22 +159,12 @@ class Pipes(Case):
     ENDS = ((PIPE, TARGET), (SOURCE, PIPE), (SOURCE, {"fanout": [TARGET, file("/dev/stdout", format="lines")]}))
 
     def test_check_prints_at_most_once(self):
-        for edition in (1, 2):
-            for ends in self.ENDS:
-                result = self.bridge("check", "--strict", self.routes(*ends, edition))
-                self.assertEqual(result.returncode, 0, result.stderr)
-                self.assertRegex(result.stdout, r"at most once \(.* a pipe")
-
-    def test_edition_1_warns_of_a_requirement_and_runs_also_after_an_upgrade(self):
-        self.write("in", ROW)
         for ends in self.ENDS:
-            path = self.routes(*ends, edition=1, require=["at_least_once"])
-            before = self.drain(path)
-            self.assertIn("is a pipe, which can lose messages", before.stderr)
-            self.assertIn("accept_pipe_loss", editions.upgrade(self, path))
-            self.assertEqual(self.drain(path).stdout, before.stdout)
+            result = self.bridge("check", "--strict", self.routes(*ends))
+            self.assertEqual(result.returncode, 0, result.stderr)
+            self.assertRegex(result.stdout, r"at most once \(.* a pipe")
 
-    def test_edition_2_refuses_a_requirement_unless_the_loss_is_accepted(self):
+    def test_a_requirement_is_refused_unless_the_loss_is_accepted(self):
         for ends in (*self.ENDS, ({"stdin": {}}, TARGET), (SOURCE, {"stdout": {"accept_pipe_loss": False}})):
             result = self.bridge("check", self.routes(*ends, require=["at_least_once"]))
             self.assertEqual(result.returncode, 2)
@@ -205,7 +176,7 @@ class Pipes(Case):
         self.write("in", ROW)
         os.mkfifo(self.folder / "pipe.log")
         for ends in ((file("pipe.log"), TARGET), (SOURCE, file("pipe.log"))):
-            result = self.bridge("run", self.routes(*ends, edition=1), "--drain")
+            result = self.bridge("run", self.routes(*ends), "--drain")
             self.assertEqual(result.returncode, 1)
             self.assertIn("is a FIFO", result.stderr)
 
@@ -214,15 +185,15 @@ class Envelopes(Case):
     def test_plain_payloads_after_envelopes_are_reported(self):
         self.write("in", ROW)
         source = file("in", format="lines", resume=False)
-        for target in (file("out.jsonl"), file("out.jsonl.gz", compression="gzip")):
-            self.drain(self.routes(source, target, edition=1))
-            self.assertIn("holds envelopes, but plain payloads are appended", self.drain(self.routes(source, target)).stderr)
+        for name in ("out.jsonl", "out.jsonl.gz"):
+            self.drain(self.routes(source, file(name, format="envelope")))
+            self.assertIn("holds envelopes, but plain payloads are appended", self.drain(self.routes(source, file(name))).stderr)
 
     def test_copied_envelopes_are_not(self):
         self.write("in", ROW)
-        self.drain(self.routes(SOURCE, file("first"), edition=1))
+        self.drain(self.routes(SOURCE, file("first", format="envelope")))
         for _ in range(2):
-            self.assertNotIn("warning", self.drain(self.routes(file("first", format="lines"), TARGET, edition=1)).stderr)
+            self.assertNotIn("warning", self.drain(self.routes(file("first", format="lines", resume=False), TARGET)).stderr)
 
 
 if __name__ == "__main__":
