@@ -116,14 +116,14 @@ class Benchmark:
 
     def start_mqbridge(self, name: str, stack: contextlib.ExitStack) -> int:
         source = {"url": self.postgres.url(), "publication": "dbz_publication", "slot_name": name, "topic_prefix": name}
-        target = {"url": self.kafka.url(), "topic": "${metadata:cdc.topic}", "partitioner": "murmur2"}
+        target = {"url": self.kafka.url(), "topic": "${metadata:cdc.topic}"}
         route = {
             "require": ["at_least_once", "ordered"],
             "send_window": 16,  # the default for a templated topic, 128, takes over 100 MiB while the broker lags
             "input": {"postgres_cdc": source | {"format": "debezium"}},
             "output": {"kafka": target},
         }
-        (self.kafka.folder / "routes.json").write_text(json.dumps({"r": route}))
+        (self.kafka.folder / "routes.json").write_text(json.dumps({"routes": {"r": route}}))
         command = [self.program, "run", "routes.json", "--log-level", "error", "--state-dir", name]
         process = stack.enter_context(subprocess.Popen(command, cwd=self.kafka.folder, stdout=subprocess.DEVNULL))
         stack.callback(process.terminate)

@@ -20,7 +20,7 @@ ROUNDS = 3
 
 def drain(folder: pathlib.Path, route: dict[str, object]) -> float:
     """Messages a second."""
-    (folder / "routes.json").write_text(json.dumps({"r": route}))
+    (folder / "routes.json").write_text(json.dumps({"routes": {"r": route}}))
     start = time.monotonic()
     command = [str(PROGRAM), "run", "routes.json", "--drain", "--state-dir", "state", "--summary", "summary"]
     subprocess.run(command, cwd=folder, check=True, capture_output=True)
@@ -34,7 +34,7 @@ def measure(kind: str, batch_size: int) -> tuple[float, float, float]:
     with tempfile.TemporaryDirectory(dir=".") as scratch:
         folder = pathlib.Path(scratch)
         (folder / "in").write_text("".join(f"{number:046}\n" for number in range(READINGS)))
-        source = {"file": {"path": "in", "format": "raw"}, "steps": [{"metadata": {"set": {"topic": "sensors/hall"}}}]}
+        source = {"file": {"path": "in", "format": "lines"}, "steps": [{"metadata": {"set": {"topic": "sensors/hall"}}}]}
         queue = {kind: {"path": "queue"}}
         written = drain(folder, {"input": source, "output": queue, "batch_size": batch_size})
         size = sum(path.stat().st_blocks * 512 for path in (folder / "queue").rglob("*"))

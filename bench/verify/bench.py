@@ -53,7 +53,7 @@ def run(program: str, table: str, rows: int) -> None:
             "output": target.table("${metadata:cdc.table}", mirror=True, create=True),
             "require": ["ordered"],
         }
-        (source.folder / "mirror.json").write_text(json.dumps({"edition": 2, "routes": {"mirror": route}}))
+        (source.folder / "mirror.json").write_text(json.dumps({"routes": {"mirror": route}}))
         copy_seconds, _ = measure("copy", [program, "run", "--drain", "--log-level", "error"], source.folder)
         target.sql("VACUUM ANALYZE", "CHECKPOINT")
         rounds = [measure("verify", [program, "verify"], source.folder) for _ in range(ROUNDS)]
