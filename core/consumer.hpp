@@ -57,8 +57,6 @@ public:
     virtual status close(call& c) = 0;
     // Where a leaf's events go; a decorator passes it on.
     virtual void listen(event_sink* sink) = 0;
-    // The reason of one of its malformed records, with the option names of its route file. Asked while the record's batch is held.
-    [[nodiscard]] virtual std::string translate_reason(std::string_view reason) { return std::string{reason}; }
 };
 
 }  // namespace mqb::core

@@ -52,7 +52,6 @@ struct instance_context {
     point* observed = nullptr;                   // of a step; null if the route's points are not observed
     std::shared_ptr<const step_keys> keys = {};  // of a step; may be null
     std::uint64_t byte_share = 0;                // see route_definition
-    int edition = 1;                             // see endpoint_definition
 
     // For sizing buffers and batches. A limit that decides a result uses byte_budget, which does not depend on the machine.
     [[nodiscard]] std::uint64_t buffer_budget() const noexcept { return byte_share != 0 ? byte_share : byte_budget; }

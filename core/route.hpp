@@ -40,7 +40,6 @@ struct middleware_definition {
     step_error_policy on_error = step_error_policy::fail;
     std::string file = {};   // where it is written; empty if it is not from a file
     std::uint32_t line = 0;  // 0 if unknown
-    int edition = 1;         // of that file, whose option names its messages use
 };
 
 struct endpoint_definition {
@@ -49,7 +48,6 @@ struct endpoint_definition {
     std::string path;                                // "input" or "output"
     std::vector<middleware_definition> middlewares;  // as in the route file: a message passes them from the bottom up
     std::vector<nested_definition> nested;
-    int edition = 1;  // of the file that defines it, whose option names its messages use
 };
 
 // An endpoint or a store inside a configuration, at `where` (a JSON pointer).

@@ -43,18 +43,12 @@ core::result<deployment> start_one(const std::shared_ptr<engine>& in, core::resu
 }
 
 // The route that an endpoint stands in for its checks.
-route around(const endpoint& what, const open_options& options, int default_edition) {
+route around(const endpoint& what, const open_options& options) {
     static std::atomic<std::uint64_t> opened{0};
     route out{options.name.empty() ? what.type() + ' ' + std::to_string(++opened) : options.name};
-    const int edition = options.edition.value_or(default_edition);
-    for (const auto& [key, time] :
-         {std::pair{"shutdown_timeout", options.shutdown_timeout}, {"reconnect_interval", options.reconnect_interval}}) {
-        if (edition == 1)
-            out.set(std::string{key} + "_ms", time.count());
-        else
-            out.set(key, std::to_string(time.count()) + "ms");
-    }
-    return out.edition(edition)
+    if (options.edition) out.edition(*options.edition);
+    return out.set("shutdown_timeout", std::to_string(options.shutdown_timeout.count()) + "ms")
+        .set("reconnect_interval", std::to_string(options.reconnect_interval.count()) + "ms")
         .set("max_in_flight_bytes", static_cast<std::int64_t>(options.most_uncommitted_bytes))
         .set("exit_on_empty", options.until_empty);
 }
@@ -140,7 +134,7 @@ core::result<core::route_snapshot> bridge::run(const route& what) {
 }
 
 core::result<publisher> bridge::open_publisher(const endpoint& to, const open_options& options) {
-    auto checked = engine_->check(around(to, options, engine_->edition()).input(endpoint{"static", "\"\""}).output(to));
+    auto checked = engine_->check(around(to, options).input(endpoint{"static", "\"\""}).output(to));
     if (!checked) return checked.error();
     const bool has_own_ack = sets_ack(to.json());
     const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), has_own_ack](const std::shared_ptr<engine>& owner) {
@@ -153,7 +147,7 @@ core::result<publisher> bridge::open_publisher(const endpoint& to, const open_op
 core::result<consumer> bridge::open_consumer(const endpoint& from, const open_options& options) {
     if (options.most_uncommitted == 0) return core::failure{core::status::bad_config, "most_uncommitted: must be at least 1"};
     const bool has_lasting_name = !options.name.empty() && !options.has_temporary_name;
-    auto checked = engine_->check(around(from, options, engine_->edition()).input(from).output(endpoint{"null"}), has_lasting_name);
+    auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}), has_lasting_name);
     if (!checked) return checked.error();
     const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), options](const std::shared_ptr<engine>& owner) {
         const config::planned_route& planned = plan.routes.front();

@@ -51,10 +51,12 @@ struct bridge_options {
     // message that can never be delivered stops its route.
     std::optional<std::filesystem::path> state_dir = {};
     unsigned threads = 0;  // for routes and endpoints; 0: twice the processors, at least 4
-    int edition = 1;       // of every route, route file and endpoint that does not give its own
+    int edition = 0;       // 2 stands for the key `edition: 2` in every route, which one needs that an earlier release has run
 
     // The installation whose plugins are searched last, unless `search` or `prefix` is set. Empty: none.
     std::filesystem::path package_prefix = MQB_PACKAGE_PREFIX;
+
+    std::string dialect = {};  // of route files and texts: "mq-bridge", or empty to tell it from each of them
 };
 
 // How an endpoint is used without a route.
@@ -67,9 +69,9 @@ struct open_options {
     std::size_t most_uncommitted = 10000;  // messages that the application has and has not committed
     std::uint64_t most_uncommitted_bytes = 64u << 20;
     bool until_empty = false;         // ends when its source is empty
-    bool has_temporary_name = false;  // `name` can differ in the next run, so edition 2 names no position on a server after it
+    bool has_temporary_name = false;  // `name` can differ in the next run, so no position on a server is named after it
 
-    std::optional<int> edition = {};  // of the endpoint's options; none: that of the bridge
+    std::optional<int> edition = {};  // in place of that of the bridge
 };
 
 // Every function: any thread; those that wait, and the destructor: none of the bridge's own. Texts of failures are for people, several

@@ -43,18 +43,15 @@ middleware& middleware::set(const std::string& key, const endpoint& inner) { ret
 
 endpoint& endpoint::set(const std::string& key, const endpoint& inner) { return set_value(key, inner.json()), *this; }
 endpoint& endpoint::add(const endpoint& inner) { return add_value(inner.json()), *this; }
-endpoint& endpoint::with(middleware one) { return middlewares_.push_back(std::move(one)), *this; }
-
 endpoint& endpoint::step(middleware next) {
     steps_.push_back(std::move(next));
     return *this;
 }
 
-std::string endpoint::json() const { return '{' + entry() + list_entry("middlewares", middlewares_) + list_entry("steps", steps_) + '}'; }
+std::string endpoint::json() const { return '{' + entry() + list_entry("steps", steps_) + '}'; }
 
 void endpoint::add_faults(const std::string& path, std::vector<std::string>& to) const {
     typed_options::add_faults(path, to);
-    for (std::size_t i = 0; i < middlewares_.size(); ++i) middlewares_[i].add_faults(path + ".middlewares[" + std::to_string(i) + ']', to);
     for (std::size_t i = 0; i < steps_.size(); ++i) steps_[i].add_faults(path + ".steps[" + std::to_string(i) + ']', to);
 }
 

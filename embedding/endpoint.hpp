@@ -63,17 +63,14 @@ public:
         set_value(key, option_map::json_of(value));
         return *this;
     }
-    // Appends to the list of middlewares, which a message passes from the last to the first, as in a route file.
-    endpoint& with(middleware one);
-    // Appends to the steps, which a message passes from the first to the last. Edition 2 needs this in place of with().
+    // Appends to the steps, which a message passes from the first to the last.
     endpoint& step(middleware next);
 
-    // As in a route file: {"TYPE": OPTIONS, "middlewares": […]}.
+    // As in a route file: {"TYPE": OPTIONS, "steps": […]}.
     [[nodiscard]] std::string json() const;
     void add_faults(const std::string& path, std::vector<std::string>& to) const;
 
 private:
-    std::vector<middleware> middlewares_;
     std::vector<middleware> steps_;
 };
 

@@ -21,10 +21,10 @@ class route {
 public:
     explicit route(std::string name) : name_(std::move(name)) {}
 
-    // Of its options. The default is that of the bridge.
+    // 2 lets the route start if an earlier release has run it. No other number is valid.
     route& edition(int number);
     route& input(endpoint from) { return input_ = std::move(from), *this; }
-    // Without one, messages are discarded.
+    // To discard the messages, pass endpoint{"null"}.
     route& output(endpoint to) { return output_ = std::move(to), *this; }
     // A handler that a plugin or the bridge offers, or one of the application's own. `config`: JSON.
     route& handler(std::string name, std::string config = {});

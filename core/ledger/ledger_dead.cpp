@@ -39,7 +39,7 @@ status ledger::present_sound(ledger_batch& b, receive_call& upper) {
         }
         failure_note& note = b.redelivery_of(i).note;
         note.endpoint = policy_.input;
-        const std::string reason = leaf_->translate_reason(reason_of_broken_record(b.messages[i]));
+        const std::string reason{reason_of_broken_record(b.messages[i])};
         note.error = policy_.listener ? policy_.listener->without_secrets(reason) : reason;
         note.attempts = 1;
         note.is_unreadable = true;

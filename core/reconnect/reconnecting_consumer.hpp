@@ -24,7 +24,6 @@ public:
     void lanes_done(std::uint64_t token) override {
         if (is_up()) leaf().lanes_done(token);  // with the connection the lanes are gone
     }
-    std::string translate_reason(std::string_view reason) override { return leaf().translate_reason(reason); }
     [[nodiscard]] bool is_at_rest() const noexcept { return is_idle(); }
 
 private:

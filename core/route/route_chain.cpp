@@ -65,12 +65,11 @@ point* point_at(const chain_parts& parts, const std::string& path, const std::st
 }
 
 instance_context context_for(const chain_parts& parts, const std::string& path, const std::string& type,
-                             const std::vector<nested_definition>& nested, int edition, const promises& inner = {}) {
+                             const std::vector<nested_definition>& nested, const promises& inner = {}) {
     static std::atomic<std::uint64_t> instances{0};
     const auto& d = parts.definition;
     instance_context out{parts.box, parts.clock, parts.log, d.name, path, d.name + "." + path + "." + type + "#", {}};
     out.instance += std::to_string(++instances);
-    out.edition = edition;
     out.drain = d.drain;
     out.concurrency = d.concurrency;
     out.batch_messages = d.batch_size;
@@ -222,8 +221,8 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
         const auto middleware = factory_of(*next, parts.middlewares);
         if (!middleware) co_return no_such("middleware", next->type, next->path);
         if (which == consumer_side && depth != 0 && middleware->stands_next_to_source())
-            co_return failure{status::bad_config, next->path + ": \"" + next->type +
-                                                      "\" must be next to the source: make it the first step of the input"};
+            co_return failure{status::bad_config,
+                              next->path + ": \"" + next->type + "\" must be next to the source: make it the first step of the input"};
         if (middleware->injects_faults(next->config) && !parts.definition.allows_faults)
             co_return failure{status::bad_config, next->path + ": \"" + next->type + "\" injects faults, which the route does not allow"};
         const step_parts whole = parts_of_step(*next, e.middlewares);
@@ -234,7 +233,7 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
             chain_parts own_parts = parts;
             if (!step.nested.empty() && step_traits(step, parts.middlewares).takes_failures)
                 own_parts.dead_letters = dead_letter_role::destination;
-            instance_context context = context_for(own_parts, step.path, step.type, step.nested, step.edition, inner);
+            instance_context context = context_for(own_parts, step.path, step.type, step.nested, inner);
             context.send_window = std::max(context.send_window, parts.definition.send_window_ceiling);  // a step divides its budget by it
             auto adding = add_step(whole, parts.middlewares, std::move(context), *below, into);
             const auto added = co_await std::move(adding);
@@ -333,7 +332,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_consumer>>> make_inpu
                                                                                        bool is_lag_probe) {
     const auto factory = parts.endpoints.find(e.type);
     if (!factory) co_return no_such("endpoint", e.type, e.path);
-    instance_context context = context_for(parts, e.path, e.type, e.nested, e.edition);
+    instance_context context = context_for(parts, e.path, e.type, e.nested);
     if (is_lag_probe) context.instance += "#lag";
     auto making = factory->make_consumer(std::move(context), e.config);
     auto leaf = co_await std::move(making);
@@ -350,7 +349,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
     const auto promised =
         promise_of_leaf(*factory, e, publisher_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(publisher_side));
     if (!promised) co_return at(e.path, promised.error());
-    instance_context context = context_for(parts, e.path, e.type, e.nested, e.edition);
+    instance_context context = context_for(parts, e.path, e.type, e.nested);
     const bool keeps_lanes = parts.definition.keep_order && promised->has(promises::ordered_retry);
     context.requires_ordered_retry = keeps_lanes || promised->has(promises::order_granted);
     auto making = factory->make_publisher(std::move(context), e.config);
@@ -377,7 +376,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
 
 boost::asio::awaitable<result<std::unique_ptr<reconnecting_store>>> make_store_link(chain_parts parts, const nested_definition& n) {
     const endpoint_definition& e = n.endpoint;
-    auto making = n.store->make(context_for(parts, e.path, e.type, e.nested, e.edition), e.config);
+    auto making = n.store->make(context_for(parts, e.path, e.type, e.nested), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
     auto link = std::make_unique<reconnecting_store>(std::move(*leaf), parts.box, parts.clock, to_ns(parts.definition.reconnect_interval));

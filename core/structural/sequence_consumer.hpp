@@ -34,7 +34,6 @@ public:
     void cancel(call& c) override;
     status close(call& c) override;
     void listen(event_sink* sink) override;
-    std::string translate_reason(std::string_view reason) override { return now().translate_reason(reason); }
     // The observer gets the number of the input that each batch is from.
     void observe_batches(std::function<void(std::size_t)> observer) { on_batch_ = std::move(observer); }
 

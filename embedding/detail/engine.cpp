@@ -4,6 +4,7 @@
 #include "host/runtime/process_limits.hpp"
 #include "host/runtime/type_lookup.hpp"
 #include "host/state/replay_plan.hpp"
+#include "host/state/route_origins.hpp"
 
 #include <algorithm>
 #include <set>
@@ -35,8 +36,9 @@ loading::describer describer_of(const bridge_options& options) {
 }  // namespace
 
 engine::engine(bridge_options options)
-    : edition_(options.edition), log_(std::move(options.log), options.lowest),
-      catalogue_(search_of(options), host::make_plugin_services(), describer_of(options)),
+    : states_edition_(options.edition == 2), dialect_(config::dialect_named(options.dialect).value()),
+      log_(std::move(options.log), options.lowest),
+      catalogue_(search_of(options), std::make_shared<loading::plugin_services>(), describer_of(options)),
       pool_(std::make_unique<host::thread_pool>(options.threads != 0 ? options.threads : host::own_process_limits().pool_threads())) {
     host::add_built_in(own_types_);
 }
@@ -44,7 +46,9 @@ engine::engine(bridge_options options)
 engine::~engine() { end_threads(); }
 
 result<std::shared_ptr<engine>> engine::open(bridge_options options) {
-    if (options.edition != 1 && options.edition != 2) return core::failure{core::status::bad_config, "edition: must be 1 or 2"};
+    if (options.edition != 0 && options.edition != 2)
+        return core::failure{core::status::bad_config, "edition: must be 2 or be left out; rewrite the routes with the manual's names"};
+    if (!config::dialect_named(options.dialect)) return core::failure{core::status::bad_config, R"(dialect: must be "mq-bridge" or empty)"};
     const auto state_dir = options.state_dir;
     std::shared_ptr<engine> out{new engine{std::move(options)}};
     if (state_dir)
@@ -84,7 +88,8 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     const std::string name = planned.definition.name;
     const std::shared_ptr<occupant> original = find(name);
     const bool is_running = original && (!original->has_ended() || original->is_given_up());
-    const auto screen = std::make_shared<state::replay_screen>(planned.definition, checked.types->middlewares, is_running);
+    const auto screen =
+        std::make_shared<state::replay_screen>(planned.definition, checked.types->endpoints, checked.types->middlewares, is_running);
     const auto admits = [this, screen, name, logged = std::set<std::string_view>{}](const state::letter& record) mutable {
         const std::string_view reason = screen->why_skipped(record);
         if (!reason.empty() && logged.insert(reason).second)
@@ -106,6 +111,26 @@ std::string engine::instance_directory(std::string_view route, std::string_view 
     const auto made = directory_->instance_directory(route, path);
     if (made) return made->string();
     log_.write(core::log_level::warning, route, path, made.error().text);
+    return {};
+}
+
+result<void> engine::check_origins(const checked_routes& starting) {
+    if (!directory_) return {};
+    state::route_origins origins{*directory_};
+    std::vector<std::string> names;
+    for (const config::planned_route& planned : starting.routes) {
+        const bool is_replay = !planned.definition.replayed_route.empty();
+        const std::string& name = is_replay ? planned.definition.replayed_route : planned.definition.name;
+        if (!planned.states_edition && planned.feeder.empty() && origins.is_earlier(name))
+            return failure{status::bad_config,
+                           name +
+                               ": an earlier release has run this route, and its defaults may have been different. If it followed the "
+                               "manual, set the option `edition` to 2 for one run. Otherwise make it run with that option under "
+                               "release 0.5.0 first, whose `mqbridge upgrade --write` converts route files"};
+        if (!is_replay) names.push_back(name);
+    }
+    if (const auto marked = origins.mark(names, state::route_origin::this_release); !marked)
+        log_.write(core::log_level::warning, "", "", marked.error().text);
     return {};
 }
 

@@ -47,10 +47,11 @@ public:
     [[nodiscard]] core::result<checked_routes> check_one(const std::string& file_name, const std::string& text, const std::string& name,
                                                          const std::shared_ptr<core::handler_factory>& own);
     [[nodiscard]] core::result<checked_routes> check(const route& what, bool has_lasting_name = true);
-    [[nodiscard]] int edition() const noexcept { return edition_; }
     // Replaces the one route with the replay of its dead letters.
     [[nodiscard]] core::result<checked_routes> replay_of(checked_routes checked);
 
+    // Refuses routes that an earlier release has run, unless they state the edition. Otherwise it records that they run now.
+    [[nodiscard]] core::result<void> check_origins(const checked_routes& starting);
     // Takes all names or none.
     [[nodiscard]] core::result<void> admit(const std::vector<std::shared_ptr<occupant>>& all);
     [[nodiscard]] std::shared_ptr<occupant> find(std::string_view name) const;
@@ -78,7 +79,8 @@ private:
     void keep_limits();
     void end_threads();
 
-    const int edition_;
+    const bool states_edition_;
+    const config::dialect dialect_;
     function_log log_;
     std::optional<state::state_directory> directory_;
     std::unique_ptr<state::sqlite_dead_letters> letters_;

@@ -110,7 +110,10 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
                                      const std::shared_ptr<core::handler_factory>& own, const std::string* only) {
     config::findings found;
     std::vector<std::string> secrets;
-    config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets, edition_);
+    const config::dialect spoken = from == origin::text ? dialect_ : config::dialect::automatic;
+    config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets, spoken);
+    for (config::route_file& file : set.files)
+        for (config::route_shape& each : file.routes) each.states_edition |= states_edition_ && !file.is_translated;
     if (from == origin::unnamed_code)
         for (config::route_file& file : set.files)
             for (config::route_shape& each : file.routes) each.is_named = false;

@@ -67,7 +67,6 @@ int check(const check_options& options) {
     const bool ends_with_verdict = options.connect || options.strict || !refused.empty();
     if (!options.json) {
         print_refused_files(refused);
-        if (is_good(loaded) && !loaded.edition_note.empty()) std::cerr << harmless(loaded.edition_note) << '\n';
         print_check(loaded, !ends_with_verdict);
     }
     const auto conclude = [&](const std::vector<connect_result>& connects) -> int {

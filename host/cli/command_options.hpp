@@ -16,7 +16,6 @@
 #include "host/tools/state/command.hpp"
 #include "host/tools/test/commands.hpp"
 #include "host/tools/try/command.hpp"
-#include "host/tools/upgrade/commands.hpp"
 #include "host/tools/verify/commands.hpp"
 #include "host/tools/watch/commands.hpp"
 
@@ -61,7 +60,6 @@ void add_test_options(CLI::App& command, test_options& into);
 void add_try_options(CLI::App& command, try_options& into);
 void add_explain_options(CLI::App& command, outline_options& into);
 void add_graph_options(CLI::App& command, outline_options& into);
-void add_upgrade_options(CLI::App& command, upgrade_options& into);
 void add_new_route_options(CLI::App& command, new_route_options& into);
 void add_eval_options(CLI::App& command, eval_options& into);
 void add_schema_options(CLI::App& command, schema_options& into);

@@ -55,7 +55,7 @@ command_function has_subcommands(CLI::App& command) {
 command_function is_another_program(CLI::App& /*command*/) { return {}; }
 
 int explain_or_resolve(const outline_options& options) {
-    return run_if_built(options.is_resolved ? in_tool("upgrade", explain_resolved) : in_tool("explain", explain), options);
+    return run_if_built(options.is_resolved ? in_tool("explain", explain_resolved) : in_tool("explain", explain), options);
 }
 
 std::vector<table_entry> everyday_commands() {
@@ -167,10 +167,7 @@ std::vector<table_entry> stored_data_commands() {
 
 std::vector<table_entry> other_commands() {
     return {
-        {"upgrade", "Rewrite route files in edition 2 without changing their behaviour", "mqbridge upgrade routes.yaml --write",
-         bind_command(add_upgrade_options, in_tool("upgrade", upgrade_files))},
-        {"copy", "Do the same as transfer, with the option names and defaults of edition 1",
-         "mqbridge copy orders.csv orders.jsonl --edition 1", bind_command(add_copy_options, in_tool("copy", copy))},
+        {"copy", "Do the same as transfer", "mqbridge copy orders.csv orders.jsonl", bind_command(add_copy_options, in_tool("copy", copy))},
         {"completion", "Print a shell completion script", "source <(mqbridge completion bash)",
          bind_command(add_completion_options, in_tool("completion", print_completion))},
         {"manual", "Write man pages and completion scripts, or print the command reference", "",

@@ -35,6 +35,8 @@ std::string usual_word_hint(const command_node& command, const std::string& word
     }
     if (is_among(" --from --to --source --target --input --output ") && (command.name == "transfer" || command.name == "copy"))
         return " (the source and the target are arguments: " + command.path + " SOURCE TARGET)";
+    if (word == "upgrade" && command.path == "mqbridge")
+        return " (to convert a file for an earlier release, run `mqbridge upgrade FILE --write` with version 0.5.0)";
     const bool is_route_file = word.ends_with(".yaml") || word.ends_with(".yml") || word.ends_with(".json");
     if (is_route_file && command.path == "mqbridge") return " (to run a route file: mqbridge run FILE)";
     constexpr std::pair<std::string_view, std::string_view> synonyms[] = {

@@ -177,7 +177,6 @@ int run(const run_options& options) {
     if (source.separate && !refuse_abandoning_files(source, guard, loaded, clean)) return exit_bad_input;
     if (!check_positions(*guard, loaded, clean)) return exit_bad_input;
     guard->commit();
-    if (!loaded.edition_note.empty() && log.format() != log_format::json) log.write(core::log_level::info, "", "", loaded.edition_note);
     loading::use_versions(loaded.plugins);
     if (source.separate) source.separate->commit(log);
     const bool is_partial_drain = options.drain && source.separate && !source.separate->refused().empty();

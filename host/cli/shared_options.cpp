@@ -19,12 +19,6 @@ void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string&
     command.add_option("--limit", into, text)->type_name(type)->check(in_range(std::uint64_t{1}, std::uint64_t{1} << 62));
 }
 
-void add_edition_option(CLI::App& command, int& edition, const std::string& text) {
-    command.add_option("--edition", edition, text + " (default: " + std::to_string(edition) + ')')
-        ->type_name("EDITION")
-        ->check(CLI::IsMember({"1", "2"}));
-}
-
 void add_log_options(CLI::App& command, std::string& level, std::string& format) {
     command.add_option("--log-level", level, "The minimum level to log")
         ->type_name("LEVEL")

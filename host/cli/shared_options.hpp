@@ -14,8 +14,6 @@ namespace mqb::host {
 void add_plugin_options(CLI::App& command, plugin_options& into);
 // From 1 on: no number stands for "no limit".
 void add_limit_option(CLI::App& command, std::uint64_t& into, const std::string& text, const std::string& type);
-// The value of `edition` is the default.
-void add_edition_option(CLI::App& command, int& edition, const std::string& text);
 void add_log_options(CLI::App& command, std::string& level, std::string& format);
 void add_route_files(CLI::App& command, std::vector<std::string>& into, const std::string& text = "Route files, or directories of them");
 void add_route_argument(CLI::App& command, std::string& into);

@@ -40,7 +40,6 @@ void add_describe_options(CLI::App& command, describe_options& into) {
             "--output", [&into] { into.sides = core::publisher_side; }, "Show only the output side")
         ->excludes("--input");
     command.add_flag("--all", into.all, "Show every option instead of the common ones");
-    add_edition_option(command, into.edition, "Show the option names and defaults of this edition");
     add_json_flag(command, into.json, "Print the JSON Schema and the capabilities as JSON");
 }
 
@@ -118,12 +117,7 @@ void add_transfer_options(CLI::App& command, copy_options& into) {
     add_log_options(command, into.log_level, into.log_format);
 }
 
-void add_copy_options(CLI::App& command, copy_options& into) {
-    add_transfer_options(command, into);
-    into.edition = 1;
-    add_edition_option(command, into.edition, "Use the option names and defaults of this edition");
-    command.callback([&into, &command] { into.states_edition = command.count("--edition") != 0; });
-}
+void add_copy_options(CLI::App& command, copy_options& into) { add_transfer_options(command, into); }
 
 void add_peek_options(CLI::App& command, peek_options& into) {
     command.add_option("source", into.source, "A file path or an endpoint URI, as for transfer")->required()->type_name("SOURCE");
@@ -142,7 +136,6 @@ void add_peek_options(CLI::App& command, peek_options& into) {
         ->type_name("N")
         ->check(in_range(1, 1 << 30));
     add_json_flag(command, into.json, "Print JSON lines that include the id and the metadata");
-    add_edition_option(command, into.edition, "Use the option names and defaults of this edition");
 }
 
 void add_test_options(CLI::App& command, test_options& into) {
@@ -191,19 +184,12 @@ void add_graph_options(CLI::App& command, outline_options& into) {
     add_output_option(command, into.output);
 }
 
-void add_upgrade_options(CLI::App& command, upgrade_options& into) {
-    add_route_files(command, into.files, "Route files that run together, or directories of them");
-    add_plugin_options(command, into.plugins);
-    command.add_flag("--write", into.write, "Replace the files instead of printing a diff");
-}
-
 void add_new_route_options(CLI::App& command, new_route_options& into) {
     command.add_option("name", into.name, "The name of the route")->required()->type_name("NAME");
     command.add_option("file", into.file, "The file to create, or - for standard output (default: NAME.yaml)")->type_name("FILE");
     command.add_option("--from", into.from, "The endpoint type of the input (default: file); `mqbridge plugins` lists the types")
         ->type_name("TYPE");
     command.add_option("--to", into.to, "The endpoint type of the output (default: file)")->type_name("TYPE");
-    add_edition_option(command, into.edition, "Write a file of this edition");
     add_plugin_options(command, into.plugins);
 }
 

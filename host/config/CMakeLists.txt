@@ -1,18 +1,22 @@
 # config: reads, checks and plans route files. Knows core and the keys of the contract.
+
+# Defines `extern const std::string_view NAME` in mqb::config, with the text of the file.
+function(mqb_embed_config_text name file)
+    set(output "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
+    add_custom_command(OUTPUT "${output}" DEPENDS "${file}" embed_text.cmake VERBATIM
+        COMMAND "${CMAKE_COMMAND}" "-DNAME=${name}" "-DINPUT=${CMAKE_CURRENT_SOURCE_DIR}/${file}" "-DOUTPUT=${output}"
+            -P "${CMAKE_CURRENT_SOURCE_DIR}/embed_text.cmake")
+    target_sources(mqb_config PRIVATE "${output}")
+endfunction()
+
 add_library(mqb_config STATIC
     content_warnings.cpp
     cycles.cpp
     declared_ids.cpp
     document.cpp
     dotenv.cpp
-    editions/message_names.cpp
-    editions/name_translator.cpp
-    editions/option_tree.cpp
-    editions/resolver.cpp
-    editions/rule_runner.cpp
-    editions/shown_options.cpp
-    editions/surface.cpp
-    editions/vocabulary.cpp
+    duration.cpp
+    edition_key.cpp
     endpoint_planner.cpp
     endpoint_shape.cpp
     env_file.cpp
@@ -59,6 +63,15 @@ add_library(mqb_config STATIC
     step_keys.cpp
     steps.cpp
     store_shape.cpp
+    surface/name_adapter.cpp
+    surface/option_forms.cpp
+    surface/option_tree.cpp
+    surface/resolver.cpp
+    surface/retired_names.cpp
+    surface/rule_runner.cpp
+    surface/shown_options.cpp
+    surface/surface.cpp
+    surface/vocabulary.cpp
     syntax_hints.cpp
     test_schema.cpp
     text_decoding.cpp
@@ -69,14 +82,13 @@ add_library(mqb_config STATIC
     validation.cpp
     variables.cpp
     yaml_reader.cpp)
+mqb_embed_config_text(retired_names_json retired_names.json)
 target_compile_features(mqb_config PUBLIC cxx_std_20)
 target_link_libraries(mqb_config PUBLIC mqb_core PRIVATE mqb_plugin_api mqb::yaml simdjson::simdjson Boost::json)
 
 mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_config mqb_plugin_api Boost::json SOURCES
     document_test.cpp
     dotenv_test.cpp
-    editions/editions_test.cpp
-    editions/message_names_test.cpp
     exclusive_test.cpp
     guarantee_test.cpp
     json_schema_test.cpp
@@ -89,5 +101,6 @@ mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_
     references_test.cpp
     route_set_test.cpp
     scalar_test.cpp
+    surface/surface_test.cpp
     validation_test.cpp
     variables_test.cpp)

@@ -45,13 +45,13 @@ void warn_of_unescaped_json(const typed_config& what, std::string_view json, fin
 }
 
 // `source` is an expression or a map of them. Errors are left to the component's own check.
-void warn_of_expression(const node& source, const std::string& path, int edition, findings& to) {
-    for (const entry& field : source.entries) warn_of_expression(*field.value, joined(path, field.key), edition, to);
+void warn_of_expression(const node& source, const std::string& path, findings& to) {
+    for (const entry& field : source.entries) warn_of_expression(*field.value, joined(path, field.key), to);
     if (source.what != shape::scalar) return;
     const auto program = core::expressions::compile(source.text, core::expressions::purpose::transform);
     if (!program) return;
     const auto unread = core::expressions::unread_variables(program->internal());
-    if (edition >= 2 && !unread.empty()) {
+    if (!unread.empty()) {
         for (const core::expressions::mistake& variable : unread)
             to.error(position_in(source, variable.offset, source.at), path, variable.text,
                      source.is_secret ? "" : core::expressions::excerpt(source.text, variable));
@@ -61,15 +61,15 @@ void warn_of_expression(const node& source, const std::string& path, int edition
         to.warning(position_in(source, warning.offset, source.at), path, warning.text);
 }
 
-void warn_of_expressions(const node& options, const std::string& path, int edition, findings& to) {
-    if (options.what == shape::scalar) warn_of_expression(options, path, edition, to);
+void warn_of_expressions(const node& options, const std::string& path, findings& to) {
+    if (options.what == shape::scalar) warn_of_expression(options, path, to);
     for (const entry& option : options.entries) {
         const std::string option_path = joined(path, option.name());
         if (option.key == "expression" || option.key == "metadata" || option.key == "tombstone" || option.key == "output")
-            warn_of_expression(*option.value, option_path, edition, to);
+            warn_of_expression(*option.value, option_path, to);
         if (option.key != "entries") continue;
         for (std::size_t i = 0; i < option.value->items.size(); ++i)
-            warn_of_expressions(*option.value->items[i], option_path + '[' + std::to_string(i) + ']', edition, to);
+            warn_of_expressions(*option.value->items[i], option_path + '[' + std::to_string(i) + ']', to);
     }
 }
 
@@ -78,8 +78,7 @@ void warn_of_expressions(const node& options, const std::string& path, int editi
 void warn_of_content(const typed_config& what, std::string_view json, findings& to) {
     if (!what.config) return;
     if (what.type == "static") warn_of_unescaped_json(what, json, to);
-    if (what.type == "filter" || what.type == "transform" || what.type == "aggregate")
-        warn_of_expressions(*what.config, what.path, what.edition, to);
+    if (what.type == "filter" || what.type == "transform" || what.type == "aggregate") warn_of_expressions(*what.config, what.path, to);
     if (what.type != "transform") return;
     if (core::failure found = core::unenforced_schema_keywords(json); !found.text.empty())
         warn_at_option(what, std::string_view{found.where}.substr(1), std::move(found.text), to);

@@ -1,7 +1,7 @@
 #include "host/config/cycles.hpp"
 
-#include "host/config/editions/option_tree.hpp"
-#include "host/config/editions/surface.hpp"
+#include "host/config/surface/option_tree.hpp"
+#include "host/config/surface/surface.hpp"
 
 #include <mqb/base/url.hpp>
 

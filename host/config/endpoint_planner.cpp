@@ -5,7 +5,6 @@
 #include "core/route/component_traits.hpp"
 #include "core/route/route_chain.hpp"
 #include "host/config/content_warnings.hpp"
-#include "host/config/editions/message_names.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/field_warnings.hpp"
 #include "host/config/format_planner.hpp"
@@ -28,11 +27,6 @@ namespace {
 bool holds_secret(const node& n) {
     return n.is_secret || std::ranges::any_of(n.items, [](const node_ptr& item) { return holds_secret(*item); }) ||
            std::ranges::any_of(n.entries, [](const entry& e) { return holds_secret(*e.value); });
-}
-
-std::string in_file_names(const typed_config& what, std::string_view text) {
-    if (!what.options) return std::string{text};
-    return message_names{what.edition, *what.options, what.side, what.config.get()}.in_diagnostic(text);
 }
 
 struct config_place {
@@ -64,8 +58,7 @@ config_place place_of(const typed_config& what, std::string_view pointer) {
         }
         std::size_t i = 0;
         const auto read = std::from_chars(key.data(), key.data() + key.size(), i);
-        if (out.value->what == shape::map && pointer.empty())
-            out = {out.at, joined(out.path, in_file_names(what, key)), nullptr};  // it is missing
+        if (out.value->what == shape::map && pointer.empty()) out = {out.at, joined(out.path, key), nullptr};  // it is missing
         if (!out.value || read.ec != std::errc{} || i >= out.value->items.size()) break;
         out = {out.value->items[i]->at, out.path + '[' + key + ']', out.value->items[i]};
     }
@@ -114,8 +107,6 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     stores_.clear();
     deduplications_.clear();
     step_names_.clear();
-    accepts_loss_ = std::ranges::count(route.options.require, "at_most_once", &requirement::what) != 0;
-    if (route.edition >= 2) accepts_loss_ = true;  // one warning about the whole route replaces those about single options
     resolver_.start_route(&route);
     is_exclusive_ = route.options.exclusive.has_value();
     core::route_definition definition = route.definition;
@@ -170,7 +161,7 @@ void endpoint_planner::plan_unused() {
         count_ = 0;
         out_ = {};
         resolver_.start_route(nullptr);
-        endpoint_shape shape = read_endpoint(*named.value, named.at, named.path, to_, named.edition);
+        endpoint_shape shape = read_endpoint(*named.value, named.at, named.path, to_);
         const auto factory = shape.what.type.empty() ? nullptr : types_.endpoints.find(shape.what.type);
         const auto is_for_outputs = [this](const typed_config& m) {
             const auto found = types_.middlewares.find(m.type);
@@ -220,7 +211,6 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
     resolver_.resolve(shape, which, nesting_);
     const typed_config& what = shape.what;
     out.definition.type = what.type;
-    out.definition.edition = what.edition;
     out.is_omitted = shape.is_omitted;
     out.steps.assign(shape.middlewares.rbegin(), shape.middlewares.rend());
     if (which == core::publisher_side) warn_of_dlq_below_retry(out.steps, types_.middlewares, to_);
@@ -266,7 +256,6 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         const typed_config& what = shape.middlewares[i];
         core::middleware_definition& made = into.definition.middlewares[i];
         made.type = what.type;
-        made.edition = what.edition;
         made.path = inside_route(what.place);
         plan_step_keys(what, made, step_names_, to_);
         const auto factory =
@@ -278,9 +267,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
             out_.is_complete = false;
         }
         if (step > 0 && which == core::consumer_side && factory->stands_next_to_source()) {
-            to_.error(what.at, what.path,
-                      what.is_step ? "must be the first step of the input"
-                                   : "must be the last entry of the list, because on an input it must run first");
+            to_.error(what.at, what.path, "must be the first step of the input");
             out_.is_complete = false;
         }
         if (const std::string warning = core::step_traits(what.type, types_.middlewares).warning; !warning.empty() && !what.is_refused)
@@ -311,7 +298,6 @@ void endpoint_planner::plan_handler(typed_config what, answered& output) {
     resolver_.resolve(what, factory->schema(), core::publisher_side);
     const auto uses = uses_.size();
     core::middleware_definition made = core::handler_entry(factory, what.type);
-    made.edition = what.edition;
     made.config = config(what, "", factory->schema(), core::publisher_side, core::publisher_side);
     note_uses(what, core::publisher_side);
     output.middlewares_write_alone |= uses_.size() != uses;
@@ -327,10 +313,10 @@ endpoint_planner::inside endpoint_planner::plan_nested(const typed_config& paren
     inside out;
     for (const nested_value& n : checks_.take_nested()) {
         if (!n.store.empty()) {
-            if (auto made = plan_store(n, parent.edition); made.store) out.definitions.push_back(std::move(made)), out.has.emplace_back();
+            if (auto made = plan_store(n); made.store) out.definitions.push_back(std::move(made)), out.has.emplace_back();
             continue;
         }
-        endpoint_shape shape = read_endpoint(*n.value, n.at, n.path, to_, parent.edition);
+        endpoint_shape shape = read_endpoint(*n.value, n.at, n.path, to_);
         shape.has_to_be_said = of != owner::endpoint;
         if (shape.what.type.empty()) out_.is_complete = false;
         const core::side which = n.side == 0 ? around : static_cast<core::side>(n.side);
@@ -350,10 +336,9 @@ endpoint_planner::inside endpoint_planner::plan_nested(const typed_config& paren
     return out;
 }
 
-core::nested_definition endpoint_planner::plan_store(const nested_value& given, int edition) {
+core::nested_definition endpoint_planner::plan_store(const nested_value& given) {
     const std::size_t before = to_.error_count();
     typed_config what = read_store(given, to_);
-    what.edition = edition;
     const auto factory = find(types_.stores, what, types_.broken_stores, types_.missing_stores, "store", &type_names::stores);
     if (!factory) return {};
     const bool needs_durable_store = !given.why_durable.empty();
@@ -368,7 +353,7 @@ core::nested_definition endpoint_planner::plan_store(const nested_value& given, 
     const node_ptr written = what.config;
     const std::size_t listed = out_.inventory.size();
     resolver_.resolve(what, factory->schema(), core::consumer_side);
-    core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}, edition}, factory};
+    core::nested_definition out{given.where, {what.type, "{}", inside_route(given.path), {}, {}}, factory};
     if (to_.error_count() == before) out.endpoint.config = config(what, "", factory->schema(), core::consumer_side, core::consumer_side);
     note_uses({}, core::consumer_side);
     out.endpoint.nested = plan_nested(what, core::publisher_side, {}, deepest_endpoints, owner::puts_aside).definitions;
@@ -453,7 +438,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return "{}";
     }
     const std::size_t before = to_.error_count();
-    const place where{.at = what.at, .path = what.path, .side = which, .edition = what.edition};
+    const place where{.at = what.at, .path = what.path, .side = which};
     std::string out = what.config ? checks_.check(*what.config, **schema, where) : checks_.defaults(**schema, where);
     const std::string secret_files = checks_.take_secret_files();
     if (to_.error_count() != before || what.is_refused) {
@@ -461,13 +446,13 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
         return out;
     }
     if (wanted_) return out;
-    if (!what.rule_fault.empty() && what.edition >= 2) break_route('"' + what.type + "\": a rule of its schema failed: " + what.rule_fault);
+    if (!what.rule_fault.empty()) break_route('"' + what.type + "\": a rule of its schema failed: " + what.rule_fault);
     for (const finding& warning : what.rule_warnings) to_.warning(warning.at, warning.path, warning.text);
     warn_of_content(what, out, to_);
     if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters)
         warn_of_filter(*what.config, where, *input_, to_);
     // With a state server, place_state warns of what stays local.
-    const route_traits traits{accepts_loss_, is_exclusive_ && !has_state_server_, input_ ? &*input_ : nullptr};
+    const route_traits traits{is_exclusive_ && !has_state_server_, input_ ? &*input_ : nullptr};
     warn_of_options(what.config ? *what.config : node{}, **schema, where, traits, to_);
     add_local_state(what.config ? *what.config : node{}, **schema, where, out_.inventory);
     if (what.config && is_enabled_ && !route_.empty()) add_process_resources(*what.config, **schema, where, route_, resources_);
@@ -483,7 +468,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
 void endpoint_planner::note_loss_cause(const typed_config& what, std::string_view schema_text, core::side which, chain_promises& chain) {
     const auto schema = read_schema(schema_text);
     if (!schema || chain.empty()) return;
-    chain.front().loss_cause = in_file_names(what, loss_cause(what.config ? *what.config : node{}, **schema, which));
+    chain.front().loss_cause = loss_cause(what.config ? *what.config : node{}, **schema, which);
 }
 
 void endpoint_planner::note_options(const typed_config& what, std::string_view schema_text, core::side which, const std::string& path) {
@@ -492,9 +477,8 @@ void endpoint_planner::note_options(const typed_config& what, std::string_view s
     const node options = what.config ? *what.config : node{};
     const input_options* const input = input_ ? &*input_ : nullptr;
     for (const std::string& note : limit_notes(options, **schema, which, input))
-        out_.limits.push_back(path + '.' + what.type + ": " + in_file_names(what, note));
-    for (const std::string& note : crash_notes(options, **schema, which))
-        out_.crash_notes.push_back(path + '.' + what.type + ": " + in_file_names(what, note));
+        out_.limits.push_back(path + '.' + what.type + ": " + note);
+    for (const std::string& note : crash_notes(options, **schema, which)) out_.crash_notes.push_back(path + '.' + what.type + ": " + note);
     if (auto address = listening_address(options, **schema, which)) out_.listeners[path] = std::move(*address);
     if (path == "input") input_ = input_options{what.type, options, *schema};
 }
@@ -543,8 +527,7 @@ bool endpoint_planner::may_ask(const typed_config& what, std::size_t errors) con
 void endpoint_planner::add_link(const typed_config& what, std::string name, const core::result<core::promises>& answer,
                                 chain_promises& chain) {
     if (answer) return chain.push_back({std::move(name), *answer});
-    if (answer.error().what != core::status::bad_config)
-        return break_route('"' + what.type + "\": " + in_file_names(what, answer.error().text));
+    if (answer.error().what != core::status::bad_config) return break_route('"' + what.type + "\": " + answer.error().text);
     tell(what, answer.error());
 }
 
@@ -558,7 +541,7 @@ void endpoint_planner::tell(const typed_config& what, const core::failure& why) 
     const entry* const expression = place.value ? place.value->find("expression") : nullptr;  // a filter names no option
     const node_ptr& source = expression ? expression->value : place.value;
     const position at = source ? position_in(*source, why.offset, place.at) : place.at;
-    to_.error(at, place.path, in_file_names(what, why.text), has_secret ? std::string{} : why.excerpt);
+    to_.error(at, place.path, why.text, has_secret ? std::string{} : why.excerpt);
     out_.is_complete = false;
 }
 

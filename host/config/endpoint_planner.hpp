@@ -3,13 +3,13 @@
 
 #include "core/route.hpp"
 #include "host/config/cycles.hpp"
-#include "host/config/editions/resolver.hpp"
 #include "host/config/exclusive.hpp"
 #include "host/config/forwarding.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/option_warnings.hpp"
 #include "host/config/route_file.hpp"
+#include "host/config/surface/resolver.hpp"
 
 #include <map>
 #include <optional>
@@ -62,7 +62,6 @@ public:
         wanted_ = &into;
         resolver_.collect_formats_in(into);
     }
-    void note_upgrade_in(upgrade_notes* notes) { resolver_.note_upgrade_in(notes); }
     void use_state_server() { has_state_server_ = true; }
     [[nodiscard]] planned_ends plan_ends(const route_shape& route);
     // The named endpoints that nothing has referred to until now: their mistakes are mistakes too.
@@ -102,7 +101,7 @@ private:
     enum class owner { endpoint, puts_aside, asks };
     inside plan_nested(const typed_config& parent, core::side around, const std::vector<std::string>& open, std::size_t depth,
                        owner of = owner::endpoint);
-    core::nested_definition plan_store(const nested_value& given, int edition);
+    core::nested_definition plan_store(const nested_value& given);
     // A dead letter, or what else a middleware puts aside, would be gone without a word.
     void refuse_empty(const endpoint_shape& shape);
     // The same of an answer that nobody waits for.
@@ -143,7 +142,6 @@ private:
     std::string route_path_;
     bool is_enabled_ = true;
     bool allows_faults_ = true;
-    bool accepts_loss_ = false;
     bool is_exclusive_ = false;
     std::uint32_t ordered_sides_ = 0;  // whose endpoints are asked to keep order
     std::optional<input_options> input_;

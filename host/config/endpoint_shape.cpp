@@ -14,7 +14,7 @@ namespace mqb::config {
 
 namespace {
 
-constexpr std::string_view list_key = "middlewares";
+constexpr std::string_view retired_list_key = "middlewares";
 
 // custom: {name: pulsar, config: {…}} says the same as pulsar: {…}.
 void resolve_custom(typed_config& what, findings& to) {
@@ -62,28 +62,26 @@ std::vector<node_ptr> items_of(const entry& list, const std::string& path, findi
 
 // Without another key that names a type, `steps` is the type: a plugin may have that name.
 const entry* steps_of(const node& endpoint) {
-    const auto names_type = [](const entry& member) { return member.key != list_key && member.key != "steps"; };
+    const auto names_type = [](const entry& member) { return member.key != retired_list_key && member.key != "steps"; };
     return std::ranges::any_of(endpoint.entries, names_type) ? endpoint.find("steps") : nullptr;
 }
 
-void too_many_types(const entry& first, const entry& other, const endpoint_shape& out, findings& to, int edition) {
-    static const std::array<std::string, 2> known{std::string{list_key}, "steps"};
+void too_many_types(const entry& first, const entry& other, const endpoint_shape& out, findings& to) {
+    static const std::array<std::string, 1> known{"steps"};
     std::string hint = did_you_mean(other.key, known);
     if (hint.empty()) hint = equivalent_key_hint(other.key, known);
     if (!hint.empty()) return to.error(other.at, joined(out.path, other.key), "unknown key" + hint);
-    const std::string steps{edition >= 2 ? "steps" : list_key};
     to.error(other.at, out.path,
-             "two endpoint types, \"" + first.key + "\" and \"" + other.key + "\": an endpoint has one type and, optionally, \"" + steps +
-                 "\"; if one is an option, indent it under the type");
+             "two endpoint types, \"" + first.key + "\" and \"" + other.key +
+                 "\": an endpoint has one type and, optionally, \"steps\"; if one is an option, indent it under the type");
 }
 
 }  // namespace
 
-std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to, int edition) {
+std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to) {
     const std::string path = joined(owner, list.key);
     const std::vector<node_ptr> items = items_of(list, path, to);
-    const bool are_steps = list.key == "steps";
-    if (!are_steps && edition >= 2) to.replaced(list.at, path, R"("steps", with the entries in reverse order)");
+    if (list.key == retired_list_key) to.retired(list.at, path, R"(is a retired name; write "steps", with the entries in reverse order)");
     std::vector<typed_config> middlewares;
     for (std::size_t i = 0; i < items.size(); ++i) {
         const node& item = *items[i];
@@ -96,15 +94,13 @@ std::vector<typed_config> read_middlewares(const entry& list, const std::string&
             middlewares.back().keys = read_step_keys(item, item_path, to);
         }
         middlewares.back().place = item_path;
-        middlewares.back().is_step = are_steps;
-        middlewares.back().edition = edition;
     }
     for (typed_config& step : middlewares) inline_expression_file(step, to);
-    if (are_steps) std::ranges::reverse(middlewares);
+    if (list.key != retired_list_key) std::ranges::reverse(middlewares);
     return middlewares;
 }
 
-endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to, int edition) {
+endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to) {
     endpoint_shape out;
     out.path = std::move(path);
     out.what.at = key_at;
@@ -127,13 +123,10 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
         return out;
     }
     const entry* const steps = steps_of(value);
-    if (steps && value.find(list_key))
-        to.error(steps->at, joined(out.path, steps->key),
-                 "cannot be combined with \"middlewares\" on the same endpoint; move those entries here, in reverse order");
     std::vector<const entry*> types;
     for (const entry& e : value.entries) {
-        if (e.key == list_key || &e == steps)
-            out.middlewares = read_middlewares(e, out.path, to, edition);
+        if (e.key == retired_list_key || &e == steps)
+            out.middlewares = read_middlewares(e, out.path, to);
         else
             types.push_back(&e);
     }
@@ -143,8 +136,7 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
         to.error(types[1]->at, out.path, std::move(advice));
     } else {
         out.what = read_typed(*types.front(), out.path, to);
-        out.what.edition = edition;
-        for (const entry* const other : std::span{types}.subspan(1)) too_many_types(*types.front(), *other, out, to, edition);
+        for (const entry* const other : std::span{types}.subspan(1)) too_many_types(*types.front(), *other, out, to);
     }
     return out;
 }

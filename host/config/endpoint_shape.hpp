@@ -24,9 +24,7 @@ struct typed_config {
     position at;             // of the key
     node_ptr config;         // null: nothing was said
     std::string path;        // in the file: "orders.input.file"
-    std::string place = {};  // of a middleware, as its list is written: "orders.input.middlewares[0]"
-    bool is_step = false;    // it is written in a `steps` list
-    int edition = 1;         // of the file that defines it
+    std::string place = {};  // of a middleware, as its list is written: "orders.input.steps[0]"
 
     // Set by the resolver, which also replaces `config`.
     std::shared_ptr<const schema> options = {};
@@ -48,10 +46,10 @@ struct endpoint_shape {
     bool is_omitted = false;      // empty, and not spelled out as `null`
 };
 
-// Reads a `middlewares` or `steps` list of the endpoint or route at `owner`. A message passes the result from last to first.
-[[nodiscard]] std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to, int edition = 1);
+// Reads the `steps` list of the endpoint or route at `owner`. A message passes the result from last to first.
+[[nodiscard]] std::vector<typed_config> read_middlewares(const entry& list, const std::string& owner, findings& to);
 
 // Reads the value of `input` or `output`. `key_at` is the place of that key.
-[[nodiscard]] endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to, int edition = 1);
+[[nodiscard]] endpoint_shape read_endpoint(const node& value, position key_at, std::string path, findings& to);
 
 }  // namespace mqb::config

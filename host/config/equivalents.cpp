@@ -17,7 +17,7 @@ struct equivalent {
 };
 
 constexpr equivalent endpoint_equivalents[] = {
-    {"stdin stdout console", R"(file: {path: "-", format: raw})"},
+    {"stdin stdout console", R"(file: {path: "-", format: lines})"},
     {"csv", "file: {path: FILE, format: csv}"},
     {"drop blackhole", "null: {}"},
     {"generate demo_logs cron schedule", R"("timer" or "static")"},
@@ -53,7 +53,7 @@ constexpr equivalent key_equivalents[] = {
     {"sink sinks to destination outputs", "output"},
     {"threads workers", "concurrency"},
     {"consumer_group group group.id", "group_id"},
-    {"consumer_group group_id", "group"},
+    {"consumer_group group_id group.id durable_name", "group"},
     {"consumer_group group group_id durable_name", "durable"},
     {"auto_offset_reset auto.offset.reset start_from_oldest read_from", "start"},
     {"topic topics", "subject"},
@@ -68,6 +68,9 @@ constexpr equivalent key_equivalents[] = {
 std::string unknown_type_text(std::string_view kind, std::string_view name, std::string fallback) {
     if (kind == "middleware" && (name == "name" || name == "when" || name == "on_error"))
         return "the step has no type; write one, such as transform, beside \"" + std::string{name} + "\" in the same list item";
+    if (kind == "middleware" && (name == "metrics" || name == "parallel"))
+        return "is a retired step that had no effect; remove it" +
+               std::string{name == "metrics" ? R"(, or use the step "metric" to count by content)" : ""};
     std::span<const equivalent> table;
     if (kind == "endpoint") table = endpoint_equivalents;
     if (kind == "middleware") table = middleware_equivalents;

@@ -102,9 +102,7 @@ private:
     [[nodiscard]] std::string order() const {
         std::string types;
         for (const typed_config& step : steps_) types += (types.empty() ? "" : " -> ") + step.type;
-        const auto is_listed_in_reverse = [](const typed_config& step) { return !step.is_step && !step.place.empty(); };
-        if (std::ranges::none_of(steps_, is_listed_in_reverse)) return "The order is " + types;
-        return "A \"middlewares\" list, unlike \"steps\", runs from last to first, so the order is " + types;
+        return "The order is " + types;
     }
 
     const std::vector<typed_config>& steps_;

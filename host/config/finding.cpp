@@ -57,9 +57,9 @@ void findings::warning(position at, std::string_view path, std::string text, fin
     all_.push_back({severity::warning, name_of(at), at, std::string{path}, std::move(text), {}, code});
 }
 
-void findings::replaced(position at, std::string_view path, std::string_view replacement) {
-    error(at, path, "is replaced in edition 2; write " + std::string{replacement});
-    all_.back().code = finding_code::replaced_in_edition_2;
+void findings::retired(position at, std::string_view path, std::string text) {
+    error(at, path, std::move(text));
+    all_.back().code = finding_code::retired_name;
 }
 
 bool findings::repeat_error(position at, std::string_view path) {

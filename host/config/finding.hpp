@@ -12,7 +12,7 @@ namespace mqb::config {
 enum class severity { warning, error };
 
 // The findings that a command treats specially.
-enum class finding_code { other, replaced_in_edition_2, unused_endpoint, omitted_output };
+enum class finding_code { other, retired_name, unused_endpoint };
 
 struct finding {
     severity how = severity::error;
@@ -43,8 +43,8 @@ public:
     [[nodiscard]] std::string place_text(position at) const;
     void error(position at, std::string_view path, std::string text, std::string excerpt = {});
     void warning(position at, std::string_view path, std::string text, finding_code code = finding_code::other);
-    // An error about a name of edition 1. `replacement` follows the word "write".
-    void replaced(position at, std::string_view path, std::string_view replacement);
+    // An error about a name that an earlier release accepted.
+    void retired(position at, std::string_view path, std::string text);
 
     [[nodiscard]] std::size_t error_count() const noexcept;
     // Where something is wrong with the value there already, it counts once more, and is told once. False: there is nothing.

@@ -1,7 +1,7 @@
 #include "host/config/format_planner.hpp"
 
-#include "host/config/editions/name_translator.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/surface/option_forms.hpp"
 
 #include <algorithm>
 
@@ -37,7 +37,9 @@ planned_format check_format_options(const format_planner& planner, const known_f
                        where.pointer + '/' + options.name};
     const std::size_t errors = planner.found.error_count();
     planned_format result;
-    const node_ptr own = given ? name_translator{planner.found}.translate(given->value, *format.options, inside) : nullptr;
+    const node_ptr own = given ? normalised_options(given->value, *format.options, inside, planner.found,
+                                                    {entry_with_value(map, options.what.formats->name_option)->value->text})
+                               : nullptr;
     result.options = own ? planner.checks.check(*own, *format.options, inside) : planner.checks.defaults(*format.options, inside);
     if (planner.wanted || planner.found.error_count() != errors) return result;
 

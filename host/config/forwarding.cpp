@@ -1,8 +1,8 @@
 #include "host/config/forwarding.hpp"
 
 #include "core/route/component_description.hpp"
-#include "host/config/editions/option_tree.hpp"
 #include "host/config/endpoint_planner.hpp"
+#include "host/config/surface/option_tree.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -72,12 +72,11 @@ std::vector<route_shape> forwarders_of(const route_shape& feeder, const planned_
         route.input = endpoint_shape{};
         route.input.path = joined(route.path, "input");
         route.input.what = output.reader;
-        route.output = read_endpoint(*output.target.value, output.target.at, joined(route.path, "output"), found, output.reader.edition);
+        route.output = read_endpoint(*output.target.value, output.target.at, joined(route.path, "output"), found);
         route.output.has_to_be_said = true;
         for (const nested_value& endpoint : feeder.options.endpoints) {
             if (endpoint.where != "/dead_letters/endpoint") continue;
-            route.dead_letters =
-                read_endpoint(*endpoint.value, endpoint.at, joined(route.path, "dead_letters.endpoint"), found, feeder.edition);
+            route.dead_letters = read_endpoint(*endpoint.value, endpoint.at, joined(route.path, "dead_letters.endpoint"), found);
         }
     }
     return routes;

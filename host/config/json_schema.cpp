@@ -1,11 +1,11 @@
 #include "host/config/json_schema.hpp"
 
 #include "core/route/component_traits.hpp"
-#include "host/config/editions/shown_options.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
-#include "host/config/settings.hpp"
+#include "host/config/surface/shown_options.hpp"
 #include "host/config/test_schema.hpp"
 #include "host/config/tracing.hpp"
 
@@ -93,6 +93,7 @@ public:
         if (from.standard && !from.is_endpoint) {
             boost::system::error_code failed;
             json::value value = json::parse(view(*from.standard), failed);
+            if (from.duration_step_ms != 0 && value.is_int64()) value = view(duration_spelling(value.get_int64()));
             if (!failed) out["default"] = std::move(value);
         }
         return out;
@@ -111,11 +112,17 @@ private:
 
     json::object common_form(const shown_option& option) {
         schema value = option.value;
-        if (pinnable_.contains(option.own)) value.standard.reset();  // it depends on the edition
+        if (pinnable_.contains(option.own)) value.standard.reset();  // a rule decides it
         if (option.is_duration()) value.types = 0;
         json::object out = write(value);
         if (option.is_duration()) out["anyOf"] = duration_form().at("anyOf");
         return out;
+    }
+
+    static void allow_null(const shown_option& option, json::object& properties) {
+        add_alternative(properties[option.name], json::object{{"type", "null"}});
+        for (const std::string& alias : option.value.aliases)
+            if (properties.contains(alias)) add_alternative(properties[alias], json::object{{"type", "null"}});
     }
 
     void add_common_names(const std::vector<shown_option>& options, json::object& properties) {
@@ -124,7 +131,7 @@ private:
                 add_alternative(properties[option.name], common_form(option));
             else if (option.common)
                 properties[option.name] = common_form(option);
-            if (!option.own || pinnable_.contains(option.own)) add_alternative(properties[option.name], json::object{{"type", "null"}});
+            if (!option.own || pinnable_.contains(option.own)) allow_null(option, properties);
         }
     }
 
@@ -143,6 +150,7 @@ private:
             return {{"anyOf", json::array{std::move(endpoint), options_beside_endpoint(from)}}};
         }
         if (!from.store.empty()) return {{"type", json::array{"string", "object"}}, {"description", view(from.description)}};
+        if (from.duration_step_ms != 0) return duration_form();
         if (from.is_size)
             return {{"anyOf", json::array{json::object{{"type", "integer"}, {"minimum", 0}},
                                           json::object{{"type", "string"}, {"pattern", "^[0-9]+ *(k|M|G|B|kB|KB|MB|GB|KiB|MiB|GiB)?$"}},
@@ -153,6 +161,8 @@ private:
             if ((from.types & type) != 0) any.emplace_back(scalar_of(type, from));
         if ((from.types & (is_bool | is_integer | is_number)) != 0 && (from.types & is_string) == 0) any.emplace_back(with_variable());
         if ((from.types & is_array) != 0) any.emplace_back(list(from));
+        if (from.joins_list && (from.types & is_array) == 0)
+            any.emplace_back(json::object{{"type", "array"}, {"items", json::object{{"type", "string"}}}});
         if (from.is_pair_list())
             any.emplace_back(json::object{{"type", "object"},
                                           {"additionalProperties", json::object{{"type", json::array{"string", "number", "boolean"}}}}});
@@ -188,6 +198,7 @@ private:
             json::object written = write(p.what);
             json::array names{view(p.name)};
             for (const std::string& alias : p.what.aliases) {
+                if (alias == p.what.consumer_alias && side_ == core::publisher_side) continue;
                 json::object other = written;
                 other["description"] = view("An alias of `" + p.name + "`.");
                 properties[view(alias)] = std::move(other);
@@ -302,20 +313,17 @@ json::object route_step(const known_types& types, const json::object& defs) {
     return step_of(std::move(properties));
 }
 
-// `steps` or `middlewares`, and one key that names a type.
+// `steps`, and one key that names a type.
 void add_side(const known_types& types, const std::string& name, std::uint32_t side, json::object& defs) {
     json::object steps{{"custom", custom()}};
     add_types(types, types.middlewares, name + "-middleware-", side, defs, steps);
     defs[view(name + "-middleware")] = step_of(std::move(steps));
     json::object keys{
         {"custom", custom()},
-        {"ref", json::object{{"type", "string"}, {"description", "The name of an endpoint that is defined under `endpoints`."}}},
-        {"middlewares", json::object{{"type", "array"},
-                                     {"description", "The endpoint's steps in edition 1. A message passes them from last to first."},
-                                     {"items", reference(name + "-middleware")}}}};
+        {"ref", json::object{{"type", "string"}, {"description", "The name of an endpoint that is defined under `endpoints`."}}}};
     add_types(types, types.endpoints, name + '-', side, defs, keys);
     add_standard_stream(name, defs, keys);
-    // One type, and beside it only middlewares; an output may say nothing at all.
+    // One type, and beside it only steps; an output may say nothing at all.
     json::object by_itself{{"maxProperties", 1}};
     if (side == core::consumer_side) by_itself["minProperties"] = 1;
     json::object step_list{{"type", "array"},
@@ -326,14 +334,12 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
     if (const json::value* plugin_type = keys.if_contains("steps")) {
         step_list = json::object{{"anyOf", json::array{step_list, *plugin_type}}};
         with_steps["minProperties"] = 2;
-    } else {
-        with_list["not"] = json::object{{"required", json::array{"middlewares", "steps"}}};
     }
     keys["steps"] = std::move(step_list);
     json::object endpoint{{"type", "object"},
                           {"properties", std::move(keys)},
                           {"additionalProperties", false},
-                          {"if", json::object{{"anyOf", json::array{json::object{{"required", json::array{"middlewares"}}}, with_steps}}}},
+                          {"if", std::move(with_steps)},
                           {"then", std::move(with_list)},
                           {"else", std::move(by_itself)}};
     if (side == core::consumer_side) {
@@ -353,22 +359,16 @@ json::object setting_keys() {
          json::object{{"type", "object"},
                       {"properties", json::object{{"level", level}, {"format", json::object{{"enum", json::array{"human", "json", ""}}}}}},
                       {"additionalProperties", false}}},
-        {"log_level", level},
-        {"logger", json::object{{"enum", json::array{"human", "json", ""}}}},
-        {"shutdown_timeout_ms", writer{3}.write(route_schema().find("shutdown_timeout_ms")->what)},
+        {"shutdown_timeout", writer{3}.write(route_schema().find("shutdown_timeout")->what)},
         {"env_vars",
          json::object{{"type", "object"}, {"description", "Values for `${NAME}` that apply when the environment does not set NAME."}}},
         {"endpoints",
          json::object{{"type", "object"},
                       {"description", "Named endpoints, which routes use with `ref: NAME`."},
                       {"additionalProperties", json::object{{"anyOf", json::array{reference("input"), reference("output")}}}}}}};
-    out["tests"] = json::object{{"anyOf", json::array{writer{3}.write(test_schema()), reference("route")}}};
-    out["edition"] =
-        json::object{{"enum", json::array{1, 2}}, {"description", "Selects the option names and defaults of this file. The default is 1."}};
-    out["shutdown_timeout"] = duration_form();
+    out["tests"] = writer{3}.write(test_schema());
+    out["edition"] = json::object{{"const", 2}, {"description", "Lets a route start that a release before 0.6.0 has run."}};
     out["envVars"] = out["env_vars"];
-    for (const std::string& name : ignored_setting_names())
-        out[view(name)] = json::object{{"deprecated", true}, {"description", "Ignored; accepted for compatibility with mq-bridge."}};
     const json::array map_or_empty{json::object{{"type", "object"}}, json::object{{"enum", json::array{"", nullptr}}}};
     out["metrics_addr"] = json::object{{"type", json::array{"string", "null"}},
                                        {"description", "The address that serves metrics, health checks and the live page."}};
@@ -403,9 +403,6 @@ std::string json_schema(const known_types& types) {
     json::object lone = route;
     for (const auto& [key, value] : settings)
         if (!lone["properties"].get_object().contains(key)) lone["properties"].get_object().emplace(key, value);
-    json::object bare = settings;
-    for (const char* const name : {"edition", "shutdown_timeout", "journal", "memory_limit", "replicas"})
-        add_alternative(bare[name], reference("route"));
     json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                      {"title", "mqbridge route file"},
                      {"type", json::array{"object", "null"}},
@@ -414,7 +411,7 @@ std::string json_schema(const known_types& types) {
                      {"else", json::object{{"if", json::object{{"anyOf", json::array{json::object{{"required", json::array{"input"}}},
                                                                                      json::object{{"required", json::array{"output"}}}}}}},
                                            {"then", std::move(lone)},
-                                           {"else", json::object{{"properties", bare}, {"additionalProperties", reference("route")}}}}},
+                                           {"else", json::object{{"properties", settings}, {"additionalProperties", false}}}}},
                      {"$defs", std::move(defs)}};
     return json::serialize(out);
 }

@@ -2,7 +2,7 @@
 
 #include "core/expressions/program.hpp"
 #include "core/released_texts.hpp"
-#include "host/config/editions/message_names.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
 
 #include <mqb/base/url.hpp>
@@ -22,6 +22,7 @@ std::optional<std::string> given_value(const node& options, const schema& agains
     const property* const wanted = against.find(name);
     for (const entry& one : options.entries) {
         if (!wanted || against.find(one.key) != wanted || one.value->what == shape::null) continue;
+        if (const auto milliseconds = milliseconds_of(one.value->text, wanted->what)) return std::to_string(*milliseconds);
         const auto flag = wanted->what.types == is_bool ? read_bool(one.value->text) : std::nullopt;
         return flag ? *flag ? "true" : "false" : one.value->text;
     }
@@ -54,8 +55,8 @@ bool fits_input(const warning_rule& rule, const input_options* input) {
 }
 
 bool warns_in_route(const warning_rule& rule, route_traits route) {
-    if (rule.needs_one_process || rule.is_limit || rule.listens || rule.is_about_filter) return false;
-    if ((rule.is_about_loss && route.accepts_loss) || (rule.is_about_local_state && !route.is_exclusive)) return false;
+    if (rule.needs_one_process || rule.is_limit || rule.listens || rule.is_about_filter || rule.is_about_loss) return false;
+    if (rule.is_about_local_state && !route.is_exclusive) return false;
     return fits_input(rule, route.input);
 }
 
@@ -88,7 +89,6 @@ std::optional<std::string> default_value(const schema& option) {
 }
 
 std::string warning_text(const warning_rule& rule) {
-    if (rule.is_about_loss) return "makes the route at most once: " + rule.text + ". Set required_delivery: at_most_once to accept that";
     if (!rule.is_about_local_state) return rule.text;
     return "the route is exclusive, but " + rule.text +
            ". Unless all hosts share that disk, a host that takes over continues from its own copy, and repeats or skips messages";
@@ -113,15 +113,13 @@ std::string resource_name(std::string value, const schema& of) {
 // Visits the options of this side that are written or have rules. The entry is null for one that is not written.
 template <class Visitor>
 void visit_checked_options(const node& options, const schema& against, const place& where, const Visitor& visitor) {
-    const message_names names{where.edition, against, where.side};
     for (const property& option : against.properties) {
         if ((option.what.sides & where.side) == 0) continue;
         const auto found = std::ranges::find(options.entries, &option, [&](const entry& given) { return against.find(given.key); });
         const entry* const written = found == options.entries.end() ? nullptr : &*found;
         if (!written && option.what.warnings.empty()) continue;
-        const std::string name = written ? written->name() : names.in_diagnostic(option.name);
-        const place here{
-            .at = written ? written->at : where.at, .path = joined(where.path, name), .side = where.side, .edition = where.edition};
+        const std::string name = written ? written->name() : option.name;
+        const place here{.at = written ? written->at : where.at, .path = joined(where.path, name), .side = where.side};
         visitor(option, written, here);
     }
 }
@@ -135,7 +133,7 @@ void warn_of_options(const node& options, const schema& against, const place& wh
         for (const warning_rule& rule : option.what.warnings) {
             if ((rule.sides & where.side) == 0 || !warns_in_route(rule, route) || !warns_of_form(rule, written)) continue;
             if (!applies(rule, value, options, against)) continue;
-            to.warning(here.at, here.path, message_names{where.edition, against, where.side}.in_diagnostic(warning_text(rule)));
+            to.warning(here.at, here.path, warning_text(rule));
             has_warned = true;
         }
         if (!written) return;
@@ -157,7 +155,7 @@ void add_local_state(const node& options, const schema& against, const place& wh
         const bool has_rule = rule != option.what.warnings.end();
         if (!has_rule && !names_checkpoint_file(option.what, value)) return;
         state_item item{state_kind::file, here.path, here.at, "the position is saved in a file"};
-        if (has_rule) item.text = message_names{where.edition, against, where.side}.in_diagnostic(rule->text);
+        if (has_rule) item.text = rule->text;
         if (core::released::means(item.text, core::released::meaning::position_in_state_directory))
             item.kind = state_kind::position;
         else if (option.name == "path" || option.what.uri == "path" || !option.what.store.empty())

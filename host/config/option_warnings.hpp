@@ -14,7 +14,6 @@ struct input_options {
 };
 
 struct route_traits {
-    bool accepts_loss = false;  // it has `required_delivery: at_most_once`
     bool is_exclusive = false;
     const input_options* input = nullptr;
 };

@@ -1,13 +1,11 @@
 #include "host/config/plan.hpp"
 
-#include "core/expressions/date_precision.hpp"
 #include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/declared_ids.hpp"
-#include "host/config/editions/message_names.hpp"
-#include "host/config/editions/name_translator.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
 #include "host/config/load_checks.hpp"
@@ -50,7 +48,7 @@ void warn_of_order(const route_options& options, const core::route_definition& d
 
 // Warns if the route's own steps or workers undo the order that its output would keep.
 void warn_of_stale_values(const route_shape& route, const planned_ends& ends, const guarantee& has, findings& to) {
-    if (route.edition < 2 || route.is_copy || !ends.facts.output.contains("overwrites_keys")) return;
+    if (route.is_copy || !ends.facts.output.contains("overwrites_keys")) return;
     if (has.is_ordered || has.is_ordered_until_crash || !ends.output_chain.front().has.has(core::promises::ordered_retry)) return;
     const bool is_accepted = route.options.has_ordered && !route.definition.keep_order;
     const bool is_reported = route.options.order_by || std::ranges::count(route.options.require, "ordered", &requirement::what) != 0;
@@ -61,7 +59,7 @@ void warn_of_stale_values(const route_shape& route, const planned_ends& ends, co
 }
 
 void warn_of_loss(const route_shape& route, const planned_ends& ends, const guarantee& has, findings& to) {
-    if (route.edition < 2 || route.is_copy || has.how != delivery::at_most_once) return;
+    if (route.is_copy || has.how != delivery::at_most_once) return;
     const bool is_durable = ends.facts.input.contains("durable") || ends.input_chain.front().has.has(core::promises::keeps_position);
     const bool is_decided = std::ranges::any_of(route.options.require, [](const requirement& each) { return each.what != "ordered"; });
     if (!is_durable || is_decided || ends.facts.output.contains("terminal")) return;
@@ -78,12 +76,12 @@ void warn_of_late_events(const route_shape& route, const core::endpoint_definiti
     const auto window = std::find_if(input.middlewares.rbegin(), input.middlewares.rend(), is_window);
     if (!source.has.has(core::promises::redelivers_late) || window == input.middlewares.rend()) return;
     const boost::json::value options = boost::json::parse(window->config);
-    const boost::json::string* const lateness = core::lenient::member(options, "allowed_lateness").if_string();
+    const std::int64_t* const lateness_ms = core::lenient::member(options, "allowed_lateness").if_int64();
     const bool has_event_time = core::lenient::member(options, "time").is_string();
-    if (lateness == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
+    if (lateness_ms == nullptr || !has_event_time || core::step_traits(*window, types.middlewares).in_memory) return;
     const auto delay_ms = static_cast<std::int64_t>(
         core::declared_duration_ms(input, types.endpoints, &core::component_description::redelivery_option).value_or(0));
-    if (delay_ms == 0 || core::expressions::read_duration(*lateness).value_or(0) / 1'000'000 > delay_ms) return;
+    if (delay_ms == 0 || *lateness_ms > delay_ms) return;
     const char* const order = source.has.has(core::promises::orders_on_request) ? "add require: [ordered], or " : "";
     to.warning(route.at, joined(route.path, window->path),
                "can give results that are too low: after a crash, " + source.name + " redelivers events when their window has closed; " +
@@ -139,14 +137,6 @@ void weaken_by_replicas(const route_shape& route, const core::endpoint_definitio
         to.warning(route.options.order_by->at, route.options.order_by->path, text);
 }
 
-// A text about another component stays as it is.
-std::string with_input_names(const std::string& text, const core::endpoint_definition& input, const known_types& types) {
-    const auto factory = types.endpoints.find(input.type);
-    if (!factory || !text.starts_with(input.path + '.' + input.type + ' ')) return text;
-    const auto options = read_schema(factory->schema());
-    return options ? message_names{input.edition, **options, core::consumer_side}.in_diagnostic(text) : text;
-}
-
 // What can be said once both ends are known.
 void check_promises(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     const bool uses_stamps = core::uses_stamps(route.definition, types.endpoints, types.middlewares);
@@ -172,7 +162,6 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     if (route.definition.requires_exactly_once) {
         obstacle = route.has->how == delivery::at_most_once ? route.has->weakness : exactly_once_obstacle(route.definition, types);
         if (obstacle.empty()) obstacle = shared_id_obstacle(route.definition.input, types);
-        obstacle = with_input_names(obstacle, route.definition.input, types);
         if (obstacle.empty()) {
             route.has->how = delivery::exactly_once;
             route.has->weakness.clear();
@@ -246,11 +235,10 @@ bool contains_fanout(const core::endpoint_definition& output) {
     return output.type == "fanout" || std::ranges::any_of(output.nested, is_inside);
 }
 
-// It stays unset where it has no effect, so that `upgrade` pins nothing there.
 void set_replay_default(planned_route& route) {
     core::dead_letters_definition& letters = route.definition.dead_letters;
     if (letters.replays_to_failed_branches.has_value() || letters.endpoint || !contains_fanout(route.definition.output)) return;
-    letters.replays_to_failed_branches = route.edition >= 2;
+    letters.replays_to_failed_branches = true;
 }
 
 // While a route is paused, an input that cannot wait loses the good messages of all its senders.
@@ -265,7 +253,6 @@ void avoid_lossy_pauses(planned_route& route, const planned_ends& ends) {
 
 // For the checks that need all routes.
 struct route_notes {
-    std::vector<const endpoint_shape*> omitted_outputs;
     std::set<std::string> awaiting_reader;  // the names of the routes whose output has the fact `awaits_reader`
     std::vector<route_shape> forwarders;
 };
@@ -278,21 +265,19 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     planned_ends ends = each.plan_ends(from);
     out.feeder = from.feeder;
     out.is_exclusive = from.options.exclusive.has_value();
-    out.lacks_output = ends.lacks_output;
     out.has_shutdown_timeout = from.options.has_shutdown_timeout;
     out.has_max_in_flight_bytes = from.options.has_max_in_flight_bytes;
     out.options_json = from.options.json;
-    out.edition = from.edition;
+    out.states_edition = from.states_edition;
     out.has_verifiable_input = ends.facts.input.contains("verifiable");
     out.has_mirror_output = ends.facts.output.contains("mirror") && ends.forwarded.empty();
     out.positions = std::move(ends.positions);
     out.inventory = std::move(ends.inventory);
     out.definition.keep_order = ends.facts.is_ordered;
     if (ends.facts.is_ordered && !from.definition.keep_order && !out.options_json.empty()) out.options_json.insert(1, R"("ordered":true,)");
-    if (ends.lacks_output && from.edition >= 2)
+    if (ends.lacks_output)
         to.error(from.output.what.at, from.output.path,
                  R"(is missing or empty; name an endpoint, or write "null: {}" to discard the messages)");
-    if (ends.lacks_output && out.is_enabled) notes.omitted_outputs.push_back(&from.output);
     if (ends.facts.output.contains("awaits_reader")) notes.awaiting_reader.insert(out.definition.name);
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);
@@ -403,11 +388,9 @@ void limit_cycles(std::vector<endpoint_address> addresses, std::vector<planned_r
 
 }  // namespace
 
-std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to, std::vector<std::string>& secrets,
-                                       upgrade_notes* upgrade) {
+std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to, std::vector<std::string>& secrets) {
     std::vector<planned_route> out;
     endpoint_planner each{types, set.names, to, secrets};
-    each.note_upgrade_in(upgrade);
     const settings shared_settings = set.all_settings();
     if (shared_settings.state.value) each.use_state_server();
     route_notes notes;
@@ -442,11 +425,6 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
         for (const route_shape& route : file.routes) name_other_writers(*planned++, route, out, types, to);
     warn_of_local_dead_letters(set, to);
     if (to.has_errors()) return out;
-    for (const endpoint_shape* output : notes.omitted_outputs)
-        to.warning(output->what.at, output->path,
-                   "is missing or empty, so all messages will be acknowledged and discarded; name an endpoint, or write \"null: {}\" to "
-                   "discard them",
-                   finding_code::omitted_output);
     refuse_deadlocks(each.addresses(), notes.awaiting_reader, to);
     if (!to.has_errors()) warn_of_blind_guards(each.addresses(), out, to);
     if (!to.has_errors()) limit_cycles(each.addresses(), out, types, to);

@@ -1,14 +1,13 @@
 // plan: the routes of a set of files after every check, ready to be run.
 #pragma once
 
-#include "host/config/editions/reader_position.hpp"
-#include "host/config/editions/upgrade_notes.hpp"
 #include "host/config/file_sharing.hpp"
 #include "host/config/finding.hpp"
 #include "host/config/guarantee.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/route_set.hpp"
 #include "host/config/state_inventory.hpp"
+#include "host/config/surface/reader_position.hpp"
 
 #include <map>
 #include <optional>
@@ -24,18 +23,16 @@ struct planned_route {
     std::optional<guarantee> has;
     bool is_drained_at_stop = false;  // its input keeps messages in the process, so it may depend on another route
     bool is_exclusive = false;
-    bool lacks_output = false;
     std::string options_json = {};  // as in route_options
     std::optional<isolation> isolated = {};
     std::vector<std::string> limits = {};               // that qualify the guarantee, each as "PATH.TYPE: TEXT"
     std::map<std::string, std::string> listeners = {};  // host and port, by the path of the endpoint
     bool input_resumes = false;                         // a new run does not read again what an earlier one has settled
-    int edition = 1;
+    bool states_edition = false;                        // its file has `edition: 2`
     std::vector<reader_position> positions = {};
     bool has_shutdown_timeout = false;  // the route or its file sets one
     bool has_verifiable_input = false;  // the fact `verifiable`
     bool has_mirror_output = false;     // the fact `mirror`
-    bool has_default_growth = false;    // edition 2 gives its send window a ceiling
     // What its endpoints add to the duplicates of a crash, in the form of `limits`.
     std::vector<std::string> crash_notes = {};
     bool has_max_in_flight_bytes = false;
@@ -48,6 +45,6 @@ struct planned_route {
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.
 [[nodiscard]] std::vector<planned_route> plan_routes(const route_set& set, const known_types& types, findings& to,
-                                                     std::vector<std::string>& secrets, upgrade_notes* upgrade = nullptr);
+                                                     std::vector<std::string>& secrets);
 
 }  // namespace mqb::config

@@ -12,10 +12,10 @@ void references::add(named_endpoint made, findings& to) {
     if (!is_new) to.error(made.at, made.path, "an endpoint with this name is already defined at " + to.place_text(at->second.at));
 }
 
-void references::add_all(const entry& endpoints, const std::string& path, findings& to, int edition) {
+void references::add_all(const entry& endpoints, const std::string& path, findings& to) {
     if (endpoints.value->what == shape::null) return;
     if (endpoints.value->what != shape::map) return to.error(endpoints.at, path, "must be a map of names to endpoints");
-    for (const entry& e : endpoints.value->entries) add({e.key, e.at, joined(path, e.key), e.value, false, edition}, to);
+    for (const entry& e : endpoints.value->entries) add({e.key, e.at, joined(path, e.key), e.value}, to);
 }
 
 const named_endpoint* references::target(const typed_config& reference, severity if_missing, const std::vector<std::string>& open,
@@ -57,7 +57,7 @@ endpoint_shape references::resolve(endpoint_shape shape, core::side which, sever
             break;
         }
         open.push_back(found->name);
-        endpoint_shape inner = read_endpoint(*found->value, found->at, found->path, to, found->edition);
+        endpoint_shape inner = read_endpoint(*found->value, found->at, found->path, to);
         inner.has_to_be_said = shape.has_to_be_said;
         inner.referrer = to.place_text(shape.what.config->at) + ": " + shape.what.path;
         // Outside is towards the route: first in the list of an input, last in that of an output.

@@ -16,7 +16,6 @@ struct named_endpoint {
     std::string path;
     node_ptr value;
     mutable bool is_used = false;
-    int edition = 1;
 };
 
 class references {
@@ -24,7 +23,7 @@ public:
     // Refuses a name that is there already.
     void add(named_endpoint made, findings& to);
     // `endpoints: {NAME: endpoint}`
-    void add_all(const entry& endpoints, const std::string& path, findings& to, int edition = 1);
+    void add_all(const entry& endpoints, const std::string& path, findings& to);
 
     // What `shape` stands for, over any number of references, with the middlewares of each around those of what it refers to.
     // `open`: the names that are being resolved around it; those of this one are added. Without a type after an error.

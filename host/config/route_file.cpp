@@ -1,11 +1,11 @@
 #include "host/config/route_file.hpp"
 
 #include "core/text/readable.hpp"
-#include "host/config/editions/name_translator.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/settings.hpp"
+#include "host/config/surface/option_forms.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -21,7 +21,7 @@ std::string section_hint(const entry& section) {
     return equivalent_key_hint(section.key, route_schema().names());
 }
 
-// The forms of a file: {routes: {NAME: route}}, {NAME: route}, or one route by itself.
+// The forms of a file: {routes: {NAME: route}}, or one route by itself.
 class reader {
 public:
     reader(route_file& into, std::string path, references& names, findings& to, std::vector<std::string>& secrets)
@@ -67,8 +67,7 @@ private:
 
     void bare(const node& root) {
         for (const entry& e : root.entries) {
-            const bool is_route = may_name_route(e.key) && e.value->find("input");
-            if (is_setting(e.key) && !is_route) {
+            if (is_setting(e.key) && !e.value->find("input")) {
                 setting(e);
             } else if (const std::string hint = section_hint(e); !hint.empty()) {
                 to_.error(e.at, joined(path_, e.key), "unknown key" + hint + "; a route is a map with an input, steps and an output");
@@ -77,10 +76,8 @@ private:
                           "unknown key" + did_you_mean(e.key, setting_names()) + "; a route is a map with an input and an output");
             } else if (!e.value->find("input") && std::ranges::count(setting_names(), base::lower_case(e.key)) != 0) {
                 to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + base::lower_case(e.key) + "\"?)");
-            } else if (into_.edition >= 2) {
-                to_.error(e.at, joined(path_, e.key), R"(in edition 2, named routes go under the key "routes")");
             } else {
-                route(e.key, *e.value, e.at, joined(path_, e.key));
+                to_.error(e.at, joined(path_, e.key), R"(named routes go under the key "routes")");
             }
         }
     }
@@ -102,20 +99,19 @@ private:
     void setting(const entry& e) {
         const std::string path = joined(path_, e.key);
         if (e.key == "endpoints") {
-            names_.add_all(e, path, to_, into_.edition);
+            names_.add_all(e, path, to_);
         } else if (e.key.starts_with("shutdown_timeout")) {
             read_shutdown_timeout(e, path);
-        } else if (into_.edition < 2 || !refuse_setting_of_edition_1(e, path, to_)) {
+        } else {
             read_setting(e, path, into_.set, to_);
         }
     }
 
     void read_shutdown_timeout(const entry& given, const std::string& path) {
-        if (shutdown_timeout_) return to_.error(given.at, path, "is also set under its other name; remove shutdown_timeout_ms");
         auto alone = std::make_shared<node>();
         alone->what = shape::map;
         alone->entries.push_back(given);
-        const entry own = name_translator{to_, into_.edition >= 2}.translate(alone, route_schema(), {given.at, path_})->entries.front();
+        const entry own = normalised_options(alone, route_schema(), {given.at, path_}, to_)->entries.front();
         const std::string text = checks_.check(*own.value, route_schema().find(own.key)->what, {given.at, path});
         if (const auto number = base::parse_integer<std::int64_t>(text)) shutdown_timeout_ = std::chrono::milliseconds{*number};
     }
@@ -127,13 +123,12 @@ private:
         route_shape out;
         out.at = at;
         out.path = path;
-        out.edition = into_.edition;
         out.definition.name = name;
         out.output = read_endpoint(node{}, at, joined(path, "output"), to_);
         out.output.is_omitted = true;
-        out.options = read_route_options(value, {.at = at, .path = path, .edition = into_.edition}, out.definition, checks_, to_);
+        out.options = read_route_options(value, {.at = at, .path = path}, out.definition, checks_, to_);
         for (const nested_value& n : out.options.endpoints) {
-            endpoint_shape read = read_endpoint(*n.value, n.at, n.path, to_, into_.edition);
+            endpoint_shape read = read_endpoint(*n.value, n.at, n.path, to_);
             if (n.where == "/input") {
                 out.input = std::move(read);
             } else if (n.where == "/output") {
@@ -155,31 +150,9 @@ private:
 
 }  // namespace
 
-unwrapped unwrap(const node_ptr& root) {
-    if (root->what != shape::map || root->entries.size() != 1 || root->entries.front().key != "config") return {root, ""};
-    const node_ptr& inside = root->entries.front().value;
-    // A map with an input is a route that somebody called "config".
-    if (inside->what != shape::map || inside->find("input") || inside->find("output")) return {root, ""};
-    return {inside, "config"};
-}
-
-int take_edition(node_ptr& root, findings& to, int by_default) {
-    const entry* const given = root->find("edition");
-    if (!given || given->value->what == shape::map) return by_default;
-    const bool is_first = given->value->text == "1";
-    if (!is_first && given->value->text != "2")
-        to.error(given->at, "edition", "must be 1 or 2, written as a number; a later edition needs a newer version of mqbridge");
-    auto rest = std::make_shared<node>(*root);
-    std::erase_if(rest->entries, [](const entry& member) { return member.key == "edition"; });
-    const bool is_known = is_first || given->value->text == "2";
-    root = is_known ? rest : nullptr;
-    return is_first ? 1 : 2;
-}
-
 route_file read_route_tree(std::string name, const node& root, const std::string& path, references& names, findings& to,
-                           std::vector<std::string>& secrets, int edition) {
+                           std::vector<std::string>& secrets) {
     route_file out;
-    out.edition = edition;
     out.name = std::move(name);
     reader{out, path, names, to, secrets}.file(root);
     return out;

@@ -27,11 +27,11 @@ struct route_shape {
     endpoint_shape input;
     endpoint_shape output;
     std::optional<endpoint_shape> dead_letters;
-    position at;       // of its name
-    std::string path;  // "orders", "routes.orders", or empty for a lone route
-    int edition = 1;
+    position at;                  // of its name
+    std::string path;             // "routes.orders", or empty for a lone route
+    bool states_edition = false;  // its file has `edition: 2`
     bool is_named = true;
-    bool is_copy = false;  // of the command `copy`
+    bool is_copy = false;  // of the command `transfer`
     replica_setting replicas = {};
 
     // Several hosts run it at the same time.
@@ -62,23 +62,11 @@ struct route_file {
     std::string name;
     settings set;
     std::vector<route_shape> routes;
-    int edition = 1;
-    bool states_edition = false;
+    bool is_translated = false;  // it was read in the dialect of mq-bridge
 };
-
-// The tree of a file without the wrapper `{config: {…}}`, and the path of what is left: "config" or empty.
-struct unwrapped {
-    node_ptr root;
-    std::string path;
-};
-[[nodiscard]] unwrapped unwrap(const node_ptr& root);
-
-// Removes the key `edition` from the tree of a file, and returns its value. A map of that name is a route.
-// After an unknown edition, the tree is null.
-[[nodiscard]] int take_edition(node_ptr& root, findings& to, int by_default = 1);
 
 // Tells every error that needs no plugin. Names under `endpoints` go to `names`.
 [[nodiscard]] route_file read_route_tree(std::string name, const node& root, const std::string& path, references& names, findings& to,
-                                         std::vector<std::string>& secrets, int edition = 1);
+                                         std::vector<std::string>& secrets);
 
 }  // namespace mqb::config

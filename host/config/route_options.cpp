@@ -1,8 +1,8 @@
 #include "host/config/route_options.hpp"
 
 #include "core/expressions/program.hpp"
-#include "host/config/editions/name_translator.hpp"
 #include "host/config/order_key.hpp"
+#include "host/config/surface/option_forms.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -24,22 +24,22 @@ constexpr std::string_view schema_text = R"({
   "properties": {
     "input": {"x-mqb-endpoint": "consumer", "description": "The endpoint that the route reads from."},
     "steps": {"type": "array", "description": "The steps that each message passes between the input and the output, from top to bottom."},
-    "output": {"x-mqb-endpoint": "publisher", "description": "The endpoint that the route writes to. Without one, messages are acknowledged and discarded."},
+    "output": {"x-mqb-endpoint": "publisher", "description": "The endpoint that the route writes to. `null: {}` discards the messages."},
     "description": {"type": "string", "default": "", "description": "A free-form description of the route."},
     "enabled": {"type": "boolean", "default": true, "description": "Whether the route runs. A disabled route is still validated."},
     "exclusive": {"type": "boolean", "default": false, "description": "Whether the route runs on only one host at a time, under a lease from the `coordinator`. The other hosts stand by."},
     "isolate": {"type": "boolean", "default": false, "description": "Whether the route runs in a child process, which is restarted if a plugin crashes or hangs."},
     "isolation": {"type": "object", "additionalProperties": false, "default": {}, "description": "The limits of a route with `isolate: true`. A breach restarts it, and 0 means no limit.", "properties": {
       "max_memory_bytes": {"type": "integer", "minimum": 0, "x-mqb-size": true, "default": 1073741824, "description": "The resident memory of the child process."},
-      "hang_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 60000, "description": "How long a call into a plugin may block, or the process may fail to respond."},
-      "stall_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 0, "description": "How long a connected route may have messages in flight without settling or retrying one."}
+      "hang_timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 31536000000, "default": "1m", "description": "How long a call into a plugin may block, or the process may fail to respond."},
+      "stall_timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 31536000000, "default": "0s", "description": "How long a connected route may have messages in flight without settling or retrying one."}
     }},
     "concurrency": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 1, "description": "The number of batches that are processed concurrently."},
     "batch_size": {"type": "integer", "minimum": 1, "maximum": 100000000, "default": 512, "description": "The maximum number of messages in a batch."},
     "batch_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 16777216, "description": "The maximum size of a batch. A larger message is sent in a batch of its own."},
     "max_in_flight_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 67108864, "description": "The maximum size of all messages in flight. A larger message waits until it is the only one."},
     "send_window": {"type": "integer", "minimum": 1, "maximum": 65536, "default": 8, "description": "The maximum number of sends that are started, in order, before the first is confirmed. Some outputs raise the default."},
-    "send_window_ceiling": {"type": "integer", "minimum": 1, "maximum": 65536, "description": "The size to which `send_window` grows with the round trip to the output. In edition 2, the default is four times `send_window` if that is unset."},
+    "send_window_ceiling": {"type": "integer", "minimum": 1, "maximum": 65536, "description": "The size to which `send_window` grows with the round trip to the output. The default is four times `send_window` if that is unset."},
     "commit_concurrency_limit": {"type": "integer", "minimum": 1, "maximum": 1000000, "default": 4096, "description": "The maximum number of pending acknowledgement calls to the input."},
     "order_by": {"type": "string", "description": "The ordering key: a template or `${lane}`. Messages with the same key stay in order, and different keys can be sent in parallel."},
     "trace_key": {"type": "string", "description": "An expression, such as `order.id`, by whose value `mqbridge trace` finds a message. It needs the setting `journal`."},
@@ -48,17 +48,16 @@ constexpr std::string_view schema_text = R"({
     "dead_letters": {"type": "object", "description": "The handling of failed messages that no `dlq` step has taken.", "additionalProperties": false, "properties": {
       "endpoint": {"x-mqb-endpoint": "publisher", "description": "An endpoint that receives dead letters instead of the host's dead-letter store."},
       "max_bytes": {"type": "integer", "minimum": 1, "x-mqb-size": true, "default": 1073741824, "description": "The size of stored dead letters at which the route pauses."},
-      "max_age_ms": {"type": "integer", "minimum": 1000, "maximum": 315360000000, "description": "The time after its last failure at which a stored dead letter is deleted. By default it is kept."},
-      "replay_to": {"type": "string", "enum": ["all_branches", "failed_branches"], "description": "The branches of a `fanout` that get a replayed dead letter. The default is `all_branches`, and `failed_branches` in edition 2."},
+      "max_age": {"type": "string", "x-mqb-duration": 1, "minimum": 1000, "maximum": 315360000000, "description": "The time after its last failure at which a stored dead letter is deleted. By default it is kept."},
+      "replay_to": {"type": "string", "enum": ["all_branches", "failed_branches"], "description": "The branches of a `fanout` that get a replayed dead letter. The default is `failed_branches`."},
       "stop_after": {"type": "integer", "minimum": 0, "maximum": 4294967295, "x-mqb-implied-default": 1000, "description": "The number of consecutive dead letters that pauses the route. 0 means no limit, which is the default if the input's senders cannot wait, as with UDP."}
     }},
-    "required_delivery": {"type": "string", "enum": ["at_most_once", "at_least_once", "effectively_once", "exactly_once"], "description": "The minimum delivery guarantee. A route that does not provide it fails to load."},
     "require": {"type": "array", "items": {"type": "string", "enum": ["at_least_once", "ordered", "effectively_once", "exactly_once", "at_most_once"]}, "description": "The required delivery and ordering guarantees. A route that does not provide them fails to load. `at_most_once` accepts the loss of messages."},
-    "ordered": {"type": "boolean", "description": "Whether the route keeps the order as far as its endpoints can, without requiring it. In edition 2, this is the default behind a capture."},
-    "startup_timeout_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "description": "The time after which a route that has not connected yet fails. By default it keeps trying."},
-    "reconnect_interval_ms": {"type": "integer", "minimum": 1, "maximum": 31536000000, "default": 5000, "description": "The maximum backoff between connection attempts."},
-    "empty_batch_delay_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10, "description": "The delay before an input that returned no messages is polled again."},
-    "shutdown_timeout_ms": {"type": "integer", "minimum": 0, "maximum": 31536000000, "default": 10000, "description": "The time allowed at shutdown for completing the messages in flight."},
+    "ordered": {"type": "boolean", "description": "Whether the route keeps the order as far as its endpoints can, without requiring it. This is the default behind a capture."},
+    "startup_timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 1, "maximum": 31536000000, "description": "The time after which a route that has not connected yet fails. By default it keeps trying."},
+    "reconnect_interval": {"type": "string", "x-mqb-duration": 1, "minimum": 1, "maximum": 31536000000, "default": "5s", "description": "The maximum backoff between connection attempts."},
+    "empty_batch_delay": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 31536000000, "default": "10ms", "description": "The delay before an input that returned no messages is polled again."},
+    "shutdown_timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 31536000000, "default": "10s", "description": "The time allowed at shutdown for completing the messages in flight."},
     "exit_on_empty": {"type": "boolean", "default": false, "description": "Whether the route stops at the end of its input, as with `--drain`."},
     "allow_fault_injection": {"type": "boolean", "default": false, "description": "Whether steps that inject faults, such as `random_panic`, are allowed."},
     "handler": {"type": "object", "additionalProperties": false, "required": ["name"], "properties": {
@@ -111,15 +110,13 @@ const schema& route_schema() {
     return *read;
 }
 
-bool is_route_key(std::string_view key) { return route_schema().find(key) || route_schema().appearance->find(key, 3); }
+bool is_route_key(std::string_view key) { return route_schema().find(key) != nullptr; }
 
 namespace {
 
 void read_requirements(const node& value, const place& where, route_options& out, core::route_definition& definition) {
-    for (const char* key : {"required_delivery", "require"}) {
-        const entry* given = value.find(key);
-        if (!given) continue;
-        const std::string path = joined(where.path, key);
+    if (const entry* given = value.find("require")) {
+        const std::string path = joined(where.path, given->key);
         if (given->value->what == shape::scalar) out.require.push_back({given->value->text, given->at, path});
         for (const node_ptr& item : given->value->items) out.require.push_back({item->text, item->at, path});
     }
@@ -164,8 +161,8 @@ void read_isolation(const node& value, const json::object& parsed, const place& 
     if (!limits || !limits->is_object()) return;
     const reader inside{limits->get_object()};
     inside.into("max_memory_bytes", out.limits.max_memory_bytes);
-    inside.into("hang_timeout_ms", out.limits.hang_timeout);
-    inside.into("stall_timeout_ms", out.limits.stall_timeout);
+    inside.into("hang_timeout", out.limits.hang_timeout);
+    inside.into("stall_timeout", out.limits.stall_timeout);
 }
 
 // What is wrong with it was told by its schema.
@@ -183,20 +180,17 @@ void read_handler(const entry& given, const std::string& path, route_options& ou
 
 route_options read_route_options(const node& written, const place& where, core::route_definition& definition, validation& checks,
                                  findings& to) {
-    const node_ptr translated = name_translator{to, where.edition >= 2}.translate(std::make_shared<node>(written), route_schema(), where);
-    const node& value = *translated;
-    if (const entry* replaced = value.find("required_delivery"); replaced && where.edition >= 2)
-        to.replaced(replaced->at, joined(where.path, replaced->key), "\"require: [" + replaced->value->text + "]\"");
+    const node_ptr normalised = normalised_options(std::make_shared<node>(written), route_schema(), where, to, {"route", definition.name});
+    const node& value = *normalised;
     node without_steps = value;  // each step is validated against the schema of its own type
     std::erase_if(without_steps.entries, [](const entry& member) { return member.key == "steps"; });
     boost::system::error_code failed;
     const json::value parsed = json::parse(checks.check(without_steps, route_schema(), where), failed);
     route_options out;
     out.endpoints = checks.take_nested();
-    if (const entry* steps = value.find("steps")) out.steps = read_middlewares(*steps, where.path, to, where.edition);
+    if (const entry* steps = value.find("steps")) out.steps = read_middlewares(*steps, where.path, to);
     if (failed || !parsed.is_object()) return out;
     if (const entry* e = value.find("handler")) read_handler(*e, joined(where.path, e->key), out);
-    if (out.handler) out.handler->edition = where.edition;
 
     const reader from{parsed.get_object()};
     from.into("enabled", out.enabled);
@@ -221,11 +215,11 @@ route_options read_route_options(const node& written, const place& where, core::
         out.send_window_ceiling = place{value.find("send_window_ceiling")->at, joined(where.path, "send_window_ceiling")};
     from.into("commit_concurrency_limit", definition.commit_concurrency_limit);
     from.into("max_deliveries", definition.max_deliveries);
-    from.into("startup_timeout_ms", definition.startup_timeout);
-    from.into("empty_batch_delay_ms", definition.empty_batch_delay);
-    from.into("reconnect_interval_ms", definition.reconnect_interval);
-    from.into("shutdown_timeout_ms", definition.shutdown_timeout);
-    out.has_shutdown_timeout = value.find("shutdown_timeout_ms") != nullptr;
+    from.into("startup_timeout", definition.startup_timeout);
+    from.into("empty_batch_delay", definition.empty_batch_delay);
+    from.into("reconnect_interval", definition.reconnect_interval);
+    from.into("shutdown_timeout", definition.shutdown_timeout);
+    out.has_shutdown_timeout = value.find("shutdown_timeout") != nullptr;
     std::string policy;
     from.into("on_error", policy);
     definition.on_error = policy_of(policy);
@@ -237,7 +231,7 @@ route_options read_route_options(const node& written, const place& where, core::
         const reader inside{dead->get_object()};
         inside.into("max_bytes", definition.dead_letters.max_bytes);
         inside.into("stop_after", definition.dead_letters.stop_after);
-        inside.into("max_age_ms", out.max_letter_age);
+        inside.into("max_age", out.max_letter_age);
         const entry* const given = value.find("dead_letters");
         if (out.max_letter_age.count() != 0 && given != nullptr)
             out.letter_retention = place{given->at, joined(joined(where.path, "dead_letters"), "max_age")};

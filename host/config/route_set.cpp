@@ -1,6 +1,7 @@
 #include "host/config/route_set.hpp"
 
 #include "host/config/document.hpp"
+#include "host/config/edition_key.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/overrides.hpp"
 #include "host/config/replicas.hpp"
@@ -33,25 +34,22 @@ node_ptr without_tests(const node_ptr& root) {
 
 // `roots`: null where a file could not be read.
 route_set read(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
-               std::vector<std::string>& secrets, int default_edition) {
-    std::vector<int> editions;
+               std::vector<std::string>& secrets) {
+    std::vector<bool> states_edition;
     std::vector<node_ptr> trees;
-    std::vector<std::string> paths;
     for (std::size_t i = 0; i < names.size(); ++i) {
         to.in_file(names[i]);
-        unwrapped inside{roots[i] ? without_tests(roots[i]) : nullptr, ""};
-        editions.push_back(inside.root ? take_edition(inside.root, to, default_edition) : default_edition);
-        if (inside.root && editions.back() == 1) inside = unwrap(inside.root);
-        trees.push_back(inside.root ? expand_variables(inside.root, inside.path, from, to, secrets, editions.back()) : nullptr);
-        paths.push_back(inside.path);
+        node_ptr root = roots[i] ? without_tests(roots[i]) : nullptr;
+        states_edition.push_back(root && take_edition_key(root, to));
+        trees.push_back(root ? expand_variables(root, "", from, to, secrets) : nullptr);
     }
     apply_overrides(trees, from, to);
     route_set out;
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (!trees[i]) continue;
         to.in_file(names[i]);
-        out.files.push_back(read_route_tree(names[i], *trees[i], paths[i], out.names, to, secrets, editions[i]));
-        out.files.back().states_edition = roots[i] && roots[i]->find("edition");
+        out.files.push_back(read_route_tree(names[i], *trees[i], "", out.names, to, secrets));
+        for (route_shape& route : out.files.back().routes) route.states_edition = states_edition[i];
     }
     refuse_repeated_names(out.files, to);
     declare_replicas(out, to);
@@ -91,23 +89,24 @@ type_names route_set::unknown_names(const known_types& known) const {
     return out;
 }
 
-route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to, std::vector<std::string>& secrets) {
+route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to, std::vector<std::string>& secrets,
+                         dialect /*spoken*/) {
     if (names.empty()) return read_route_texts({{"environment", "routes: {}\n"}}, from, to, secrets);
     const std::vector<std::string> files = list_route_files(names, to);
     std::vector<node_ptr> roots;
     for (const std::string& file : files) roots.push_back(read_document_file(file, to));
-    return read(files, roots, from, to, secrets, 1);
+    return read(files, roots, from, to, secrets);
 }
 
 route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from, findings& to,
-                           std::vector<std::string>& secrets, int default_edition) {
+                           std::vector<std::string>& secrets, dialect /*spoken*/) {
     std::vector<std::string> names;
     std::vector<node_ptr> roots;
     for (const auto& [name, text] : texts) {
         names.push_back(name);
         roots.push_back(read_document(name, text, to));
     }
-    return read(names, roots, from, to, secrets, default_edition);
+    return read(names, roots, from, to, secrets);
 }
 
 }  // namespace mqb::config

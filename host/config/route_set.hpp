@@ -1,6 +1,7 @@
 // route_set: everything that the route files of one run say, before their plugins are known.
 #pragma once
 
+#include "host/config/dialect.hpp"
 #include "host/config/environment.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/route_file.hpp"
@@ -24,9 +25,9 @@ struct route_set {
 
 // Files and directories. What cannot be read is told; the others are read all the same.
 [[nodiscard]] route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to,
-                                       std::vector<std::string>& secrets);
+                                       std::vector<std::string>& secrets, dialect spoken = dialect::automatic);
 // The same of texts: file name, text.
 [[nodiscard]] route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from,
-                                         findings& to, std::vector<std::string>& secrets, int default_edition = 1);
+                                         findings& to, std::vector<std::string>& secrets, dialect spoken = dialect::automatic);
 
 }  // namespace mqb::config

@@ -1,7 +1,8 @@
 #include "host/config/schema.hpp"
 
-#include "host/config/editions/surface.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
+#include "host/config/surface/surface.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -166,6 +167,10 @@ void read_rule(const json::object& rule, schema& to) {
 void read_extensions(const json::object& from, schema& to) {
     to.is_secret = is_set(from, "x-mqb-secret");
     to.is_size = is_set(from, "x-mqb-size");
+    if (const json::value* step = from.if_contains("x-mqb-duration")) to.duration_step_ms = step->to_number<std::uint32_t>();
+    to.joins_list = is_set(from, "x-mqb-comma-list");
+    to.takes_field_name = is_set(from, "x-mqb-field-name");
+    if (const json::value* alias = from.if_contains("x-mqb-consumer-alias")) to.consumer_alias = text_of(*alias);
     to.is_template = is_set(from, "x-mqb-template");
     to.has_own_tokens = is_set(from, "x-mqb-own-tokens");
     to.is_path_template = to.is_template && text_of(from.at("x-mqb-template")) == "path";
@@ -216,6 +221,11 @@ schema read(const json::value& from) {
         if (!bytes) throw std::runtime_error("a default is not a size");
         to.standard = std::to_string(*bytes);
     }
+    if (to.duration_step_ms != 0 && to.standard && to.standard->starts_with('"')) {
+        const auto milliseconds = milliseconds_of(text_of(json::parse(*to.standard)), to);
+        if (!milliseconds) throw std::runtime_error("a default is not a duration");
+        to.standard = std::to_string(*milliseconds);
+    }
     if (const json::value* text = object.if_contains("description")) to.description = text_of(*text);
     if (const json::value* all = object.if_contains("enum")) to.choices = texts_of(*all);
     if (const json::value* least = object.if_contains("minimum")) to.minimum = least->to_number<double>();
@@ -255,6 +265,7 @@ std::vector<std::string> schema::names() const {
 
 std::string schema::type_text() const {
     if (is_size) return "size";
+    if (duration_step_ms != 0) return "duration";
     if (is_pair_list()) return "list or map";
     std::string out;
     for (const type_name& t : names_of_types)

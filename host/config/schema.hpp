@@ -2,7 +2,8 @@
 //
 // Keywords: type, properties, required, default, description, enum, minimum, maximum, minLength, items, additionalProperties,
 // deprecated. Extensions: x-mqb-secret, x-mqb-aliases, x-mqb-uri, x-mqb-uri-default, x-mqb-size, x-mqb-template, x-mqb-endpoint, x-mqb-store,
-// x-mqb-sides, x-mqb-exclusive, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-checkpoint-store.
+// x-mqb-sides, x-mqb-exclusive, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-checkpoint-store,
+// x-mqb-duration, x-mqb-comma-list, x-mqb-field-name, x-mqb-consumer-alias.
 // x-mqb-formats is described at format_rules. Other keywords say nothing to us.
 #pragma once
 
@@ -32,7 +33,7 @@ struct warning_rule {
     std::uint32_t sides = 3;
     std::vector<std::pair<std::string, std::string>> with;  // sibling options and their values; "*" is any value
     std::vector<std::string> without;                       // sibling options that are not set
-    bool is_about_loss = false;                             // silent if the route asks for at_most_once
+    bool is_about_loss = false;                             // names the cause in the warning about the whole route
     bool is_unset = false;                                  // applies if the option is not set; warns only with warns_if_unset
     bool is_about_local_state = false;                      // applies only to an exclusive route
     std::string prefix = {};                                // of the value
@@ -86,6 +87,9 @@ struct schema {
     bool is_deprecated = false;
     bool is_secret = false;
     bool is_size = false;
+    std::int64_t duration_step_ms = 0;  // 0: no duration; `standard`, `minimum` and `maximum` of a duration count milliseconds
+    bool joins_list = false;            // a list becomes its items with commas between them
+    bool takes_field_name = false;      // a text without tokens names a field of the payload
     bool is_template = false;
     bool is_path_template = false;  // one of the path of a file
     bool is_url_template = false;
@@ -98,7 +102,8 @@ struct schema {
     std::optional<std::string> uri_standard;  // its value in a URI that gives none, where that is not `standard`
     std::uint32_t sides = 3;
     std::vector<std::string> aliases;
-    std::string address;  // the option's role in the address of an endpoint
+    std::string consumer_alias;  // the alias that an output does not take
+    std::string address;         // the option's role in the address of an endpoint
     std::vector<warning_rule> warnings;
     std::uint32_t send_window = 0;         // the default of a route whose output has a template here; 0: none
     std::optional<std::string> suggested;  // for a generated route

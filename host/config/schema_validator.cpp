@@ -34,7 +34,7 @@ void add_schema_validators(std::vector<typed_config>& middlewares) {
     std::vector<typed_config> expanded;
     for (typed_config& one : middlewares) {
         if (node_ptr options = validator_options(one)) {
-            expanded.push_back({"json_schema", one.at, std::move(options), one.path, one.place, one.is_step});
+            expanded.push_back({"json_schema", one.at, std::move(options), one.path, one.place});
             expanded.back().keys = one.keys;
         }
         expanded.push_back(std::move(one));

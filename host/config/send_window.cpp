@@ -30,8 +30,7 @@ void plan_send_window(const route_options& options, const planned_ends& ends, co
     if (ends.input_chain.empty() || ends.output_chain.empty()) return;
     const std::string_view obstacle = growth_obstacle(definition, ends, types);
     if (!ceiling) {
-        route.has_default_growth = obstacle.empty() && !options.has_send_window;
-        if (route.has_default_growth && route.edition >= 2) definition.send_window_ceiling = default_growth * definition.send_window;
+        if (obstacle.empty() && !options.has_send_window) definition.send_window_ceiling = default_growth * definition.send_window;
     } else if (definition.send_window_ceiling < definition.send_window) {
         const std::string window = std::to_string(definition.send_window);
         to.error(ceiling->at, ceiling->path, "is below send_window, which is " + window + "; raise it, or lower send_window");

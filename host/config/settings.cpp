@@ -9,11 +9,10 @@ namespace mqb::config {
 
 namespace {
 
-constexpr std::array used{"plugins",      "state_dir", "log",     "log_level",           "logger",
-                          "endpoints",    "env_vars",  "envVars", "shutdown_timeout_ms", "shutdown_timeout",
-                          "memory_limit", "replicas"};
-// Keys of the peer's own program: its files load here, and these have no meaning here.
-constexpr std::array unused{"history", "default_tab", "config_security", "extract_secrets", "ui_addr"};
+constexpr std::array used{"plugins", "state_dir",        "log",          "endpoints", "env_vars",
+                          "envVars", "shutdown_timeout", "memory_limit", "replicas"};
+constexpr std::array retired{"log_level",   "logger",          "shutdown_timeout_ms", "history",
+                             "default_tab", "config_security", "extract_secrets",     "ui_addr"};
 constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel", "state"};
 constexpr std::array entities{"consumers", "publishers"};
 
@@ -85,16 +84,22 @@ void read_service(const entry& from, const std::string& path, settings& into, fi
     (is_address ? into.metrics_addr : from.key == "admin" ? into.admin : into.coordinator) = {from.value, {from.at, path}};
 }
 
-// An empty map turns the feature on with its defaults. These settings have the names of edition 2 in every file.
+// An empty map turns the feature on with its defaults.
 void read_tracing(const entry& from, const std::string& path, service_setting& into, findings& to) {
     if (from.value->what != shape::map) return to.error(from.at, path, "must be a map; write \"" + from.key + ": {}\" for the defaults");
-    into = {from.value, {.at = from.at, .path = path, .edition = 2}};
+    into = {from.value, {.at = from.at, .path = path}};
 }
 
 // An empty value is an error, so that an unset variable cannot make the state local.
 void read_state_setting(const entry& from, const std::string& path, settings& into, findings& to) {
     if (from.value->what != shape::map) return to.error(from.at, path, R"(must be a map; write "state: {url: …}")");
-    into.state = {from.value, {.at = from.at, .path = path, .edition = 2}};
+    into.state = {from.value, {.at = from.at, .path = path}};
+}
+
+void refuse_retired(const entry& from, const std::string& path, findings& to) {
+    if (from.key != "log_level" && from.key != "logger") return to.retired(from.at, path, "is a retired option; remove this line");
+    const std::string option = from.key == "logger" ? "format" : "level";
+    to.retired(from.at, path, "is a retired name; write \"log: {" + option + ": " + from.value->text + "}\"");
 }
 
 void read_memory_limit(const entry& from, const std::string& path, settings& into, findings& to) {
@@ -107,41 +112,24 @@ void read_memory_limit(const entry& from, const std::string& path, settings& int
 }  // namespace
 
 bool is_setting(std::string_view key) {
-    return is_one_of(key, used) || is_one_of(key, unused) || is_one_of(key, services) || is_one_of(key, entities);
-}
-
-bool may_name_route(std::string_view key) {
-    return key == "state" || key == "coordinator" || key == "shutdown_timeout" || key == "journal" || key == "otel" ||
-           key == "memory_limit" || key == "replicas";
+    return is_one_of(key, used) || is_one_of(key, retired) || is_one_of(key, services) || is_one_of(key, entities);
 }
 
 std::vector<std::string> setting_names() {
     std::vector<std::string> out{used.begin(), used.end()};
     out.insert(out.end(), services.begin(), services.end());
-    out.insert(out.end(), {"edition", "routes", "input", "output"});
+    out.insert(out.end(), {"routes", "input", "output"});
     return out;
 }
 
-std::vector<std::string> ignored_setting_names() { return {unused.begin(), unused.end()}; }
-
-bool refuse_setting_of_edition_1(const entry& from, const std::string& path, findings& to) {
-    if (from.key == "log_level")
-        to.replaced(from.at, path, R"("log: {level: …}")");
-    else if (from.key == "logger")
-        to.replaced(from.at, path, R"("log: {format: …}")");
-    else if (is_one_of(from.key, unused))
-        to.error(from.at, path, "has no effect, and edition 2 does not accept it; remove it");
-    else
-        return false;
-    return true;
-}
+bool is_retired_setting(std::string_view key) { return is_one_of(key, retired); }
 
 void read_setting(const entry& from, const std::string& path, settings& into, findings& to) {
     const std::string& key = from.key;
     if (is_one_of(key, entities)) {
         to.error(from.at, path, "is not supported; write the entries as routes, each with an input and an output");
-    } else if (is_one_of(key, unused)) {
-        to.warning(from.at, path, "is ignored; it is accepted for compatibility with mq-bridge");
+    } else if (is_retired_setting(key)) {
+        refuse_retired(from, path, to);
     } else if (key == "journal" || key == "otel") {
         read_tracing(from, path, key == "journal" ? into.journal : into.otel, to);
     } else if (key == "state") {
@@ -158,12 +146,6 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         read_log(from, path, into, to);
     } else if (key == "state_dir") {
         read_text(from, path, into.state_dir, to);
-    } else if (key == "log_level") {
-        read_text(from, path, into.log_level, to);
-        check_level(from, path, into.log_level, to);
-    } else if (key == "logger") {
-        read_text(from, path, into.log_format, to);
-        check_format(from, path, into.log_format, to);
     }
 }
 

@@ -48,7 +48,7 @@ void warn_of_dlq_below_retry(const std::vector<typed_config>& steps, const core:
     const auto dlq = std::ranges::find_if(steps, takes_failures);
     if (dlq == steps.end() || dlq < retry) return;
     const bool has_own_retry = std::any_of(dlq, steps.end(), retries);
-    if (has_own_retry || (!dlq->is_step && !retry->is_step)) return;
+    if (has_own_retry) return;
     to.warning(dlq->at, dlq->path,
                "does not get the messages for which " + retry->path +
                    " has used up its attempts, because a step handles only the failures of the steps below it; move " + dlq->type +

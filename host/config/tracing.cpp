@@ -1,7 +1,7 @@
 #include "host/config/tracing.hpp"
 
 #include "core/text/lenient_json.hpp"
-#include "host/config/editions/name_translator.hpp"
+#include "host/config/surface/option_forms.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -15,7 +15,7 @@ constexpr std::string_view journal_schema_text = R"({
   "properties": {
     "enabled": {"type": "boolean", "default": true, "description": "Whether outcomes are recorded."},
     "max_bytes": {"type": "integer", "minimum": 1048576, "x-mqb-size": true, "default": 1073741824, "description": "The size at which the oldest entries are removed."},
-    "max_age_ms": {"type": "integer", "minimum": 1000, "maximum": 315360000000, "default": 604800000, "description": "The age at which entries are removed."}
+    "max_age": {"type": "string", "x-mqb-duration": 1, "minimum": 1000, "maximum": 315360000000, "default": "7d", "description": "The age at which entries are removed."}
   }
 })";
 
@@ -23,12 +23,12 @@ core::trace_definition journal_limits_of(const service_setting& setting, finding
     core::trace_definition limits;
     if (!setting.value) return limits;
     std::vector<std::string> no_secrets;
-    const node_ptr translated = name_translator{found, true}.translate(setting.value, journal_schema(), setting.where);
-    const std::string text = validation{found, no_secrets}.check(*translated, journal_schema(), setting.where);
+    const node_ptr given = normalised_options(setting.value, journal_schema(), setting.where, found);
+    const std::string text = validation{found, no_secrets}.check(*given, journal_schema(), setting.where);
     const boost::json::value options = core::lenient::parse(text);
     if (core::lenient::member(options, "enabled") == false) return limits;
     limits.journal_bytes = core::lenient::number(options, "max_bytes");
-    limits.journal_age_ms = core::lenient::number(options, "max_age_ms");
+    limits.journal_age_ms = core::lenient::number(options, "max_age");
     return limits;
 }
 
@@ -43,7 +43,6 @@ tracing_plan plan_tracing(const settings& given, endpoint_planner& planner, find
     tracing_plan tracing{journal_limits_of(given.journal, found), std::nullopt};
     if (!given.otel.value) return tracing;
     typed_config step{"otel", given.otel.where.at, given.otel.value, given.otel.where.path};
-    step.edition = given.otel.where.edition;
     tracing.step = planner.plan_shared_step(std::move(step));
     if (tracing.step && !core::lenient::member(core::lenient::parse(tracing.step->config), "propagate").is_bool()) {
         found.error(given.otel.where.at, given.otel.where.path, "needs the plugin otel of this version of mqbridge");

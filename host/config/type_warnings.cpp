@@ -46,8 +46,7 @@ void warn_of_types(const route_shape& route, const core::route_definition& plann
                    "does not use types, so the step `types` has no effect on what it writes; to convert values, use `transform`");
 
     const bool has_end = planned.drain || route.is_copy || ends.input_chain.front().has.has(core::promises::finite);
-    // A released route must still pass `check --strict`.
-    const bool reports_inference = !has_end && facts.output.contains("infers_types") && (route.edition >= 2 || declares);
+    const bool reports_inference = !has_end && facts.output.contains("infers_types");
     if (!reports_inference && !declares) return;
     const core::type_forecast forecast = core::forecast_types(planned, gives_types(planned, facts), types.middlewares);
     if (declares && !forecast.doubtful_fields.empty())

@@ -2,12 +2,12 @@
 
 #include "core/templates/template_code.hpp"
 #include "core/templates/text_template.hpp"
-#include "host/config/editions/message_names.hpp"
-#include "host/config/editions/vocabulary.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/secret_file.hpp"
+#include "host/config/surface/vocabulary.hpp"
 #include "host/config/text_place.hpp"
 
 #include <mqb/base/text.hpp>
@@ -50,8 +50,7 @@ std::string step(const std::string& pointer, std::string_view key) {
 
 // `given`: as it is written; `key`: its first name.
 place inside(const place& where, const schema& around, const entry& given, std::string_view key) {
-    return {given.at,     joined(where.path, given.name()), where.side, where.is_secret || around.is_secret, step(where.pointer, key),
-            where.edition};
+    return {given.at, joined(where.path, given.name()), where.side, where.is_secret || around.is_secret, step(where.pointer, key)};
 }
 
 // For an unknown key that belongs under the nearest known key above it, as its option or as its missing endpoint or store.
@@ -270,8 +269,7 @@ std::string validation::object(const node& value, const schema& against, const p
         } else if (const entry* given = pick(value, p, where)) {
             append(out, member(p.name, check(*given->value, p.what, inside(where, against, *given, p.name))));
         } else if (p.is_required) {
-            const message_names names{where.edition, against, where.side};
-            to_.error(where.at, joined(where.path, names.in_diagnostic(p.name)), "missing");
+            to_.error(where.at, joined(where.path, p.name), "missing");
         } else if (p.what.standard && !p.what.is_default_implied && (p.what.sides & where.side) != 0 && !p.what.is_endpoint) {
             append(out, member(p.name, *p.what.standard));
         }
@@ -303,12 +301,8 @@ std::string validation::array(const node& value, const schema& against, const pl
     std::string out;
     for (std::size_t i = 0; i < value.items.size(); ++i) {
         const node& item = *value.items[i];
-        const place at{item.at,
-                       where.path + '[' + std::to_string(i) + ']',
-                       where.side,
-                       where.is_secret || against.is_secret,
-                       step(where.pointer, std::to_string(i)),
-                       where.edition};
+        const place at{item.at, where.path + '[' + std::to_string(i) + ']', where.side, where.is_secret || against.is_secret,
+                       step(where.pointer, std::to_string(i))};
         append(out, against.items ? check(item, *against.items, at) : free_json(item));
     }
     return '[' + out + ']';
@@ -353,6 +347,12 @@ std::string validation::typed(const node& value, const schema& against, const pl
         if (bytes) return is_within_bounds(static_cast<double>(*bytes), against, value.at, where) ? std::to_string(*bytes) : "null";
         to_.error(value.at, where.path,
                   shown(value, against, where) + "is not a size; expected a number of bytes, optionally with k, M, G, KiB, MiB or GiB");
+        return "null";
+    }
+    if (against.duration_step_ms != 0) {
+        const core::result<std::int64_t> milliseconds = read_duration_option(value.text, against, 1, against.duration_step_ms);
+        if (milliseconds) return std::to_string(*milliseconds);
+        to_.error(where.at, where.path, milliseconds.error().text);
         return "null";
     }
     if (against.types == 0) return free_json(value);

@@ -20,7 +20,6 @@ struct place {
     std::uint32_t side = 3;    // the sides of an endpoint at which the value stands
     bool is_secret = false;    // something around the value is
     std::string pointer = {};  // JSON pointer of the value in its configuration
-    int edition = 1;
 };
 
 // An endpoint or a store inside a configuration. In the JSON of that configuration null stands for it.

@@ -85,8 +85,7 @@ std::string reference_advice(std::string_view written) {
 
 class expander {
 public:
-    expander(const environment& from, findings& to, std::vector<std::string>& secrets, int edition)
-        : from_(from), to_(to), secrets_(secrets), edition_(edition) {}
+    expander(const environment& from, findings& to, std::vector<std::string>& secrets) : from_(from), to_(to), secrets_(secrets) {}
 
     node_ptr all(const node_ptr& root, std::string_view path) {
         if (root->what == shape::map)
@@ -187,7 +186,7 @@ private:
     bool put(const reference& what, std::string_view as_written, node& into, const std::string& path) {
         into.is_external |= what.space.empty() || what.space == "env" || what.space == "file";
         if (what.space == "file") return put_file(std::string{what.name}, into, path);
-        if (what.space == "meta" && edition_ >= 2) {
+        if (what.space == "meta") {
             into.text.append("${metadata:").append(what.name).append("}");
             return true;
         }
@@ -297,7 +296,6 @@ private:
     const environment& from_;
     findings& to_;
     std::vector<std::string>& secrets_;
-    const int edition_;
     std::unordered_map<std::string, node_ptr> own_;
     std::unordered_map<std::string, core::result<std::string>> files_;
     std::vector<const node*> sources_;
@@ -308,8 +306,8 @@ private:
 }  // namespace
 
 node_ptr expand_variables(const node_ptr& root, std::string_view path, const environment& from, findings& to,
-                          std::vector<std::string>& secrets, int edition) {
-    return expander{from, to, secrets, edition}.all(root, path);
+                          std::vector<std::string>& secrets) {
+    return expander{from, to, secrets}.all(root, path);
 }
 
 }  // namespace mqb::config

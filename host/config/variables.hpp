@@ -20,8 +20,8 @@ inline constexpr std::size_t largest_secret_file = 1u << 20;
 inline constexpr std::size_t most_expanded_bytes = 16u << 20;  // of one route file
 
 // The same tree with its variables replaced; nodes without one are shared. `env_vars` (or `envVars`) at the top of `root`, whose
-// path is `path`, is the second source of names. Contents of files are secrets. From edition 2, `${meta:k}` becomes `${metadata:k}`.
+// path is `path`, is the second source of names. Contents of files are secrets. `${meta:k}` becomes `${metadata:k}`.
 [[nodiscard]] node_ptr expand_variables(const node_ptr& root, std::string_view path, const environment& from, findings& to,
-                                        std::vector<std::string>& secrets, int edition = 1);
+                                        std::vector<std::string>& secrets);
 
 }  // namespace mqb::config

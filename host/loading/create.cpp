@@ -49,8 +49,6 @@ core::failure creation::failed(core::status what, std::string_view why) const {
 
 core::result<void> creation::prepare() {
     instance_->host().set_open(services_->open);
-    if (services_->translator)
-        instance_->door().set_translation(services_->translator(context_.edition, what_.factory->schema_for_route_files(), side_, config_));
     if (services_->prepare) {
         core::result<prepared_config> prepared = services_->prepare(what_.factory->schema, config_);
         if (!prepared) return prepared.error();
@@ -89,7 +87,7 @@ core::result<void> creation::prepare() {
 void creation::on_explain(mqb_call* call, std::uint32_t, mqb_text text) try {
     creation& self = *reinterpret_cast<create_face*>(call)->self;
     std::lock_guard lock{self.mutex_};
-    self.text_ = self.instance_->door().for_user(view(text));
+    self.text_ = readable(view(text));
 } catch (...) {}  // no memory for a text
 
 void creation::call_create() noexcept {

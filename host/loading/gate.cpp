@@ -186,14 +186,12 @@ void gate::keep_signals(entry_point which) noexcept try {
 } catch (...) {}  // no memory for the text
 
 void gate::write_log(core::log_level level, std::string_view text) noexcept try {
-    const std::string line = for_user(text);
+    const std::string line = readable(text);
     std::lock_guard lock{mutex_};
     if (is_open_) log_.write(level, place_.route, place_.path, line);
 } catch (const std::bad_alloc&) {
     // There is no memory for a line of the log.
 }
-
-std::string gate::for_user(std::string_view text) const { return translate(readable(text)); }
 
 std::string gate::without_secrets(std::string_view text) {
     std::lock_guard lock{mutex_};

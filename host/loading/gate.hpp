@@ -69,15 +69,9 @@ public:
     void keep_signals(entry_point which) noexcept;
     void write_log(core::log_level level, std::string_view text) noexcept;
     [[nodiscard]] core::log_level lowest_log_level() noexcept;
-    // A text of the plugin with the option names of its route file. for_user also makes it readable.
-    [[nodiscard]] std::string translate(std::string_view text) const { return translate_ ? translate_(text) : std::string{text}; }
-    [[nodiscard]] std::string for_user(std::string_view text) const;
     [[nodiscard]] std::string without_secrets(std::string_view text);
     [[nodiscard]] std::uint64_t steady_now() noexcept;
     [[nodiscard]] std::uint64_t wall_now() noexcept;
-
-    // Before create.
-    void set_translation(translate_function function) { translate_ = std::move(function); }
 
     // The route's side.
     void enter_phase(phase p) noexcept { phase_.store(p, std::memory_order_release); }
@@ -137,7 +131,6 @@ private:
     void hand_over(const told_event& e) noexcept;
 
     const call_place& place_;
-    translate_function translate_;
     std::atomic<phase> phase_{phase::creating};
     std::atomic<const thread_entry*> inside_{nullptr};
     std::atomic<std::uint64_t> misbehaviours_{0};

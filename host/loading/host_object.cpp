@@ -69,11 +69,8 @@ void host_object::take_event(gate& g, const mqb_event* event) {
         return g.misbehaved("raises LANES_ENDING without lanes");
     if (event->kind == MQB_LANES_ENDING && event->lane_count > most_lanes)
         return g.misbehaved("raises LANES_ENDING for more than 65536 lanes");
-    told_event copy{.kind = event->kind,
-                    .text = event->kind == MQB_COUNT ? readable(view(event->text)) : g.for_user(view(event->text)),
-                    .number = event->number,
-                    .deadline_ns = event->deadline_ns,
-                    .lanes = {}};
+    told_event copy{
+        .kind = event->kind, .text = readable(view(event->text)), .number = event->number, .deadline_ns = event->deadline_ns, .lanes = {}};
     if (event->kind == MQB_LANES_ENDING) copy.lanes.assign(event->lanes, event->lanes + event->lane_count);
     g.tell(std::move(copy));
 }

@@ -30,7 +30,6 @@ public:
     void cancel(core::call& c) override;
     core::status close(core::call& c) override;
     void listen(core::event_sink* sink) override;
-    std::string translate_reason(std::string_view reason) override { return gate_.translate(reason); }
 
 private:
     static core::status finish_receive(operation& op, mqb_status answer) noexcept;

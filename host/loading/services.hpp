@@ -20,9 +20,6 @@ using render_function = std::function<core::status(std::uint32_t number, const c
 // Opens the plugin of that name, if there is one. Any thread. The answer is why it cannot be, or empty.
 using open_function = std::function<std::string(std::string_view plugin)>;
 
-// Rewrites the option names in a text of a plugin. Any thread.
-using translate_function = std::function<std::string(std::string_view text)>;
-
 // A configuration in which every template is a number, and what fills them. No function: there were no templates.
 struct prepared_config {
     std::string json;
@@ -40,8 +37,6 @@ struct plugin_services {
     std::chrono::milliseconds create_limit = std::chrono::seconds{30};
     // Lays every array for a plugin out anew with poisoned gaps. MQB_CHECKING=1 in the environment does the same.
     bool checking = false;
-    // For an instance that a file of this edition defines. Null, or a null result: its texts stay as they are.
-    std::function<translate_function(int edition, std::string_view schema, std::uint32_t side, std::string_view config)> translator = {};
 };
 
 }  // namespace mqb::loading

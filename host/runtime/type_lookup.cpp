@@ -1,7 +1,6 @@
 #include "host/runtime/type_lookup.hpp"
 
 #include "core/middlewares/builtin.hpp"
-#include "core/middlewares/parallel.hpp"
 #include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/types/types_step.hpp"
 #include "core/structural/fanin.hpp"
@@ -14,8 +13,6 @@
 #include "core/structural/static.hpp"
 #include "core/structural/switch.hpp"
 #include "core/text/lenient_json.hpp"
-#include "host/config/editions/message_names.hpp"
-#include "host/config/editions/option_tree.hpp"
 #include "host/config/schema.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/state/phase_mark_files.hpp"
@@ -70,23 +67,7 @@ config::known_format look_up_format(const std::string& name, loading::plugin_cat
     return format;
 }
 
-// Handlers and stores have no side.
-loading::translate_function translator_for(int edition, std::string_view schema, std::uint32_t side, std::string_view options) {
-    if (edition < 2) return {};
-    const auto against = config::read_schema(schema);
-    if (!against) return {};
-    const config::node_ptr configured = config::node_of_json(core::lenient::parse(options), {});
-    const config::message_names names{edition, **against, side != 0 ? side : core::consumer_side | core::publisher_side, configured.get()};
-    return std::bind_front(&config::message_names::in_report, names);
-}
-
 }  // namespace
-
-std::shared_ptr<loading::plugin_services> make_plugin_services() {
-    auto services = std::make_shared<loading::plugin_services>();
-    services->translator = translator_for;
-    return services;
-}
 
 loading::search_options search_options_of(const plugin_options& options) {
     loading::search_options search = loading::search_options::from_environment();
@@ -100,7 +81,7 @@ loading::plugin_catalogue open_catalogue(const plugin_options& options, std::vec
     std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", failed);
     if (self.string().ends_with(" (deleted)")) self = "/proc/self/exe";  // after an upgrade
     loading::describer children = failed ? loading::describer{} : loading::describer{{self.string(), loading::describe_argument}};
-    return {search_options_of(options), make_plugin_services(), std::move(children), std::move(loaded)};
+    return {search_options_of(options), std::make_shared<loading::plugin_services>(), std::move(children), std::move(loaded)};
 }
 
 void add_built_in(config::known_types& to) {
@@ -136,7 +117,6 @@ void look_up(const config::type_names& names, loading::plugin_catalogue& in, con
     if (to.missing_middlewares.erase("types") != 0) to.middlewares.add("types", std::make_shared<core::types_factory>());
     if (to.missing_middlewares.erase("log") != 0) to.middlewares.add("log", core::make_log_factory());
     if (to.missing_middlewares.erase("metric") != 0) to.middlewares.add("metric", core::make_metric_factory());
-    if (to.missing_middlewares.erase("parallel") != 0) to.middlewares.add("parallel", core::make_parallel_factory());
 #ifndef MQB_QUICK_START
     if (to.missing_endpoints.erase("fanin") != 0) to.endpoints.add("fanin", core::make_fanin_factory());
 #endif

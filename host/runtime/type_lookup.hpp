@@ -16,7 +16,6 @@ struct plugin_options {
     std::vector<std::string> files;
 };
 
-[[nodiscard]] std::shared_ptr<loading::plugin_services> make_plugin_services();
 [[nodiscard]] loading::search_options search_options_of(const plugin_options& options);
 // The versions in `loaded` stand in for their files.
 [[nodiscard]] loading::plugin_catalogue open_catalogue(const plugin_options& options, std::vector<loading::plugin_version> loaded = {});

@@ -64,7 +64,7 @@ mqb_add_tool(copy SOURCES
 mqb_add_tool(describe SOURCES component_list.cpp component_page.cpp describe.cpp examples.cpp function_page.cpp option_rows.cpp plugins.cpp)
 mqb_add_tool(dlq SOURCES dlq.cpp dlq_edit.cpp dlq_replay.cpp dlq_selection.cpp dlq_text.cpp)
 mqb_add_tool(eval SOURCES eval.cpp)
-mqb_add_tool(explain SOURCES drawing.cpp explanation.cpp outline.cpp svg.cpp)
+mqb_add_tool(explain SOURCES drawing.cpp explain_resolved.cpp explanation.cpp outline.cpp resolved_options.cpp svg.cpp)
 mqb_add_tool(new-plugin SOURCES new_plugin.cpp)
 mqb_add_tool(peek USES copy SOURCES command.cpp printer.cpp rules.cpp unsettled_input.cpp)
 mqb_add_tool(state SOURCES
@@ -74,19 +74,12 @@ mqb_add_tool(test SOURCES clock_inputs.cpp differences.cpp mocks.cpp run_tests.c
 mqb_add_tool(try USES test SOURCES
     case_printer.cpp case_saver.cpp command.cpp field_notes.cpp message_changes.cpp message_forms.cpp report_printer.cpp sample_case.cpp
     sample_file.cpp sample_parser.cpp step_recorder.cpp template_notes.cpp)
-mqb_add_tool(upgrade USES explain SOURCES
-    component_edits.cpp explain_resolved.cpp path_changes.cpp resolved_options.cpp route_draft.cpp route_edits.cpp source_file.cpp
-    step_edits.cpp top_level_edits.cpp unified_diff.cpp upgrade_files.cpp upgrader.cpp)
 mqb_add_tool(verify SOURCES
     commands.cpp listing.cpp mirror_host.cpp mirror_plan.cpp repeatable_steps.cpp route_waits.cpp side_instance.cpp verification.cpp)
 mqb_add_tool(watch USES control SOURCES tap.cpp top.cpp trace_command.cpp)
 
 if(NOT MQB_QUICK_START)
     target_compile_definitions(mqb_tool_completion PRIVATE MQB_VERSION="${PROJECT_VERSION}")
-    # A library of its own for its fuzz function.
-    add_library(mqb_document_editor STATIC upgrade/aliases.cpp upgrade/document_printer.cpp upgrade/document_reader.cpp upgrade/element.cpp)
-    target_link_libraries(mqb_document_editor PUBLIC mqb_config)
-    target_link_libraries(mqb_tool_upgrade PRIVATE mqb_document_editor)
 endif()
 
 mqb_add_test(host_copy_test LABEL unit LIBS mqb_tool_copy mqb_core SOURCES copy/copy_progress_test.cpp copy/uri_reader_test.cpp

@@ -63,7 +63,6 @@ foreach(entry IN ITEMS
         timeout
         try
         try_plugins:split,otel,schema_registry,memory
-        upgrade_corpus:all
         whole_message
         zoo
     )
@@ -78,11 +77,6 @@ endforeach()
 mqb_add_python_test(e2e.edition_commands end-to-end/edition_commands_test.py Reference Copy UnstatedEdition)
 mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse http_bulk mongodb sqlx)
 mqb_add_python_test(e2e.edition_commands_http end-to-end/edition_commands_test.py Http PLUGINS http)
-add_executable(message_names_driver message_names_driver.cpp)
-target_link_libraries(message_names_driver PRIVATE mqb_config Boost::json)
-add_dependencies(test_helpers message_names_driver)
-mqb_add_python_test(e2e.message_names end-to-end/message_names_test.py Routes PLUGINS timer)
-mqb_add_python_test(e2e.message_names_sources end-to-end/message_names_test.py Sources PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(e2e.peek brokers/peek_test.py Files PLUGINS memory sqlite)
 mqb_add_python_test(e2e.surface_host end-to-end/surface_test.py PLUGINS ${MQB_EVERY_PLUGIN} ENVIRONMENT MQB_DESCRIBED=host)
 foreach(plugin IN LISTS mqb_all_plugins)
@@ -100,7 +94,6 @@ mqb_add_python_test(e2e.fanin_brokers end-to-end/fanin_test.py Brokers PLUGINS n
 mqb_add_python_test(e2e.departed_caller end-to-end/departed_caller_test.py Memory PLUGINS memory)
 mqb_add_python_test(e2e.departed_caller_http end-to-end/departed_caller_test.py Http PLUGINS http memory)
 mqb_add_python_test(e2e.trace end-to-end/trace_test.py Outcomes Storage PLUGINS file)
-mqb_add_python_test(e2e.upgrade end-to-end/upgrade_test.py PLUGINS file memory)
 mqb_add_python_test(e2e.cookbook end-to-end/cookbook_test.py PLUGINS cache copybook http kafka line_protocol memory split sqlite timer window xml)
 
 add_test(NAME e2e.quick_start COMMAND "${PROJECT_SOURCE_DIR}/examples/quick-start/run.sh" $<TARGET_FILE:mqbridge>)

@@ -1,9 +1,7 @@
 #include "host/server/isolation/isolated_run.hpp"
 
 #include "core/middlewares/telemetry/metric_registry.hpp"
-#include "host/config/editions/message_names.hpp"
 #include "host/config/rotated_secrets.hpp"
-#include "host/config/route_options.hpp"
 #include "host/server/services/plugin_state_server.hpp"
 #include "host/server/timers.hpp"
 
@@ -55,7 +53,7 @@ std::vector<std::uint64_t> entries_of(const fingerprint_ring& ring) {
 
 isolated_run::isolated_run(boost::asio::io_context& control, const config::planned_route& route, const std::optional<replay_order>& replay,
                            const std::filesystem::path& state_directory, std::shared_ptr<route_monitor> monitor, core::logger& log)
-    : control_(control), name_(replay ? replay_name(route.definition.name) : route.definition.name), edition_(route.edition),
+    : control_(control), name_(replay ? replay_name(route.definition.name) : route.definition.name),
       redelivers_(route.has && (route.has->how != config::delivery::at_most_once || route.has->is_weakened_by_pipe)),
       finds_suspects_(redelivers_ &&
                       std::ranges::count(route.definition.input.middlewares, "weak_join", &core::middleware_definition::type) == 0),
@@ -195,15 +193,12 @@ std::string isolated_run::breach(clock::duration elapsed) {
         time = counts ? time + elapsed : clock::duration{0};
         return limit != 0ms && time > limit;
     };
-    const auto name_of = [this](std::string_view option) {
-        return config::message_names{edition_, config::route_schema(), core::consumer_side}.in_diagnostic(option);
-    };
     if (exceeds(now.blocked, is_still && !now.status.blocked.empty(), limits.hang_timeout))
-        return now.status.blocked + " for longer than " + name_of("hang_timeout_ms");
+        return now.status.blocked + " for longer than hang_timeout";
     if (exceeds(now.silent, true, limits.hang_timeout == 0ms ? 0ms : limits.hang_timeout + 1s))
-        return "its process has not responded within " + name_of("hang_timeout_ms");
+        return "its process has not responded within hang_timeout";
     if (exceeds(now.stalled, is_stalled, limits.stall_timeout))
-        return fmt::format("no message has reached the output {} within {}", order_.route.output.type, name_of("stall_timeout_ms"));
+        return fmt::format("no message has reached the output {} within stall_timeout", order_.route.output.type);
     if (exceeds(now.stopping, order_.command.is_stopping, order_.route.shutdown_timeout + stop_grace))
         return now.status.blocked.empty() ? "did not stop in time" : now.status.blocked;
     if (limits.max_memory_bytes == 0 || now.process->resident_bytes() <= limits.max_memory_bytes) return {};

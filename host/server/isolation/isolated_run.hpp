@@ -59,7 +59,6 @@ private:
 
     boost::asio::io_context& control_;
     const std::string name_;
-    const int edition_;
     const bool redelivers_;
     const bool finds_suspects_;  // not with a join, whose groups would time out while their members are held back
     const std::shared_ptr<route_monitor> monitor_;

@@ -6,9 +6,6 @@
 #include "host/server/services/load_services.hpp"
 #include "host/server/services/state_flags.hpp"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <iostream>
 #include <set>
@@ -31,28 +28,7 @@ void refuse_no_routes(const config::route_set& set, config::findings& to) {
                  ", so nothing would run");
 }
 
-// About the first such file.
-std::string edition_note(const config::route_set& set, const config::upgrade_notes& notes, const config::findings& found) {
-    for (const config::route_file& file : set.files) {
-        const std::string options = file.states_edition ? "" : differing_defaults(notes, found, file.name);
-        if (options.empty()) continue;
-        return fmt::format(R"(note: no edition is set in {}, so the defaults of edition 1 apply to {}. For a new route, add "edition: 2". )"
-                           R"(For one that has already run, add "edition: 1" or use `mqbridge upgrade`.)",
-                           file.name, options);
-    }
-    return {};
-}
-
 }  // namespace
-
-std::string differing_defaults(const config::upgrade_notes& notes, const config::findings& found, const std::string& file) {
-    std::set<std::string> options;
-    for (const config::component_upgrade& component : notes.components) {
-        if (!file.empty() && found.name_of(component.at) != file) continue;
-        for (const config::pinned_default& pin : component.pins) options.insert(component.type + '.' + pin.option);
-    }
-    return fmt::to_string(fmt::join(options, ", "));
-}
 
 loaded_routes load_routes(const std::vector<std::string>& names, plugin_options plugins, const stand_ins& instead) {
     return load_routes_with(names, std::move(plugins), {}, instead);
@@ -101,10 +77,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     for (const auto& [name, value] : variables)
         if (std::ranges::count(peer_variables, name) != 0)
             out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
-    config::upgrade_notes own_notes;
-    config::upgrade_notes& notes = options.upgrade ? *options.upgrade : own_notes;
-    out.routes = config::plan_routes(set, out.types, out.found, out.secrets, &notes);
-    if (!names.empty()) out.edition_note = edition_note(set, notes, out.found);  // variables cannot select an edition
+    out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     if (!instead.add_types) share_memory(set, out.types, out.routes, out.found);
     for (config::planned_route& route : out.routes) {
         if (!route.feeder.empty()) out.file_of_route.emplace(route.definition.name, out.file_of_route[route.feeder]);
@@ -131,8 +104,6 @@ bool tell_findings(const loaded_routes& loaded) {
     const scrubber clean{loaded.secrets};
     for (const std::string& text : loaded.warnings) std::cerr << "warning: " << clean.clean(text) << '\n';
     for (const config::finding& f : findings_to_print(loaded)) std::cerr << clean.clean(f.line()) << '\n';
-    if (std::ranges::count(loaded.found.sorted(), config::finding_code::replaced_in_edition_2, &config::finding::code) > 1)
-        std::cerr << "To convert a file of edition 1, remove \"edition: 2\" and run `mqbridge upgrade FILE --write`.\n";
     return !loaded.found.has_errors();
 }
 

@@ -21,7 +21,6 @@ struct loaded_routes {
     std::map<std::string, std::string> file_of_route = {};
     plugin_options plugin_search = {};                  // with the files that the route files name
     std::vector<loading::plugin_version> plugins = {};  // as in plugin_catalogue::loaded
-    std::string edition_note = {};                      // empty unless an edition that the user has not chosen decides a default
 };
 
 // What a test puts in the place of the world.
@@ -33,19 +32,15 @@ struct stand_ins {
 [[nodiscard]] loaded_routes load_routes(const std::vector<std::string>& files, plugin_options plugins, const stand_ins& instead = {});
 
 struct load_options {
-    std::string metrics_addr;                    // from the command line
-    const config::known_types* known = nullptr;  // factories to reuse
-    config::findings earlier = {};               // reported first; after an error, the route files are not read
-    config::upgrade_notes* upgrade = nullptr;
+    std::string metrics_addr;                                     // from the command line
+    const config::known_types* known = nullptr;                   // factories to reuse
+    config::findings earlier = {};                                // reported first; after an error, the route files are not read
     std::vector<std::pair<std::string, std::string>> texts = {};  // by file name; read in place of the files
     bool drain = false;                                           // of all routes
     std::vector<loading::plugin_version> plugins = {};            // used in place of their files
 };
 [[nodiscard]] loaded_routes load_routes_with(const std::vector<std::string>& files, plugin_options plugins, const load_options& options,
                                              const stand_ins& instead = {});
-// The options whose default would differ in edition 2, as "TYPE.OPTION, …". An empty `file` selects all components.
-[[nodiscard]] std::string differing_defaults(const config::upgrade_notes& notes, const config::findings& found,
-                                             const std::string& file = {});
 // A value under a YAML anchor has one place and many paths; its warning is listed once.
 [[nodiscard]] std::vector<config::finding> findings_to_print(const loaded_routes& loaded);
 // Prints what was found; true if there was no error.

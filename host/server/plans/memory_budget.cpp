@@ -45,10 +45,8 @@ std::uint64_t container_memory(config::findings& found) {
 }
 
 // 0 if there is no limit.
-std::uint64_t resolve_memory_limit(const config::route_set& files, const config::service_setting& setting, config::findings& found) {
-    const bool is_edition_2 = std::ranges::all_of(files.files, [](const config::route_file& file) { return file.edition >= 2; });
-    std::string_view text = is_edition_2 ? "auto" : "none";
-    if (setting.value) text = setting.value->text;
+std::uint64_t resolve_memory_limit(const config::service_setting& setting, config::findings& found) {
+    const std::string_view text = setting.value ? std::string_view{setting.value->text} : "auto";
     if (text != "auto") return config::read_size(text).value_or(0);
     const std::uint64_t container = std::min(container_memory(found), UINT64_MAX / 100);
     if (container == 0 && setting.value)
@@ -146,7 +144,7 @@ void share_memory(const config::route_set& files, const config::known_types& typ
                   config::findings& found) {
     if (found.has_errors()) return;
     const config::service_setting setting = files.all_settings().memory_limit;
-    const std::uint64_t limit = resolve_memory_limit(files, setting, found);
+    const std::uint64_t limit = resolve_memory_limit(setting, found);
     if (limit == 0) return;
     memory_demand demand;
     for (config::planned_route& route : routes) {

@@ -34,12 +34,10 @@ std::vector<std::string> scrubbed_errors(const config::findings& found, const st
 }
 
 bool is_host_setting(const config::entry& member, const config::node& root) {
-    constexpr std::array<std::string_view, 7> of_file{"endpoints",           "env_vars",  "envVars",   "shutdown_timeout",
-                                                      "shutdown_timeout_ms", "consumers", "publishers"};
+    constexpr std::array<std::string_view, 6> of_file{"endpoints", "env_vars", "envVars", "shutdown_timeout", "consumers", "publishers"};
     if (!config::is_setting(member.key) || member.value->find("input") != nullptr) return false;
     if (root.find("input") != nullptr && config::is_route_key(member.key)) return false;
-    const std::vector<std::string> ignored = config::ignored_setting_names();
-    return std::ranges::count(of_file, std::string_view{member.key}) == 0 && std::ranges::count(ignored, member.key) == 0;
+    return std::ranges::count(of_file, std::string_view{member.key}) == 0 && !config::is_retired_setting(member.key);
 }
 
 // Other errors are left to the loader.
@@ -234,7 +232,6 @@ void separate_files::refuse_unusable_routes(loaded_routes& loaded) const {
         }
         if (!file->previous) continue;
         if (!route.broken.empty()) loaded.found.error({}, name, "cannot run: " + route.broken);
-        if (route.lacks_output) loaded.found.error({}, name, "has no output; write `output: {null: {}}` to discard its messages");
     }
 }
 

@@ -69,10 +69,6 @@ route_faults faults_in_changes(const route_changes& changes) {
         const bool is_new = old == changes.outgoing.end();
         if (!route.plan.broken.empty() && (is_new || old->plan.broken.empty()))
             faults.emplace(route.name(), fmt::format("route \"{}\" cannot run: {}", route.name(), route.plan.broken));
-        // This is what a file looks like that was cut off after an input.
-        if (route.plan.lacks_output && (is_new || !old->plan.lacks_output))
-            faults.emplace(route.name(),
-                           fmt::format("route \"{}\" has no output; write `output: {{null: {{}}}}` to discard its messages", route.name()));
     }
     return faults;
 }

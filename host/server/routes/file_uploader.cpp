@@ -216,7 +216,6 @@ public:
     core::status control(core::control_call& request) override { return input_->control(request); }
     void free_batch(void* batch) override { input_->free_batch(batch); }
     void lanes_done(std::uint64_t token) override { input_->lanes_done(token); }
-    std::string translate_reason(std::string_view reason) override { return input_->translate_reason(reason); }
     void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) override {
         input_->lanes_ending(lanes, deadline_ns);
     }

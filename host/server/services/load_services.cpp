@@ -1,6 +1,6 @@
 #include "host/server/services/load_services.hpp"
 
-#include "host/config/editions/name_translator.hpp"
+#include "host/config/surface/option_forms.hpp"
 #include "host/config/syntax_hints.hpp"
 #include "host/loading/table_users.hpp"
 #include "host/server/services/plugin_state_server.hpp"
@@ -141,7 +141,7 @@ private:
         const auto schema = config::read_schema({into.table->schema.data, into.table->schema.size});
         if (!schema) return fail(schema.error().text);
         const std::size_t errors = found_.error_count();
-        const config::node_ptr own = config::name_translator{found_}.translate(std::make_shared<config::node>(options), **schema, where);
+        const config::node_ptr own = config::normalised_options(std::make_shared<config::node>(options), **schema, where, found_, {plugin});
         std::string json = options.what == config::shape::null ? checks_.defaults(**schema, where) : checks_.check(*own, **schema, where);
         const std::string secret_files = checks_.take_secret_files();
         if (found_.error_count() != errors) return false;

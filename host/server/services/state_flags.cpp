@@ -11,7 +11,7 @@ void override_state_option(config::service_setting& setting, const std::string& 
     value.at.source = found.source("--state-" + key);
     value.text = text;
     value.is_quoted = true;
-    if (!setting.value) setting.where = {.at = value.at, .path = "state", .edition = 2};
+    if (!setting.value) setting.where = {.at = value.at, .path = "state"};
     config::node options = setting.value ? *setting.value : config::node{};
     options.what = config::shape::map;
     std::erase_if(options.entries, [&](const config::entry& one) { return one.key == key; });

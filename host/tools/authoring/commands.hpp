@@ -11,7 +11,6 @@ struct new_route_options {
     std::string name, file;
     std::string from = "file", to = "file";
     plugin_options plugins;
-    int edition = 2;
 };
 [[nodiscard]] int new_route(const new_route_options& options);
 

@@ -43,7 +43,8 @@ public:
         if (destination != of_.properties.end() && is_shown(*destination)) destination->is_required = true;
         add_missing();
         for (config::property& one : of_.properties) {
-            if (one.is_required || !is_shown(one) || (one.name != "group_id" && one.name != "ack") || is_reliable()) continue;
+            if (one.is_required || !is_shown(one) || (one.name != "group_id" && one.name != "group" && one.name != "ack") || is_reliable())
+                continue;
             one.is_required = true;
             one.is_required = is_reliable();
         }
@@ -130,23 +131,6 @@ constexpr const char* starter_steps = R"(    # steps:                           
     #   - filter: id > 0
 )";
 
-constexpr const char* starter_rest = R"(      steps:
-        - retry: {max_attempts: 5, on_exhausted: fail}
-
-tests:
-  - name: a message is delivered after the output fails once
-    input:
-      - payload: {id: 1}
-    mocks:
-      output:
-        - {fail: retryable, times: 1}
-    expect:
-      sent:
-        output:
-          - payload: {id: 1}
-      settled: [delivered]
-)";
-
 constexpr const char* starter_test = R"(
 tests:
   - name: a message is delivered
@@ -176,19 +160,19 @@ std::optional<std::string> starter_side(const new_route_options& options, core::
         return std::nullopt;
     }
     const auto factory = catalogue.find_endpoint(type);
-    if (!factory && options.edition >= 2 && standard_stream_side(type) == which) return "      " + type + ": {}\n";
+    if (!factory && standard_stream_side(type) == which) return "      " + type + ": {}\n";
     if (!factory) return refuse(config::unknown_type_text("endpoint", type, factory.error().text));
     const auto schema = config::read_schema((*factory)->schema());
     if (!schema) return refuse(schema.error().text);
     if (((*factory)->sides() & which) == 0) return refuse(fmt::format("{} cannot be used as an {}", type, side));
-    const boost::json::value* const example = options.edition == 1 ? nullptr : find_example(**schema, type, which);
+    const boost::json::value* const example = find_example(**schema, type, which);
     if (!example) return starter_endpoint{**factory, **schema, type, options.name + (is_input ? "_in" : "_out"), which}.yaml();
     return example_yaml("      ", type, *example) + fmt::format("        # More options: mqbridge describe {} --{}\n", type, side);
 }
 
 // A route that can lose messages says so.
-std::string edition_2_file(const std::string& route, const plugin_options& plugins) {
-    std::string text = "edition: 2\n" + route;
+std::string route_file_text(const std::string& route, const plugin_options& plugins) {
+    std::string text = route;
     load_options source;
     source.texts.emplace_back("new.yaml", text);
     const loaded_routes loaded = load_routes_with({}, plugins, source);
@@ -212,7 +196,7 @@ int new_route(const new_route_options& options) {
     const std::optional<std::string> output = starter_side(options, core::publisher_side, catalogue);
     if (!output) return exit_bad_input;
     const std::string route = fmt::format("routes:\n  {}:\n    input:\n{}{}    output:\n{}", options.name, *input, starter_steps, *output);
-    const std::string text = options.edition == 1 ? route + starter_rest : edition_2_file(route, options.plugins);
+    const std::string text = route_file_text(route, options.plugins);
     const std::string file = options.file.empty() ? options.name + ".yaml" : options.file;
     if (std::error_code unknown; std::filesystem::exists(file, unknown))
         return std::cerr << file << ": already exists and was not changed\n", exit_failed;

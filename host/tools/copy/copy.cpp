@@ -93,8 +93,6 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
     lines.set_scrubber(clean);
     if (options.log_level.empty()) lines.include_endpoint_info();
     const bool is_json = lines.format() == log_format::json;
-    const bool shows_notes = !is_json && log_level_of(options.log_level, "") <= core::log_level::info;
-    if (shows_notes && !plan.edition_note.empty()) std::cerr << plan.edition_note << '\n';
     progress_line progress{STDERR_FILENO, !options.quiet && !is_json && !is_data_on_output && is_terminal(STDERR_FILENO), lines};
     const auto watch = [&](supervisor& all) { return std::make_shared<copy_watch>(all, meter, progress, options.wait); };
     return run_plan(std::move(plan.routes), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {

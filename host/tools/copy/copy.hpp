@@ -27,8 +27,6 @@ struct copy_options {
     bool quiet = false;  // no progress
     std::string log_level;
     std::string log_format;
-    int edition = 2;
-    bool states_edition = false;
 };
 [[nodiscard]] int copy(const copy_options& options);
 

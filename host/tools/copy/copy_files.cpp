@@ -214,19 +214,8 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
     const std::string name = argument.path.value_or(path_in_url(argument.uri));
     const file_type type = file_type_of(name);
     const auto built_in = implied.rules->extensions.find(type.extension);
-    // Such a URL can be the prefix of an existing archive in the endpoint's default format.
-    const bool may_be_prefix = argument.edition == 1 && !argument.path && name.find('*') == std::string::npos;
-    if (may_be_prefix && built_in != implied.rules->extensions.end() && implied.selected.empty()) {
-        implied.warning = fmt::format("{} does not select a format in a URL; add ?format={} to use it", type.extension, built_in->second);
-        return implied;
-    }
     std::vector<std::string> formats =
         built_in == implied.rules->extensions.end() ? catalogue.formats_with_extension(type.extension) : std::vector{built_in->second};
-    if (argument.edition == 1 && formats == std::vector<std::string>{"xml"} && implied.selected != "xml" &&
-        !has_option(endpoint, "format_options")) {
-        if (argument.path && implied.selected.empty()) implied.record_format = formats.front();
-        formats.clear();
-    }
     implied.has_known_extension = !formats.empty();
     // A URL with an explicit format keeps all of its meaning, whatever it ends in.
     implied.is_file_name = argument.path || (implied.has_known_extension && implied.selected.empty());

@@ -15,7 +15,6 @@ struct copy_argument {
     std::string uri;                  // a plain path is rewritten as a file: URI
     std::optional<std::string> path;  // set only for a plain path, without its parameters
     bool is_standard_stream = false;
-    int edition = 1;
 };
 
 // An argument without a scheme is a path. It is taken literally up to the first `?NAME=` or `|`.

@@ -3,9 +3,9 @@
 #include "core/route/component_description.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
-#include "host/config/editions/name_translator.hpp"
-#include "host/config/editions/shown_options.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/surface/option_forms.hpp"
+#include "host/config/surface/shown_options.hpp"
 #include "host/config/variables.hpp"
 #include "host/server/plans/memory_budget.hpp"
 #include "host/tools/copy/copy_files.hpp"
@@ -76,7 +76,7 @@ std::string without_variables(const std::string& text) {
 }
 
 // The source with a filter next to the route, that is in front of its middlewares.
-node_ptr with_filter(const node& source, const std::string& expression, int edition, config::findings& found) {
+node_ptr with_filter(const node& source, const std::string& expression, config::findings& found) {
     const config::position at{0, 0, found.source("--filter")};
     const auto made = [&](shape what) {
         auto out = std::make_shared<node>();
@@ -91,42 +91,38 @@ node_ptr with_filter(const node& source, const std::string& expression, int edit
     filter->entries.push_back({"filter", at, text});
     const auto steps = made(shape::list);
     if (source.entries.size() > 1) steps->items = source.entries.back().value->items;
-    steps->items.insert(edition == 1 ? steps->items.begin() : steps->items.end(), filter);
+    steps->items.push_back(filter);
     auto out = std::make_shared<node>(source);
     out->entries.resize(1);
-    out->entries.push_back({edition == 1 ? "middlewares" : "steps", at, steps});
+    out->entries.push_back({"steps", at, steps});
     return out;
 }
 
 // For the command's own decisions. The planner translates the names again, and reports their errors.
 node with_own_names(node endpoint, const config::schema& options, core::side side, loading::plugin_catalogue& catalogue) {
     config::findings ignored;
-    config::name_translator translator{ignored};
-    translator.is_plugin_format = [&](const std::string& format) { return catalogue.find_format(format).has_value(); };
-    node_ptr& written = endpoint.entries.front().value;
-    written = translator.translate(written, options, {endpoint.at, "", side});
+    config::entry& written = endpoint.entries.front();
+    const auto is_plugin_format = [&](const std::string& format) { return catalogue.find_format(format).has_value(); };
+    written.value =
+        config::normalised_options(written.value, options, {endpoint.at, "", side}, ignored, {written.key, {}, is_plugin_format});
     return endpoint;
 }
 
 // The options that the command has added to `end` come from the plugin's tables, which have its own names.
-node_ptr in_edition_of(const copy_end& end, const node_ptr& endpoint, core::side side) {
-    if (end.argument.edition == 1) return endpoint;
+node_ptr with_common_names(const copy_end& end, const node_ptr& endpoint, core::side side) {
     auto options = std::make_shared<node>(*endpoint->entries.front().value);
     for (config::entry& option : options->entries)
-        if (!end.endpoint->entries.front().value->find(option.key)) config::respell_for_edition_2(option, *end.options, side);
+        if (!end.endpoint->entries.front().value->find(option.key)) config::use_common_name(option, *end.options, side);
     auto respelled = std::make_shared<node>(*endpoint);
     respelled->entries.front().value = options;
     return respelled;
 }
 
 // Nothing after an error was reported.
-std::optional<copy_end> read_end(const std::string& text, core::side side, int edition, loading::plugin_catalogue& catalogue,
-                                 planned_copy& plan) {
+std::optional<copy_end> read_end(const std::string& text, core::side side, loading::plugin_catalogue& catalogue, planned_copy& plan) {
     const auto schemas = [&](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue, plan.types); };
     copy_argument argument = read_copy_argument(text);
-    argument.edition = edition;
-    const node_ptr endpoint =
-        uri_reader{schemas, plan.found, edition}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
+    const node_ptr endpoint = uri_reader{schemas, plan.found}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
     if (!endpoint) return std::nullopt;
     const auto options = schemas(endpoint->entries.front().key, false);
     const auto format = infer_format(argument, with_own_names(*endpoint, **options, side, catalogue), **options, catalogue);
@@ -143,7 +139,7 @@ bool may_append(const copy_end& target, const config::known_types& types) {
 }
 
 node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_catalogue& catalogue, config::findings& found) {
-    const node_ptr target = in_edition_of(to, with_inferred_options(to, from, true), core::publisher_side);
+    const node_ptr target = with_common_names(to, with_inferred_options(to, from, true), core::publisher_side);
     std::set<std::string> warnings;
     const std::string state = inherited_state(from, to, catalogue, warnings);
     for (const std::string& warning : warnings) found.warning(target->at, "", warning);
@@ -170,16 +166,16 @@ planned_copy plan_copy(const copy_options& options) {
     loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
     auto root = std::make_shared<node>();
     root->what = shape::map;
-    std::optional<copy_end> from = read_end(options.source, core::consumer_side, options.edition, catalogue, out);
-    std::optional<copy_end> to = read_end(options.target, core::publisher_side, options.edition, catalogue, out);
+    std::optional<copy_end> from = read_end(options.source, core::consumer_side, catalogue, out);
+    std::optional<copy_end> to = read_end(options.target, core::publisher_side, catalogue, out);
     out.warnings = catalogue.warnings();
     if (!from || !to) return out;
     select_record_format(*from, *to);
     select_record_format(*to, *from);
     if (options.wait) from->format.has_must_exist = false;  // the source may still appear
-    node_ptr source = in_edition_of(*from, with_inferred_options(*from, *to, false), core::consumer_side);
+    node_ptr source = with_common_names(*from, with_inferred_options(*from, *to, false), core::consumer_side);
     const node_ptr target = plan_target(*from, *to, catalogue, out.found);
-    if (options.filter) source = with_filter(*source, *options.filter, options.edition, out.found);
+    if (options.filter) source = with_filter(*source, *options.filter, out.found);
     root->entries = {{"input", source->at, source}, {"output", target->at, target}};
     add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
     add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
@@ -194,7 +190,7 @@ planned_copy plan_copy(const copy_options& options) {
     out.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
     out.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
     out.found.in_file(options.command);
-    set.files.push_back(config::read_route_tree(options.command, *expanded, "", set.names, out.found, out.secrets, options.edition));
+    set.files.push_back(config::read_route_tree(options.command, *expanded, "", set.names, out.found, out.secrets));
     for (config::route_shape& route : set.files.front().routes) {
         route.definition.name = name;
         route.is_named = false;
@@ -206,11 +202,7 @@ planned_copy plan_copy(const copy_options& options) {
         if (unknown.empty()) break;
         look_up(unknown, catalogue, out.types);
     }
-    config::upgrade_notes notes;
-    out.routes = config::plan_routes(set, out.types, out.found, out.secrets, &notes);
-    if (const std::string differing = differing_defaults(notes, out.found); !differing.empty() && !options.states_edition)
-        out.edition_note = "note: no edition is set, so the defaults of edition 1 apply to " + differing +
-                           ". Use `mqbridge transfer` for the current defaults, or pass --edition 1 to keep these.";
+    out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
     share_memory(set, out.types, out.routes, out.found);
     if (out.found.has_errors()) return out;
     for (const config::planned_route& route : out.routes) {

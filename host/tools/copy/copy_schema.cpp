@@ -44,7 +44,7 @@ bool has_format_option(const copy_end& end, std::string_view name) {
 
 bool passes_types(const copy_end& source) {
     const config::entry* option = source.endpoint->entries.front().value->find("source_types");
-    return option ? option->value->text == "true" : source.argument.edition >= 2;
+    return !option || option->value->text == "true";
 }
 
 }  // namespace

@@ -1,10 +1,10 @@
 #include "host/tools/copy/uri_reader.hpp"
 
 #include "host/config/document.hpp"
-#include "host/config/editions/option_tree.hpp"
-#include "host/config/editions/shown_options.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
+#include "host/config/surface/option_tree.hpp"
+#include "host/config/surface/shown_options.hpp"
 
 #include <fmt/format.h>
 
@@ -162,12 +162,12 @@ node_ptr uri_reader::endpoint(std::string_view from, std::size_t depth) {
         step->entries.push_back({m.name, at_, std::move(inside)});
         steps->items.push_back(std::move(step));
     }
-    if (edition_ >= 2) std::ranges::reverse(steps->items);
-    out->entries.push_back({edition_ == 1 ? "middlewares" : "steps", at_, std::move(steps)});
+    std::ranges::reverse(steps->items);
+    out->entries.push_back({"steps", at_, std::move(steps)});
     return out;
 }
 
-// In edition 1, a connection URL keeps every parameter that is not an own name. A duration without a unit is the driver's in both.
+// In a connection URL, a duration without a unit is the driver's.
 std::string uri_reader::option_of(const uri_parameters::value_type& parameter, const uri_endpoint& uri, const schema& options) const {
     const std::string& name = parameter.first;
     if (name.starts_with(option_prefix)) {
@@ -176,12 +176,12 @@ std::string uri_reader::option_of(const uri_parameters::value_type& parameter, c
     }
     if (!field_of(options, "driver")) return name;
     if (!uri.authority.empty() && is_shared_with_url(name, options)) return {};
-    if (options.find(name) || block_of(options, name)) return name;
-    const config::common_name* const common = common_name_of(name, options, side_);
-    if (!common) return {};
+    const config::property* const own = options.find(name);
+    const config::common_name* const common = own ? nullptr : common_name_of(name, options, side_);
+    if (!own && !common) return block_of(options, name) ? name : std::string{};
     const bool has_url = !uri.authority.empty() || uri.path.starts_with('/');
-    const bool lacks_unit = common->unit_ms != 0 && config::is_json_number(parameter.second);
-    return has_url && (edition_ == 1 || lacks_unit) ? std::string{} : name;
+    const bool is_duration = own ? own->what.duration_step_ms != 0 : common->unit_ms != 0;
+    return has_url && is_duration && config::is_json_number(parameter.second) ? std::string{} : name;
 }
 
 node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& type, const schema& against, std::size_t depth) {
@@ -202,8 +202,7 @@ node_ptr uri_reader::configuration(const uri_endpoint& from, const std::string& 
         return nullptr;
     }
     if (!put_roles(from, against, type, std::move(passed_on), *out)) return nullptr;
-    if (edition_ >= 2)
-        for (config::entry& part : out->entries) config::respell_for_edition_2(part, against, side_);
+    for (config::entry& part : out->entries) config::use_common_name(part, against, side_);
     if (!add_parameters(own, against, type, depth, *out)) return nullptr;
     node document;
     if (!documents.empty() && !add_document(documents.front(), document)) return nullptr;

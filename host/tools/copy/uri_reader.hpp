@@ -20,7 +20,7 @@ using schema_source = std::function<core::result<std::shared_ptr<const config::s
 // Answers null after an error was told.
 class uri_reader {
 public:
-    uri_reader(schema_source schemas, config::findings& to, int edition = 1) : schemas_(std::move(schemas)), to_(to), edition_(edition) {}
+    uri_reader(schema_source schemas, config::findings& to) : schemas_(std::move(schemas)), to_(to) {}
 
     // `name`: what findings call the URI: "SOURCE". On its side "-" is the standard stream, and only the fields of it have values.
     [[nodiscard]] config::node_ptr read(std::string_view text, const std::string& name, core::side side);
@@ -52,7 +52,6 @@ private:
 
     schema_source schemas_;
     config::findings& to_;
-    int edition_;
     core::side side_ = core::consumer_side;  // of the endpoint that is read
     config::position at_;
 };

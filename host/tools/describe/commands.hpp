@@ -19,7 +19,6 @@ struct describe_options {
     bool json = false;
     bool all = false;
     std::uint32_t sides = 3;  // to show
-    int edition = 2;
 };
 [[nodiscard]] int describe(const describe_options& options);
 

@@ -1,7 +1,7 @@
 #include "host/tools/describe/component_page.hpp"
 
-#include "host/config/editions/option_tree.hpp"
-#include "host/config/editions/resolver.hpp"
+#include "host/config/surface/option_tree.hpp"
+#include "host/config/surface/resolver.hpp"
 #include "host/tools/describe/examples.hpp"
 #include "host/tools/describe/option_rows.hpp"
 
@@ -16,7 +16,6 @@ namespace {
 constexpr std::string_view route_page_start =
     R"text(route: reads messages from an input, passes them through steps, and writes them to an output.
 
-edition: 2
 routes:
   large_orders:
     input:
@@ -52,17 +51,6 @@ The route's name identifies its saved position. An input or an output can have `
 For several outputs, use `fanout` or `switch`. `mqbridge plugins` lists the endpoints and steps.
 )text";
 
-void remove_stated_default(std::string& description) {
-    constexpr std::string_view remark = " (the default)";
-    if (const std::size_t at = description.find(remark); at != std::string::npos) description.erase(at, remark.size());
-    for (const std::string_view start : {"; the default is ", ". The default is ", ". By default", ". Without it, ", ". If unset, "}) {
-        const std::size_t at = description.find(start);
-        if (at == std::string::npos) continue;
-        const std::size_t full_stop = std::min(description.find(". ", at + 1), description.size() - 1);
-        description.erase(at, full_stop - at);
-    }
-}
-
 // Finds the default of an option by resolving the example without it, so that it is the one that the loader gives.
 class example_defaults {
 public:
@@ -80,8 +68,7 @@ public:
         row.has_varying_default = rule->condition || rule->expression;
         config::node_ptr value = resolved_value(row);
         // Such a rule applies wherever the option has an effect, as for the options of CSV.
-        if (!value && rule->edition == 2 && rule->description.empty() && !rule->value.is_null())
-            value = config::node_of_json(rule->value, {});
+        if (!value && rule->description.empty() && !rule->value.is_null()) value = config::node_of_json(rule->value, {});
         if (value) {
             row.option.value.standard = row.option.spelling_of(*value);
             row.is_required = false;
@@ -90,17 +77,13 @@ public:
             row.is_required = true;
         }
         std::string& description = row.option.value.description;
-        // The plugin's own description states the default of edition 1.
-        const bool is_rewritten = row.option.common && !row.option.common->description.empty();
-        const bool has_new_default = rule->edition == 2 && (row.is_required || value || !rule->description.empty());
-        if (has_new_default && !is_rewritten) remove_stated_default(description);
         if (!rule->description.empty()) description += ' ' + rule->description;
     }
 
 private:
     [[nodiscard]] bool decides_default(const config::surface_rule& rule, const option_row& row) const {
         const bool fills = rule.what == config::surface_rule::action::set_default || rule.what == config::surface_rule::action::ask;
-        return fills && rule.edition != 1 && (rule.sides & side_) != 0 && rule.option == row.own_name;
+        return fills && (rule.sides & side_) != 0 && rule.option == row.own_name;
     }
 
     config::node_ptr resolved_value(const option_row& row) {
@@ -110,7 +93,6 @@ private:
         for (const config::common_name& name : page_.options->appearance->names)
             if (name.option == row.own_name) config::erase_entry(*options, name.name);
         config::typed_config component{page_.type, {}, options, ""};
-        component.edition = 2;
         found_ = {};
         resolver_.resolve(component, page_.schema_text, side_);
         const config::entry* const option = config::find_entry(*component.config, row.own_name);
@@ -175,15 +157,13 @@ std::string component_page_text(const component_page& page) {
         text = page_section(placed, core::consumer_side) + page_section(placed, core::publisher_side);
     if (const std::string& option = page.options->appearance->shorthand; !option.empty())
         text += fmt::format("\nA single value in place of the map sets `{}`.\n", option);
-    return text + "\nThese names and defaults apply with `edition: 2`. `mqbridge describe route` shows a whole file.\n";
+    return text + "\n`mqbridge describe route` shows a whole file.\n";
 }
 
 std::string route_page_text(bool shows_all) {
     std::vector<option_row> rows = option_rows(config::route_schema(), 3);
-    std::erase_if(rows, [](const option_row& row) { return row.name == "required_delivery"; });
     option_row& output = *std::ranges::find(rows, "output", &option_row::name);
     output.is_required = true;
-    output.option.value.description = "The endpoint that the route writes to. `null: {}` discards the messages.";
     std::vector<std::string> common{
         "input",        "steps", "output", "require", "concurrency", "order_by", "batch_size", "on_error", "dead_letters.endpoint",
         "exit_on_empty"};

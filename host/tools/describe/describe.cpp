@@ -121,22 +121,22 @@ void print_own_options(const config::schema& schema, std::uint32_t sides) {
 }
 
 // The JSON keeps the name of the plugin interface.
-std::string_view kind_text(std::string_view kind, int edition) { return kind == "middleware" && edition >= 2 ? "step" : kind; }
+std::string_view kind_text(std::string_view kind) { return kind == "middleware" ? "step" : kind; }
 
-std::string place_text(const subject& of, int edition) {
+std::string place_text(const subject& of) {
     if (of.kind == "store") return "the value of an option that takes a store";
     if (of.sides == 0) return "a route's handler";
     const std::string sides = of.sides == 3 ? "input and output" : of.sides == core::consumer_side ? "input" : "output";
-    if (kind_text(of.kind, edition) != "step") return sides;
+    if (kind_text(of.kind) != "step") return sides;
     const std::string endpoint = of.sides == 3 ? "input or output" : sides;
     return (of.place == component_place::route_step ? "a step of a route, or of its " : "a step of an ") + endpoint;
 }
 
 void print_heading(const describe_options& options, const subject& of, const std::string& summary) {
     const std::string origin = of.kind == "service" ? "a plugin" : of.file.empty() ? "built in" : of.file;
-    std::cout << options.name << ": " << kind_text(of.kind, options.edition) << ", " << origin << '\n';
+    std::cout << options.name << ": " << kind_text(of.kind) << ", " << origin << '\n';
     if (!summary.empty()) std::cout << summary << '\n';
-    if (of.kind != "service") std::cout << "usable as: " << place_text(of, options.edition) << '\n';
+    if (of.kind != "service") std::cout << "usable as: " << place_text(of) << '\n';
     if (of.format)
         std::cout << "extensions: " << of.format->what.extensions << "\nmedia type: " << loading::view(of.format->table.media_type) << '\n';
 }
@@ -157,14 +157,11 @@ std::string summary_of(const subject& of, const config::schema& schema) {
 }
 
 void print(const describe_options& options, const subject& of, const config::schema& schema) {
-    const bool has_page =
-        options.edition >= 2 && schema.appearance && schema.appearance->is_declared && (of.endpoint || of.kind == "middleware");
+    const bool has_page = schema.appearance && schema.appearance->is_declared && (of.endpoint || of.kind == "middleware");
     print_heading(options, of, has_page ? summary_of(of, schema) : schema.description);
     if (!has_page || options.all) print_capabilities(of, schema);
     if (!has_page)
         print_own_options(schema, options.sides);
-    else if (schema.appearance->is_without_effect)
-        std::cout << "It has no effect, and edition 2 does not accept it.\n";
     else
         std::cout << component_page_text({options.name, of.place, of.schema, &schema, of.sides & options.sides, options.all});
 }
@@ -174,10 +171,7 @@ int describe_route(const describe_options& options) {
         std::cerr << "describe: `mqbridge schema` prints the JSON Schema of routes\n";
         return exit_bad_input;
     }
-    if (options.edition == 1)
-        print_own_options(config::route_schema(), options.sides);
-    else
-        std::cout << route_page_text(options.all);
+    std::cout << route_page_text(options.all);
     return exit_done;
 }
 
@@ -269,8 +263,8 @@ int describe(const describe_options& given) {
     const bool has_both_kinds = middleware && catalogue.find_format(options.name);
     const bool shows_format = has_both_kinds && (kind.empty() ? core::description_of(middleware).format_first : kind == "format");
     subject found;
-    const bool is_stream = standard_stream_side(options.name) != 0 && options.edition >= 2 &&
-                           types.missing_endpoints.contains(options.name) && !types.middlewares.find(options.name);
+    const bool is_stream =
+        standard_stream_side(options.name) != 0 && types.missing_endpoints.contains(options.name) && !types.middlewares.find(options.name);
     if (is_stream) look_up({{"file"}, {}, {}}, catalogue, types);
     if (const auto endpoint = types.endpoints.find(is_stream ? "file" : options.name); endpoint && !(middleware && kind == "middleware")) {
         const auto* plugin = dynamic_cast<const loading::plugin_factory*>(endpoint.get());
@@ -307,7 +301,7 @@ int describe(const describe_options& given) {
         return is_broken ? exit_failed : exit_bad_input;
     }
     if (!kind.empty() && kind != found.kind) {
-        std::cerr << options.name << " is not a " << kind_text(kind, options.edition) << '\n';
+        std::cerr << options.name << " is not a " << kind_text(kind) << '\n';
         return exit_bad_input;
     }
     if (options.sides != 3 && (options.sides & found.sides) == 0) {
@@ -323,7 +317,7 @@ int describe(const describe_options& given) {
         std::cout << as_json(options.name, found, **schema);
     } else {
         print(options, found, **schema);
-        const std::string_view other = kind_text(shows_format || found.endpoint ? "middleware" : "format", options.edition);
+        const std::string_view other = kind_text(shows_format || found.endpoint ? "middleware" : "format");
         if (has_both_kinds || (middleware && found.endpoint))
             std::cout << "\n`mqbridge describe " << other << ':' << options.name << "` shows the " << other << " of this name.\n";
         if (is_function_name(options.name))

@@ -1,8 +1,8 @@
 #include "host/tools/describe/examples.hpp"
 
 #include "core/registry.hpp"
-#include "host/config/editions/surface.hpp"
 #include "host/config/scalar.hpp"
+#include "host/config/surface/surface.hpp"
 
 #include <mqb/base/text.hpp>
 

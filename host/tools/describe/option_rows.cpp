@@ -1,8 +1,7 @@
 #include "host/tools/describe/option_rows.hpp"
 
 #include "core/registry.hpp"
-#include "host/config/editions/message_names.hpp"
-#include "host/config/editions/vocabulary.hpp"
+#include "host/config/surface/vocabulary.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -23,6 +22,12 @@ const config::schema& lasting_schema(const config::shown_option& option) {
     return option.own ? option.own->what : anything;
 }
 
+// The other aliases are only named in the row of their option.
+bool has_own_row(const std::string& alias, const config::schema& option, const config::schema& map, std::uint32_t side) {
+    if (alias == option.consumer_alias) return (side & core::consumer_side) != 0;
+    return map.appearance && std::ranges::count(map.appearance->common, alias) != 0;
+}
+
 void add_option_rows(const config::schema& map, const std::string& path, const std::string& own_path, std::uint32_t side,
                      std::vector<option_row>& rows) {
     if (map.items) add_option_rows(*map.items, path + "[]", own_path + "[]", side, rows);
@@ -32,6 +37,16 @@ void add_option_rows(const config::schema& map, const std::string& path, const s
         const std::string name = path + separator + option.name;
         const std::string own_name = own_path + separator + option.own_name();
         rows.push_back({option, name, own_name, option.own && option.own->is_required && map.find(option.own_name())});
+        for (const std::string& alias : option.value.aliases) {
+            if (!has_own_row(alias, option.value, map, side)) continue;
+            option_row row = rows.back();
+            row.name = path + separator + alias;
+            row.option.name = alias;
+            row.option.value.aliases.clear();
+            row.option.value.description = fmt::format("Another name for `{}`.", option.name);
+            if (alias == option.value.consumer_alias) row.option.value.sides &= core::consumer_side;
+            rows.push_back(std::move(row));
+        }
         add_option_rows(lasting_schema(option), name, own_name, side & option.value.sides, rows);
     }
 }
@@ -65,6 +80,8 @@ std::string description_cell(const option_row& row, std::uint32_t side, bool is_
         std::ranges::all_of(keys, [&](const std::string& key) { return text.find('`' + key + '`') != std::string::npos; });
     if (!is_complete && !names_keys) text += fmt::format(" Keys: {}.", fmt::join(keys, ", "));
     if ((value.sides & side) != side) text += value.sides == core::consumer_side ? " (input only)" : " (output only)";
+    for (const std::string& alias : value.aliases)
+        if (is_complete && alias != value.consumer_alias) text += fmt::format(" (alias: {})", alias);
     if (value.is_secret) text += " (secret)";
     if (value.is_deprecated) text += " (deprecated)";
     const config::common_name* const common = row.option.common;
@@ -97,8 +114,6 @@ std::vector<std::string> keep_common_rows(std::vector<option_row>& rows, const s
 std::vector<option_row> option_rows(const config::schema& options, std::uint32_t side) {
     std::vector<option_row> rows;
     add_option_rows(options, "", "", side, rows);
-    const config::message_names names{2, options, side};
-    for (option_row& row : rows) row.option.value.description = names.in_diagnostic(row.option.value.description);
     return rows;
 }
 

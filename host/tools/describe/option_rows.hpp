@@ -1,7 +1,7 @@
-// The rows of an option table in edition 2, nested options included, as text and as JSON.
+// The rows of an option table, nested options included, as text and as JSON.
 #pragma once
 
-#include "host/config/editions/shown_options.hpp"
+#include "host/config/surface/shown_options.hpp"
 
 namespace mqb::host {
 

@@ -18,6 +18,7 @@ struct outline_options {
     bool is_resolved = false;  // of explain
 };
 [[nodiscard]] int explain(const outline_options& options);
+[[nodiscard]] int explain_resolved(const outline_options& options);
 [[nodiscard]] int graph(const outline_options& options);
 
 }  // namespace mqb::host

@@ -251,7 +251,6 @@ int peek(const peek_options& options) {
     as_copy.source = options.source;
     as_copy.target = "null:";
     as_copy.plugins = options.plugins;
-    as_copy.edition = options.edition;
     planned_copy plan = plan_copy(as_copy);
     // The warnings of a valid plan concern positions and guarantees, which a peek does not have.
     if (!plan.found.has_errors() && !plan.routes.empty()) return peek_run{options, plan}.run();

@@ -20,7 +20,6 @@ struct peek_options {
     bool follows = false;
     bool allows_effects = false;
     bool json = false;
-    int edition = 2;
 };
 
 [[nodiscard]] int peek(const peek_options& options);

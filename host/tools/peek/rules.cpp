@@ -1,7 +1,7 @@
 #include "host/tools/peek/rules.hpp"
 
 #include "core/route/component_description.hpp"
-#include "host/config/editions/option_tree.hpp"
+#include "host/config/surface/option_tree.hpp"
 
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>

@@ -1,7 +1,7 @@
 #include "core/text/controls.hpp"
 #include "host/config/document.hpp"
-#include "host/config/editions/name_translator.hpp"
 #include "host/config/route_sources.hpp"
+#include "host/config/surface/option_forms.hpp"
 #include "host/config/test_schema.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/exit_code.hpp"
@@ -97,7 +97,7 @@ private:
         for (const config::entry& one : root->entries) {
             if (one.key == "tests" && one.value->what == config::shape::list)
                 lists_.push_back(
-                    {one.key, one.at, config::name_translator{found_}.translate(one.value, config::test_schema(), {one.at, one.key})});
+                    {one.key, one.at, config::normalised_options(one.value, config::test_schema(), {one.at, one.key}, found_)});
             else if (has_only_tests && one.key == "env_vars" && one.value->what == config::shape::map)
                 for (const config::entry& variable : one.value->entries) variables_[variable.key] = variable.value->text;
             else if (has_only_tests)

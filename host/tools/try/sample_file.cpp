@@ -104,14 +104,13 @@ private:
 };
 
 // It reads no environment, whose overrides could add to the route.
-core::route_definition plan_reader(const boost::json::object& file_options, int edition, const plugin_options& plugins,
-                                   config::known_types& types) {
+core::route_definition plan_reader(const boost::json::object& file_options, const plugin_options& plugins, config::known_types& types) {
     std::string options_text;
     for (const char character : boost::json::serialize(file_options)) options_text.append(character == '$' ? 2 : 1, character);
     const std::string text = R"({"routes":{"sample":{"input":{"file":)" + options_text + R"(},"output":{"null":{}}}}})";
     config::findings found;
     std::vector<std::string> secrets;
-    config::route_set set = config::read_route_texts({{"sample.json", text}}, {}, found, secrets, edition);
+    config::route_set set = config::read_route_texts({{"sample.json", text}}, {}, found, secrets);
     for (config::route_file& file : set.files)
         for (config::route_shape& route : file.routes) route.definition.drain = true;
     add_built_in(types);
@@ -125,9 +124,9 @@ core::route_definition plan_reader(const boost::json::object& file_options, int 
     return routes.front().definition;
 }
 
-sample_content read_with_endpoint(const boost::json::object& file_options, int edition, const plugin_options& plugins, std::size_t limit) {
+sample_content read_with_endpoint(const boost::json::object& file_options, const plugin_options& plugins, std::size_t limit) {
     config::known_types types;
-    core::route_definition definition = plan_reader(file_options, edition, plugins, types);
+    core::route_definition definition = plan_reader(file_options, plugins, types);
     definition.batch_size = static_cast<std::uint32_t>(limit);
     definition.dead_letters.stop_after = 0;
     const auto collector = std::make_shared<sample_collector>(limit);
@@ -185,13 +184,13 @@ sample_content read_records(const try_options& options, const config::planned_ro
           "header_bytes", "footer_bytes", "on_wrong_size", "keep_empty_lines", "source_metadata", "source_types"})
         if (has_same_format && input.contains(key)) file_options[key] = input.at(key);
     if (input.contains("csv") && is_among(format, {"csv", "tsv"})) file_options["csv"] = input.at("csv");
-    return read_with_endpoint(file_options, route.edition, options.plugins, limit);
+    return read_with_endpoint(file_options, options.plugins, limit);
 }
 
 bool reads_json_lines(const config::planned_route& route) {
     const boost::json::value input = core::lenient::parse(route.definition.input.config);
     const std::string format = core::lenient::text(input, "format");
-    if (!format.empty() || route.edition < 2 || route.definition.input.type != "file") return format == "jsonl";
+    if (!format.empty() || route.definition.input.type != "file") return format == "jsonl";
     std::string path = core::lenient::text(input, "path");
     while (is_among(lower_case_extension(path), {".gz", ".zst", ".lz4", ".enc"})) path.resize(path.rfind('.'));
     return is_among(lower_case_extension(path), {".jsonl", ".ndjson"});

@@ -1,0 +1,27 @@
+// The rules of the SDK's shared options, by option. Every surface whose schema has the option gets them before its own rules.
+#pragma once
+
+#include <string_view>
+
+namespace mqb::config {
+
+inline constexpr std::string_view shared_rules = R"json({
+  "on_no_response": [
+    {"side": "output", "option": "on_no_response", "value": "fail",
+     "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps)"}
+  ],
+  "request_reply": [
+    {"side": "output", "when": "request_reply == true", "fact": "sends_requests"}
+  ],
+  "plain_headers": [
+    {"option": "plain_headers", "value": true,
+     "when": "not some(place.within, # in ['dlq.endpoint', 'dead_letters.endpoint'])"}
+  ],
+  "source_metadata": [
+    {"side": "input", "option": "source_metadata", "value": true,
+     "when": "route.reads_source or 'reads_source' in route.output",
+     "description": "It is on if the route reads such metadata."}
+  ]
+})json";
+
+}  // namespace mqb::config
