@@ -95,7 +95,7 @@ std::string_view sequence_factory::schema() const noexcept {
     "summary": "Reads several inputs in turn.",
     "common": ["endpoints", "group", "checkpoint_store"],
     "examples": [{"options": {"endpoints": [{"file": {"path": "history.jsonl"}}, {"file": {"path": "live.jsonl"}}]}}],
-    "rules": [{"option": "group", "when": "group != null and checkpoint_store != null", "position": "{name: group, source: checkpoint_store}"}]
+    "rules": [{"option": "group", "when": "group != null and checkpoint_store != null", "position": "{name: group, source: checkpoint_store, one_reader: true}"}]
   },
   "description": "Reads several inputs in turn. Each is drained before the next starts, and the last is read for as long as the route runs.",
   "properties": {

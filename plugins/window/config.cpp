@@ -1,7 +1,6 @@
 #include "config.hpp"
 
 #include "json/path.hpp"
-#include "stateful/duration.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -38,11 +37,11 @@ field parse_field(const std::string& name, std::string_view call) {
 
 layout config::parse_layout() const {
     layout result;
-    result.size = stateful::parse_duration("size", size, 1);
-    result.lateness = stateful::parse_duration("allowed_lateness", allowed_lateness);
-    result.max_future = stateful::parse_duration("max_future", max_future);
-    result.idle_timeout = stateful::parse_duration("idle_timeout", idle_timeout);
-    result.partition_timeout = stateful::parse_duration("partition_timeout", partition_timeout, 1);
+    result.size = size_ms;
+    result.lateness = allowed_lateness_ms;
+    result.max_future = max_future_ms;
+    result.idle_timeout = idle_timeout_ms;
+    result.partition_timeout = partition_timeout_ms;
     result.start_field = start_field;
     result.end_field = end_field;
     result.signature = sdk::join(result.size, key.is_set() ? " key" : "");

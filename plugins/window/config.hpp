@@ -13,7 +13,7 @@ enum class id_basis : std::uint8_t { ids, payloads, result };
 enum class drain_policy { close, keep };
 
 struct config {
-    std::string size;
+    std::int64_t size_ms = 0;
     std::optional<sdk::name_field> time;
     time_unit unit = time_unit::automatic;
     std::vector<std::string> group_by;
@@ -23,11 +23,11 @@ struct config {
     std::string end_field;
     sdk::child_field store;
     bool in_memory = false;
-    std::string allowed_lateness;
-    std::string max_future;
-    std::string idle_timeout;
+    std::int64_t allowed_lateness_ms = 0;
+    std::int64_t max_future_ms = 0;
+    std::int64_t idle_timeout_ms = 0;
     std::optional<std::uint32_t> partitions;
-    std::string partition_timeout;
+    std::int64_t partition_timeout_ms = 0;
     policy on_late = policy::fail;
     policy on_error = policy::fail;
     policy on_rejected = policy::fail;
@@ -41,10 +41,16 @@ struct config {
         return sdk::option(name, member).by_default("fail").value("fail", policy::fail).value("drop", policy::drop);
     }
 
+    static constexpr auto duration_option(std::string_view name, std::int64_t config::*member, double min_ms) {
+        return sdk::option(name, member).duration().at_least(min_ms).at_most(3650 * 86'400'000.0);
+    }
+
     static constexpr auto options() {
         using sdk::option;
         return sdk::options(
-            option("size", &config::size).required().doc("The length of a window, such as `500ms`, `10s`, `1m`, `1h` or `1d`."),
+            duration_option("size", &config::size_ms, 1)
+                .required()
+                .doc("The length of a window, such as `500ms`, `10s`, `1m`, `1h` or `1d`."),
             option("time", &config::time)
                 .doc("The time that assigns an event to a window, as a payload field or a template such as `${metadata:timestamp}`. Its "
                      "value is an RFC 3339 time, or a number of `time_unit` since 1970. If unset, the time of arrival is used."),
@@ -79,20 +85,20 @@ struct config {
                 .by_default(false)
                 .warns(R"([{"is":"true","loss":true,"text":"open windows are lost when the route stops; set `store` to keep them"}])")
                 .doc("Keeps the open windows only in memory. A crash then loses them, which makes the route at most once."),
-            option("allowed_lateness", &config::allowed_lateness)
+            duration_option("allowed_lateness", &config::allowed_lateness_ms, 0)
                 .by_default("0s")
                 .doc("How long a window stays open after its end, in event time."),
-            option("max_future", &config::max_future)
+            duration_option("max_future", &config::max_future_ms, 0)
                 .by_default("1h")
                 .doc("How far an event's time may be ahead of the host's clock. An event that is further ahead is an error."),
-            option("idle_timeout", &config::idle_timeout)
+            duration_option("idle_timeout", &config::idle_timeout_ms, 0)
                 .by_default("1m")
                 .doc("After this time without events, the clock closes the windows that are due. `0s` turns this off."),
             option("partitions", &config::partitions)
                 .at_least(1)
                 .doc("The number of partitions of the source, or 1 for a file. Once that many partitions have delivered an event, the step "
                      "waits for no others before it closes a window."),
-            option("partition_timeout", &config::partition_timeout)
+            duration_option("partition_timeout", &config::partition_timeout_ms, 1)
                 .by_default("30s")
                 .doc("How long the step waits for a partition that delivers no events, before it closes windows without that partition."),
             policy_option("on_late", &config::on_late)

@@ -232,7 +232,7 @@ class Results(StepCase):
         self.assert_invalid(window(store="memory://"), "loses the windows at a restart")
 
     def test_check_explains_wrong_options(self):
-        self.assert_invalid(window(size="0s"), "between 1ms")
+        self.assert_invalid(window(size="0s"), "must be at least 1ms")
         self.assert_invalid(window(fields={"m": "median(v)"}), "not one of count")
         self.assert_invalid(window(fields={"m": "sum(a * b)"}), "transform step")
         self.assert_invalid(window(group_by=["v"]), 'two fields named "v"')
