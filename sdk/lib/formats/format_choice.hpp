@@ -43,7 +43,7 @@ namespace detail {
 constexpr void write_names(sdk::detail::schema_writer& schema) {
     std::string_view comma;
     for (const built_in_format& entry : built_in_formats) {
-        for (const std::string_view name : {entry.aliases[0], entry.info.name, entry.aliases[1]}) {
+        for (const std::string_view name : {entry.alias, entry.info.name, entry.second_alias}) {
             if (name.empty()) continue;
             schema.put(comma);
             schema.quoted(name);

@@ -23,14 +23,14 @@ struct format_info {
 struct built_in_format {
     record_format kind;
     format_info info;
-    std::array<std::string_view, 2> aliases{};
+    std::string_view alias = "", second_alias = "";
 };
 
 inline constexpr std::array<built_in_format, 10> built_in_formats{{
     {record_format::envelope, {"envelope", ".jsonl", "application/x-ndjson"}},
     {record_format::envelope_json, {"envelope_json", ".jsonl", "application/x-ndjson"}},
     {record_format::envelope_text, {"envelope_text", ".jsonl", "application/x-ndjson"}},
-    {record_format::raw, {"raw", ".bin", "application/octet-stream"}, {"lines", "payload"}},
+    {record_format::raw, {"raw", ".bin", "application/octet-stream"}, "lines", "payload"},
     {record_format::csv, {"csv", ".csv", "text/csv", ".csv"}},
     {record_format::tsv, {"tsv", ".tsv", "text/tab-separated-values", ".tsv"}},
     {record_format::jsonl, {"jsonl", ".jsonl", "application/x-ndjson", ".jsonl .ndjson"}},
@@ -43,7 +43,7 @@ inline constexpr std::array<built_in_format, 10> built_in_formats{{
 constexpr const built_in_format* find_built_in(std::string_view name) noexcept {
     if (name.empty()) return nullptr;
     for (const built_in_format& entry : built_in_formats)
-        if (entry.info.name == name || entry.aliases[0] == name || entry.aliases[1] == name) return &entry;
+        if (entry.info.name == name || entry.alias == name || entry.second_alias == name) return &entry;
     return nullptr;
 }
 
