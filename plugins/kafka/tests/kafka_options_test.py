@@ -20,7 +20,7 @@ class Surface(option_routes.Case):
             ("input", {}, {"group": self.name, "plain_headers": True}),
             ("input", {"url": ["localhost:1", "localhost:2"], "group": "g"}, {"url": "localhost:1,localhost:2", "group": "g"}),
             ("input", {"group_id": "g"}, {"group": "g"}),
-            ("input", {"resume": True, "group": None}, "needs a group"),
+            ("input", {"resume": True, "group": None}, {"group": self.name}),
             ("input", {"resume": False}, {"group": None}),
             ("input", {"resume": False, "group": "g"}, "remove one of them"),
             ("input", LOGIN | {"sasl_mechanism": "SCRAM-SHA-512"}, {"sasl_mechanism": "SCRAM-SHA-512"}),
