@@ -86,7 +86,7 @@ class Reference(Case):
     def test_conformance_warns_of_the_names_that_the_vocabulary_replaces(self):
         done = self.bridge("conformance", bridge.PLUGINS / "libmqb_memory.so", "--case", "schema")
         self.assertEqual((done.returncode, "vocabulary" in done.stdout), (0, False), done.stdout)
-        host = re.findall(r'\{"(\w+)", "(\w+)", is_\w+\b(?!, relation::adds)', (TREE / "host/config/editions/vocabulary.cpp").read_text())
+        host = re.findall(r'\{"(\w+)", "(\w+)", is_\w+\b(?!, relation::adds)', (TREE / "host/config/surface/vocabulary.cpp").read_text())
         self.assertCountEqual(re.findall(r'\{"(\w+)", "(\w+)"\}', (TREE / "sdk/conformance/replaced_names.hpp").read_text()), host)
 
 

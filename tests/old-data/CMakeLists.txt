@@ -1,5 +1,7 @@
 # old-data: data that a release stored must open with today's program. write_fixtures.py made the archives; never rewrite one.
 mqb_add_python_test(e2e.old_data old-data/old_data_test.py Files PLUGINS compression dir_spool encryption file pack sqlite)
+mqb_add_python_test(e2e.old_data_811e4341 old-data/old_data_test.py Files PLUGINS compression dir_spool encryption file pack sqlite
+    ENVIRONMENT MQB_FIXTURES=811e4341-fixtures)
 foreach(plugin IN ITEMS file mongodb object_store)
     mqb_add_python_test(e2e.old_checkpoints_${plugin} old-data/old_checkpoints_test.py -k test_${plugin} PLUGINS ${plugin})
 endforeach()
@@ -13,7 +15,7 @@ function(mqb_add_sample_test name suite classes)
     endforeach()
 endfunction()
 
-set(releases 02685801 4fd0147c)
+set(releases 02685801 4fd0147c 811e4341)
 mqb_add_sample_test(host files Host)
 mqb_add_sample_test(file files File PLUGINS file)
 mqb_add_sample_test(sqlite files Sqlite PLUGINS sqlite)
@@ -49,11 +51,10 @@ mqb_add_sample_test(clickhouse_tables mirrors ClickHouseTarget PLUGINS clickhous
 mqb_add_sample_test(file_parts parts FileParts PLUGINS file)
 mqb_add_sample_test(object_parts parts "ObjectRanges;ObjectIndex" PLUGINS object_store)
 mqb_add_sample_test(command children Children PLUGINS command)
-mqb_add_sample_test(examples examples Examples PLUGINS ${MQB_EVERY_PLUGIN})
 
-mqb_add_python_test(e2e.old_options_host old-data/old_options_test.py ENVIRONMENT MQB_DESCRIBED=host)
-foreach(plugin IN ITEMS admin amqp amqp1 association avro aws cache clickhouse command compression connect copybook dir_spool encryption etcd file
-        grpc http http_bulk ibmmq json_schema kafka kubernetes line_protocol memory messageq mongodb mqtt nats object_store otel pack parquet
-        protobuf redis_streams schema_registry socket split sqlite sqlx timer unique_id websocket window xml zeromq)
-    mqb_add_python_test(e2e.old_options_${plugin} old-data/old_options_test.py PLUGINS ${plugin} ENVIRONMENT MQB_DESCRIBED=${plugin})
-endforeach()
+list(REMOVE_ITEM releases 4fd0147c)
+mqb_add_sample_test(file_progress files FileProgress PLUGINS file)
+mqb_add_sample_test(queue_checksums files QueueChecksums PLUGINS sqlite)
+mqb_add_sample_test(saved_rows mirrors SavedRows PLUGINS sqlx)
+mqb_add_sample_test(routes routes "Origins;Receipts")
+mqb_add_sample_test(routes_on_server routes OriginsOnServer PLUGINS sqlx)

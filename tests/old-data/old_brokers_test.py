@@ -24,9 +24,11 @@ class Amqp(samples.Case):
 
 
 class LostSource:
+    position = {}  # noqa: RUF012
+
     def test_record(self):
         server = self.enterContext(self.kind())
-        source, target = server.input("orders"), server.output("orders")
+        source, target = server.input("orders", **self.position), server.output("orders")
 
         def write():
             self.finish(source)
@@ -46,6 +48,7 @@ class Mqtt(LostSource, samples.Case):
 
 class Nats(LostSource, samples.Case):
     kind, report = servers.Nats, "was recreated or restored"
+    position = samples.former_defaults(durable=None)
 
 
 if __name__ == "__main__":

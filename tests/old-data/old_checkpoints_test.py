@@ -46,7 +46,7 @@ class OldCheckpoints(Case):
     def test_file(self):
         (self.folder / "days").mkdir()
         self.append("12", "days/a")
-        inputs = {"single": self.append("12"), "pattern": file("days/*", mode="group_subscribe", group_id="g")}
+        inputs = {"single": self.append("12"), "pattern": file("days/*", group="g", position_in_state_dir=False)}
         self.restore("file", inputs, ["in.g.offset", "in.g.offset.fingerprint", "days/.g.offsets"])
         self.append("3")
         self.append("3", "days/a")
@@ -55,7 +55,7 @@ class OldCheckpoints(Case):
     def test_sqlx(self):
         database = self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "data.db", isolation_level=None)))
         database.executescript("CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1), (2)")
-        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "cursor_id": "c"}
+        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "group": "c"}
         inputs = {"table": {"sqlx": cursor}, "path": {"sqlx": cursor | {"checkpoint_store": "saved.json"}}}
         statements = self.restore("sqlx", inputs, ["saved.json"], lambda: [line for line in database.iterdump() if "mqb_cursors" in line])
         database.executescript("".join(statements) + "INSERT INTO t VALUES (3)")
@@ -66,11 +66,11 @@ class OldCheckpoints(Case):
         server = self.enterContext(databases.Postgres())
         server.sql("CREATE TABLE t (id int PRIMARY KEY)", "CREATE PUBLICATION p FOR TABLE t")
         system = server.sql("SELECT system_identifier::text FROM pg_control_system()")[0][0]
-        options = {"url": server.url(), "publication": "p", "slot_name": "s", "checkpoint_store": "saved.json"}
+        options = {"url": server.url(), "publication": "p", "slot_name": "s", "checkpoint_store": "saved.json", "start": "latest"}
         inputs = {"capture": {"postgres_cdc": options}}
         old_system = self.restore("postgres_cdc", inputs, ["saved.json"], lambda: system)
         self.write("saved.json", (self.folder / "saved.json").read_text().replace(old_system, system))
-        self.assertIn("on_slot_lost", self.drain(inputs["capture"], None, code=1).text, "the record says that the slot existed")
+        self.assertIn("on_gap", self.drain(inputs["capture"], None, code=1).text, "the record says that the slot existed")
         server.sql("SELECT pg_create_logical_replication_slot('s', 'pgoutput')", "INSERT INTO t VALUES (3)")
         self.assert_continues(inputs, '{"id":3}')
 
@@ -78,7 +78,7 @@ class OldCheckpoints(Case):
         server = self.enterContext(databases.Minio())
         server.put("in/b", "1\n2\n")
         places = {"path": "saved.json", "bucket": "s3://bucket/positions"}
-        inputs = {name: server.input("in", format="raw", checkpoint_store=place) for name, place in places.items()}
+        inputs = {name: server.input("in", format="lines", checkpoint_store=place) for name, place in places.items()}
 
         def dump():
             return {key: content.decode() for key, content in server.objects("positions").items()}
@@ -104,7 +104,7 @@ class OldCheckpoints(Case):
         database = self.enterContext(pymongo.MongoClient(server.url(), w="majority")).d
         database.t.insert_many([{"_id": 1}, {"_id": 2}])
         places = {"collection": None, "path": "saved.json", "neighbour": "saved.json"}
-        inputs = {name: server.input("t", consume="snapshot", cursor_id=name, checkpoint_store=place) for name, place in places.items()}
+        inputs = {name: server.input("t", consume="snapshot", group=name, checkpoint_store=place) for name, place in places.items()}
 
         def dump():
             return json_util.dumps(database.mqb_cursors_t.find(), json_options=json_util.CANONICAL_JSON_OPTIONS)

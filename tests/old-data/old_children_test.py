@@ -44,7 +44,7 @@ class Children(samples.Case):
 
         def enqueue(row, name):
             self.feed(row, name=name)
-            call("copy", f"file:{name}?format=raw", "jobs:queue.db")
+            call("transfer", f"file:{name}?format=lines", "jobs:queue.db")
 
         def write():
             self.assertEqual(self.bridge("new", "plugin", "jobs", "--language", "python").returncode, 0)

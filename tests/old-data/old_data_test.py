@@ -1,4 +1,4 @@
-"""Opens what the release a78fc15 stored (write_fixtures.py) with today's program."""
+"""Opens what a release stored in the archive MQB_FIXTURES (write_fixtures.py) with today's program."""
 
 import json
 import os
@@ -9,9 +9,10 @@ from unittest import mock
 import bridge
 import pymongo
 import servers
+import write_fixtures
 from bson import json_util
 
-ARCHIVE = pathlib.Path(__file__).with_name("a78fc15.tar.gz")
+ARCHIVE = pathlib.Path(__file__).with_name(os.environ.get("MQB_FIXTURES", "a78fc15") + ".tar.gz")
 NEW_ROW = '{"id": 4, "shop": "a", "amount": 5}\n'
 
 
@@ -19,6 +20,7 @@ class Fixtures(bridge.Case):
     def setUp(self):
         super().setUp()
         subprocess.run(["tar", "--extract", "--no-same-owner", "--file", ARCHIVE], cwd=self.folder, check=True)
+        write_fixtures.write_route_files(self.folder)
         self.enterContext(mock.patch.dict(os.environ, FIXTURES=str(self.folder)))
         with open(self.folder / "rows", "a") as rows:
             rows.write(NEW_ROW)

@@ -11,8 +11,7 @@ import clickhouse_server
 import databases
 import samples
 import servers
-from routes import file
-from samples import BY_ID, HERE, ONCE, through
+from samples import BY_ID, HERE, ONCE, former_defaults, group, through
 
 KEEP_IDS = "UPDATE mqb_exactly_once_ids SET expires_ms = expires_ms + 2000000000000"  # by 63 years
 
@@ -34,7 +33,7 @@ class Sqlite(samples.Case):
     target = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto"}}  # noqa: RUF012
 
     def test_cursors(self):
-        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "cursor_id": "c"}
+        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "group": "c"}
         sources = [{"sqlx": cursor | place} for place in ({}, {"checkpoint_store": "saved.json"}, {"checkpoint_store": "embedded://saved"})]
 
         def write():
@@ -48,7 +47,7 @@ class Sqlite(samples.Case):
             self.assert_continues(source, '{"id":"c"}')
 
     def test_position_stamps(self):
-        source = file(f"{HERE}/in", mode="group_subscribe", group_id="g")
+        source = group(f"{HERE}/in")
 
         def write():
             """The input's position is set back, as after a crash between the commit and the acknowledgement."""
@@ -133,7 +132,7 @@ class Postgres(SqlServer, samples.Case):
 
     def capture(self):
         self.server.sql("CREATE PUBLICATION p FOR TABLE t")
-        options = {"slot_name": "s", "publication": "p", "consume": "capture_all", "initial_snapshot": "beside_changes"}
+        options = {"slot_name": "s", "publication": "p"} | former_defaults(on_schema_change="warn")
         return {"postgres_cdc": {"url": self.server.url()} | options}
 
     def facts(self):
@@ -168,7 +167,7 @@ class MariaDb(SqlServer, samples.Case):
         return statements
 
     def capture(self):
-        return {"mysql_cdc": {"url": self.server.url(), "consume": "capture_all"}}
+        return {"mysql_cdc": {"url": self.server.url()} | former_defaults(on_schema_change="warn")}
 
     def facts(self):
         return None
@@ -178,7 +177,7 @@ class MariaDb(SqlServer, samples.Case):
 
     def test_mirror_positions(self):
         source = {"mysql_cdc": {"url": self.server.url(), "start_gtids": "0-1-1", "column_types": True}}
-        target = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto", "mirror": True, "auto_create_table": True}}
+        target = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto", "mirror": True, "create": True, "repair": False}}
 
         def insert(number):
             self.server.sql(f"SET timestamp = {1_700_000_000 + number}", f"INSERT INTO t VALUES ({number})")
@@ -219,7 +218,7 @@ class Redis(samples.Case):
 
     def test_record_of_a_group(self):
         """The new server lacks the group, which only the record can reveal."""
-        source = self.server.input("é")
+        source = self.server.input("é", **former_defaults(group=None))
 
         def write():
             self.finish(self.feed(1), self.server.output("é"))
@@ -240,7 +239,7 @@ class MongoDb(samples.Case):
         server = self.enterContext(servers.MongoDb())
         database = self.enterContext(pymongo.MongoClient(server.url(), w="majority")).d
         database.t.insert_many([{"_id": 1}, {"_id": 2}])
-        sources = [server.input("t", consume="snapshot", cursor_id="c", checkpoint_store=place) for place in (None, "saved.json")]
+        sources = [server.input("t", consume="snapshot", group="c", checkpoint_store=place) for place in (None, "saved.json")]
 
         def write():
             for source in sources:

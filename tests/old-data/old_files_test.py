@@ -12,11 +12,7 @@ import bridge
 import samples
 import web
 from routes import file
-from samples import HERE, fnv1a, fnv1a_64, through
-
-
-def group(path, **options):
-    return file(path, mode="group_subscribe", group_id="g", **options)
+from samples import HERE, fnv1a, fnv1a_64, group, through, whole
 
 
 def round_time(path):
@@ -46,13 +42,13 @@ class Host(samples.Case):
             return [self.query("dlq", "show", *words) for words in ([1], [1, "--original"], [2])]
 
         def write():
-            self.finish(self.feed(*messages) | file("in", format="normal"), file("out", max_message_bytes=1))
+            self.finish(self.feed(*messages, format="envelope"), file("out", max_message_bytes=1))
             self.assertEqual(self.bridge("dlq", "edit", 1, "--payload", "corrected").returncode, 0)
             return shown()
 
         for before, now in zip(self.restore(write), shown(), strict=True):
             self.assertEqual({key: now[key] for key in before}, before)
-        self.write("route.json", json.dumps({"orders": {"input": file("in"), "output": file("out", format="normal")}}))
+        self.define(whole("in"), file("out", format="envelope"))
         self.assertEqual(self.bridge("dlq", "replay", "route.json").returncode, 0)
         first, second = map(json.loads, self.lines())
         self.assertEqual(
@@ -62,7 +58,7 @@ class Host(samples.Case):
 
     def test_sequence(self):
         sources = [
-            {"sequence": {"endpoints": [file("backlog"), group(name)], "cursor_id": "é 1", "checkpoint_store": store}}
+            {"sequence": {"endpoints": [whole("backlog"), group(name)], "group": "é 1", "checkpoint_store": store}}
             for name, store in (("a", f"file://{HERE}/marks.json"), ("b", "embedded://marks"))
         ]
 
@@ -107,7 +103,7 @@ class File(samples.Case):
         self.assertTrue((self.folder / ".orders.framed.journal").exists())
         self.feed(3)
         self.finish(group("in"), target)
-        self.assertEqual(self.finish(target), ["1", "2", "3"])
+        self.assertEqual(self.finish(whole("orders.framed", format="framed")), ["1", "2", "3"])
 
     def test_progress_in_whole_files(self):
         source = group("*.framed", format="framed")
@@ -132,6 +128,60 @@ class File(samples.Case):
         self.assert_continues(source, "3")
 
 
+class FileProgress(samples.Case):
+    """Formats that are new in 0.5.0."""
+
+    rows = tuple(f"{n:0100}" for n in range(100))
+
+    def write_log(self):
+        self.append(self.rows, "a.log")
+        self.assertEqual(len(self.finish(file(f"{HERE}/*.log"))), len(self.rows))
+
+    def test_long_fingerprint(self):
+        self.restore(self.write_log)
+        self.append(["new"], "a.log")
+        self.assert_continues(file(f"{HERE}/*.log"), "new")
+
+    def test_the_long_fingerprint_reveals_a_file_with_the_same_first_and_last_records(self):
+        self.restore(None, "long_fingerprint")
+        other = [*self.rows[:80], "x" * 100, *self.rows[81:]]
+        self.write("other", "".join(row + "\n" for row in other)).rename(self.folder / "a.log")
+        self.assertEqual(self.finish(file(f"{HERE}/*.log")), other)
+
+    def test_inbox(self):
+        """The release stopped within the first file."""
+        source = file(f"{HERE}/inbox/*", move_to="done")
+
+        def write():
+            (self.folder / "inbox").mkdir()
+            for name, rows in (("a", self.rows), ("b", ["last"])):
+                self.append(rows, f"inbox/{name}")
+                os.utime(self.folder / "inbox" / name, (0, 1_700_000_000))
+            running = self.launch(through(source, {"limiter": {"messages_per_second": 10}}), batch_size=1)
+            self.until(lambda: running.wait_a_moment() and len(self.lines()) >= 20)
+            self.stop(running)
+            return self.lines()
+
+        delivered = self.restore(write)
+        self.assertLess(len(delivered), len(self.rows))
+        self.assertEqual(delivered + self.finish(source), [*self.rows, "last"])
+        self.assertEqual(sorted(path.name for path in (self.folder / "done").iterdir()), ["a", "b"])
+
+
+class QueueChecksums(samples.Case):
+    queue = {"sled": {"path": "queues", "delete_after_read": True}}  # noqa: RUF012
+
+    def test_queue(self):
+        self.restore(lambda: self.finish(self.feed("first", "second", "third"), {"sled": {"path": "queues"}}))
+        self.assert_continues(self.queue, '"first"', '"second"', '"third"')
+
+    def test_a_changed_message_is_a_gap(self):
+        self.restore(None, "queue")
+        database = self.folder / "queues/queues.sqlite"
+        database.write_bytes(database.read_bytes().replace(b"second", b"sicond"))
+        self.assertEqual((self.finish(self.queue), self.gaps), (['"first"', '"third"'], 1), self.log)
+
+
 class Sqlite(samples.Case):
     def test_embedded_store(self):
         self.assert_store_continues("embedded://store")
@@ -147,11 +197,11 @@ class Sqlite(samples.Case):
         def write():
             self.finish(self.feed("deleted", name="first"), {"sled": queue})
             self.finish(source)
-            self.finish(self.feed(message) | file("in", format="normal"), {"sled": queue})
+            self.finish(self.feed(message, format="envelope"), {"sled": queue})
 
         self.restore(write)
         self.finish(self.feed(3, name="new"), {"sled": queue})
-        old, new = map(json.loads, self.finish(source, file("out", format="normal")))
+        old, new = map(json.loads, self.finish(source, file("out", format="envelope")))
         self.assertEqual((old["message_id"], old["payload_base64"], old["metadata"]["tenant"]), (message["message_id"], "AP/+gA==", "€"))
         self.assertEqual(new["payload"], "3")
 
@@ -196,26 +246,26 @@ class Association(samples.Case):
 
         def write():
             request = {"message_id": "1", "payload": "price?", "metadata": {"reply_to": "prices.ada", "correlation_id": "c-1"}}
-            target = through(file("out", format="normal"), {"association": {"store": index, "reply_queue": "replies"}})
+            target = through(file("out", format="envelope"), {"association": {"store": index, "reply_queue": "replies"}})
             with self.in_sixty_years():
-                (line,) = self.finish(self.feed(request) | file("in", format="normal"), target)
+                (line,) = self.finish(self.feed(request, format="envelope"), target)
             self.assertIn("correlation_id", line)
             return json.loads(line)["metadata"]["correlation_id"]
 
         reply = {"message_id": "2", "payload": "7", "metadata": {"correlation_id": self.restore(write)}}
         step = {"association_reply": {"store": index}}
-        source = self.feed(reply, name="replies") | file("replies", format="normal")
-        self.finish(source, through(file("to-${metadata:mqb.src.association_to}", format="normal"), step))
+        source = self.feed(reply, name="replies", format="envelope")
+        self.finish(source, through(file("to-${metadata:mqb.src.association_to}", format="envelope"), step))
         (line,) = self.lines("to-prices.ada")
         self.assertEqual((json.loads(line)["payload"], json.loads(line)["metadata"]["correlation_id"]), ("7", "c-1"))
 
 
 class Timer(samples.Case):
     def test_last_tick(self):
-        options = {"cron": "@daily", "cursor_id": "c", "missed": "all", "count": 1, "body": "${metadata:timer_scheduled_at}"}
+        options = {"cron": "@daily", "group": "c", "missed": "all", "count": 1, "body": "${metadata:timer_scheduled_at}"}
 
         def write():
-            self.write("route.json", json.dumps({"orders": {"input": {"timer": options}, "output": file("out")}}))
+            self.define({"timer": options})
             self.query("checkpoint", "set", "orders", "route.json", "--to", "2020-02-27T12:00:00Z")
             self.assertEqual(self.finish({"timer": options})[0][:10], "2020-02-28")
 
@@ -225,7 +275,7 @@ class Timer(samples.Case):
 
 class ObjectStore(samples.Case):
     def test_position(self):
-        source = {"object_store": {"url": f"local-store://{HERE}/bucket", "format": "raw", "cursor_id": "c"}}
+        source = {"object_store": {"url": f"local-store://{HERE}/bucket", "format": "lines", "group": "c"}}
 
         def write():
             (self.folder / "bucket").mkdir()

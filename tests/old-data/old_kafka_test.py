@@ -9,8 +9,7 @@ import bridge
 import confluent_kafka as kafka
 import mirroring
 import samples
-from routes import file
-from samples import BY_ID, HERE, ONCE, through
+from samples import BY_ID, HERE, ONCE, group, through
 
 
 def topic_id(cluster, topic):
@@ -88,7 +87,7 @@ class Kafka(samples.Case):
         self.assert_writes(through(self.feed({"id": 3}), BY_ID), "index", b'{"id":3}')
 
     def test_positions_in_the_state_topic(self):
-        source = file(f"{HERE}/in", mode="group_subscribe", group_id="g")
+        source = group(f"{HERE}/in")
 
         def write():
             """The input's position is set back, as after a crash between the commit and the acknowledgement."""
@@ -105,22 +104,22 @@ class Kafka(samples.Case):
         self.feed(3)
         self.assert_writes(source, "positions", b"3")
 
-    def commit(self, cluster, group, offset, metadata=""):
+    def commit(self, cluster, group_id, offset, metadata=""):
         """OffsetCommit, version 2, because Debian's client cannot send metadata. A new cluster must first load its coordinator."""
-        request(cluster, 10, 0, string(group))
+        request(cluster, 10, 0, string(group_id))
         partition = struct.pack(">iiq", 1, 0, offset) + string(metadata)
-        body = string(group) + struct.pack(">ihqi", -1, 0, -1, 1) + string("orders") + partition
+        body = string(group_id) + struct.pack(">ihqi", -1, 0, -1, 1) + string("orders") + partition
         self.until(lambda: request(cluster, 8, 2, body).endswith(b"\0\0"))
 
-    def committed(self, group):
+    def committed(self, group_id):
         """The offset and its metadata on the target, by OffsetFetch, version 1."""
-        response = request(self.target, 9, 1, string(group) + struct.pack(">i", 1) + string("orders") + struct.pack(">ii", 1, 0))
+        response = request(self.target, 9, 1, string(group_id) + struct.pack(">i", 1) + string("orders") + struct.pack(">ii", 1, 0))
         entry = response.partition(string("orders"))[2][8:-2]
         return struct.unpack(">q", entry[:8])[0], entry[10:].decode()
 
     def test_offset_map_of_a_mirror(self):
         """The mirror copied the source's offsets 4 to 9 to the offsets 0 to 5. A group that is at 7 must get 3."""
-        source = self.source.input("orders", group_id="mirror", mirror={})
+        source = self.source.input("orders", group="mirror", mirror={})
         target = {"kafka": {"url": self.target.url(), "mirror": {"groups": ["billing"]}}}
         map_group = f"mirror.{self.source.id}.offset-map"
         self.source.create("orders")

@@ -1,7 +1,7 @@
 """Samples of the table states that a mirror keeps in its target. The source is MariaDB, where the same statements get the same GTIDs."""
 
 import contextlib
-import json
+import re
 import sqlite3
 import unittest
 
@@ -32,6 +32,7 @@ class TableStates:
     def call(self, command, *options, code=0):
         done = self.bridge(command, "route.json", *options)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
 
     def until_tables_are(self, running, **states):
         def current():
@@ -39,13 +40,19 @@ class TableStates:
 
         self.until(lambda: running.wait_a_moment() and current() == states)
 
-    def test_table_states(self):
-        """A comparison has found a row missing in one table, which therefore stays in doubt. The other is not copied again."""
+    def prepare_source(self):
         self.source.sql("DROP DATABASE mqb", "CREATE DATABASE mqb", "RESET MASTER")
         for table in ("equal", "damaged"):
             self.change_source(f"CREATE TABLE {table} (id INT PRIMARY KEY)", f"INSERT INTO {table} VALUES (1), (2), (3)")
-        route = {"input": {"mysql_cdc": {"url": self.source.url()}}, "output": self.output()}
-        self.write("route.json", json.dumps({"edition": 2, "routes": {"orders": route}}))
+        self.define({"mysql_cdc": {"url": self.source.url()}}, self.output())
+
+    def load_sample(self, sample):
+        self.load(statement.replace(sample["address"], self.source_address()) for statement in sample["statements"])
+        self.replace_in_state("positions.json", sample["address"], self.source_address())
+
+    def test_table_states(self):
+        """A comparison has found a row missing in one table, which therefore stays in doubt. The other is not copied again."""
+        self.prepare_source()
 
         def write():
             self.call("run", "--drain")
@@ -54,9 +61,7 @@ class TableStates:
             self.call("run", "--drain")
             return {"address": self.source_address(), "statements": self.dump()}
 
-        sample = self.restore(write)
-        self.load(statement.replace(sample["address"], self.source_address()) for statement in sample["statements"])
-        self.replace_in_state("positions.json", sample["address"], self.source_address())
+        self.load_sample(self.restore(write))
         self.change_source("INSERT INTO equal VALUES (4)")
         running = self.start("run", "route.json")
         running.state = "state"
@@ -86,6 +91,25 @@ class SqliteTarget(TableStates, samples.Case):
 
     def load(self, statements):
         self.sqlite("".join(statements))
+
+
+class SavedRows(SqliteTarget):
+    test_table_states = None
+
+    def test_saved_rows(self):
+        """A repair has removed a row that only the target had. `verify` still gives the statement that puts it back."""
+        self.prepare_source()
+
+        def write():
+            self.call("run", "--drain")
+            self.sqlite("INSERT INTO damaged (id) VALUES (9)")
+            self.call("verify", "--repair")
+            return {"address": self.source_address(), "statements": self.dump()}
+
+        self.load_sample(self.restore(write))
+        self.assertEqual(self.ids("damaged"), [1, 2, 3])
+        self.sqlite(re.search(r"to put them back.*?: (.*?);?\n", self.call("verify"))[1])
+        self.assertEqual(self.ids("damaged"), [1, 2, 3, 9])
 
 
 class ServerTarget(TableStates):

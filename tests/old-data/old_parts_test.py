@@ -5,7 +5,7 @@ import json
 import bridge
 import samples
 from routes import file
-from samples import HERE, through
+from samples import HERE, through, whole
 
 KAFKA_POSITION = {
     "mqb.src.kafka_topic": "orders",
@@ -28,10 +28,10 @@ class Parts:
         self.assertEqual(sorted(json.loads(line)["n"] for line in lines), sorted(old + new))
 
     def test_file_records(self):
-        self.assert_adopts(file(f"{HERE}/in", source_metadata=True), old=[0, 1, 2], new=[3, 4])
+        self.assert_adopts(whole(f"{HERE}/in", source_metadata=True), old=[0, 1, 2], new=[3, 4])
 
     def test_kafka_offsets(self):
-        self.assert_adopts(through(file("in"), {"metadata": {"set": KAFKA_POSITION}}), old=[0, 1, 2, 5, 7], new=[3, 8])
+        self.assert_adopts(through(whole("in"), {"metadata": {"set": KAFKA_POSITION}}), old=[0, 1, 2, 5, 7], new=[3, 8])
 
 
 class FileParts(Parts, samples.Case):
@@ -39,7 +39,7 @@ class FileParts(Parts, samples.Case):
 
 
 def objects(**options):
-    return {"object_store": {"url": f"local-store://{HERE}/parts", "format": "raw", "name_by": "source_position"} | options}
+    return {"object_store": {"url": f"local-store://{HERE}/parts", "format": "lines", "name_by": "source_position"} | options}
 
 
 class ObjectRanges(Parts, samples.Case):

@@ -10,7 +10,7 @@ import databases
 import samples
 import servers
 import web
-from samples import ONCE, fnv1a_64
+from samples import ONCE, fnv1a_64, former_defaults
 
 TABLE = {"sqlx": {"url": "sqlite://data.db", "table": "t", "columns": "auto"}}
 
@@ -54,7 +54,8 @@ class MongoDb(Case):
         database.t.insert_one({"_id": 1})
         database.other.insert_one({})  # moves the cluster time past the last change of t
         places = {"collection": None, "file": "saved.json"}
-        sources = [server.input("t", consume="capture_new", cursor_id=name, checkpoint_store=place) for name, place in places.items()]
+        capture = {"url": server.url(), "database": "d", "collection": "t", "start": "latest"}
+        sources = [{"mongodb": capture | {"group": name, "checkpoint_store": place}} for name, place in places.items()]
 
         def write():
             for source in sources:
@@ -82,7 +83,7 @@ class Redis(Case):
     def setUp(self):
         super().setUp()
         self.server = self.enterContext(databases.Redis())
-        self.source = self.server.input("é")
+        self.source = self.server.input("é", **former_defaults(group=None))
         self.server.command("XGROUP", "CREATE", "é", "mqbridge-incarnation", f"{2**63 - 1}-7", "MKSTREAM")
 
     def add_entries(self, *ids):
@@ -105,7 +106,7 @@ class Redis(Case):
         self.restore(None, "stamps_skip_the_same_entries")
         self.add_entries(1, 2, 3)
         renamed = self.server.input("é", group="renamed")
-        self.finish(renamed, TABLE, code=1, **ONCE)
+        self.finish(renamed, {"sqlx": TABLE["sqlx"] | {"on_new_reader": "stop"}}, code=1, **ONCE)
         self.assertRegex(self.log, "on_new_reader: skip.* new exactly_once_scope")
         for source in (renamed, self.source):
             self.finish(source, {"sqlx": TABLE["sqlx"] | {"on_new_reader": "skip"}}, **ONCE)
@@ -120,13 +121,11 @@ class Redis(Case):
         self.finish(self.source, TABLE, **ONCE)
         self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
-    def test_edition_2_skips_what_another_group_has_written(self):
+    def test_by_default_a_group_skips_what_another_group_has_written(self):
         self.restore(None, "stamps_skip_the_same_entries")
         self.add_entries(1, 2, 3)
-        source = {"redis_streams": {"url": self.server.url(), "stream": "é", "group": "renamed", "start": "earliest"}}
-        definition = {"edition": 2, "routes": {"orders": {"input": source, "output": TABLE} | ONCE}}
-        done = self.bridge("run", self.write("route.json", json.dumps(definition)), "--drain")
-        self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)], done.stderr)
+        self.finish(self.server.input("é", group="renamed"), TABLE, **ONCE)
+        self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)], self.log)
 
     def test_guard_refuses_another_entry_at_an_old_position(self):
         self.restore(self.write_sample)
@@ -185,7 +184,7 @@ class HttpBulk(Case, web.Case):
 
         url = self.stub(serve).url
         path = "/items?after={cursor}"
-        source = {"http_bulk": {"url": url, "read": {"path": path, "cursor_id": "c"} | options}}
+        source = {"http_bulk": {"url": url, "read": {"path": path, "group": "c"} | options}}
 
         def write():
             self.assertEqual(len(self.finish(source)), 2)

@@ -9,7 +9,7 @@ import databases
 import samples
 from old_databases_test import dump_postgres
 from routes import file
-from samples import HERE
+from samples import HERE, group
 
 MESSAGES = [
     {"message_id": "01900000-0000-7000-8000-000000000001", "payload": '{"name":"Zoë"}', "metadata": {"tenant": "€"}},
@@ -51,11 +51,11 @@ class DiskBuffer(samples.Case):
     def test_backlog(self):
         """The buffer has delivered one message, and holds the others."""
         buffer = {"path": "buffer", "max_age": "36500d"}
-        forwarding = {"disk_buffer": buffer | {"to": file("out", format="normal")}}
+        forwarding = {"disk_buffer": buffer | {"to": file("out", format="envelope")}}
 
         def write():
             self.assertEqual(len(self.finish(self.feed("delivered", name="first"), forwarding)), 1)
-            self.finish(self.feed(*MESSAGES) | file("in", format="normal"), {"disk_buffer": buffer})
+            self.finish(self.feed(*MESSAGES, format="envelope"), {"disk_buffer": buffer})
 
         self.restore(write)
         *backlog, new = map(json.loads, self.finish(self.feed(4, name="new"), forwarding))
@@ -67,22 +67,33 @@ class DiskBuffer(samples.Case):
 class WindowRoute(samples.Case):
     """A route with a checkpoint, a store and a dead letter."""
 
+    source = group(f"{HERE}/in", position_in_state_dir=True)
+    window = {"size": "1m", "time": "at", "fields": {"n": "count"}, "partitions": 1, "idle_timeout": "0s", "on_drain": "keep"}  # noqa: RUF012
+    steps = ({"window": window | {"store": "windows"}},)
+
     def count_events(self, *times):
-        window = {"size": "1m", "time": "at", "fields": {"n": "count"}, "partitions": 1, "idle_timeout": "0s", "on_drain": "keep"}
-        source = file(f"{HERE}/in", mode="group_subscribe", group_id="g", position_in_state_dir=True)
         self.feed(*({"at": time and f"2020-03-01T{time}Z"} for time in times))
-        lines = self.finish(source, steps=[{"window": window | {"store": "windows"}}])
-        return [json.loads(line)["n"] for line in lines]
+        return [json.loads(line)["n"] for line in self.finish(self.source, steps=self.steps)]
 
     def open_window(self):
         self.assertEqual(self.count_events("10:00:01", "10:00:02", None), [])
 
     def assert_window_continues(self):
+        definition = json.loads(self.define(self.source, steps=self.steps).read_text())
+        del definition["edition"]
+        refused = self.bridge("run", self.write("plain.json", json.dumps(definition)), "--drain")
+        self.assertEqual(refused.returncode, 2, refused.stderr)
+        self.assertIn("an earlier release has run this route", refused.stderr)
         self.assertEqual(self.count_events("10:00:03", "10:05:00", "10:05:00"), [3])
         self.assertNotRegex(self.log, "vanished|abandon")
         (letter,) = self.query("dlq", "list", "route.json")
         shown = self.query("dlq", "show", letter["id"], "route.json")
         self.assertEqual(base64.b64decode(shown["payload_base64"]), b'{"at":null}')
+        if "state" in self.settings:
+            shutil.rmtree(self.folder / "state")  # as on another host
+        self.write("route.json", json.dumps(definition))
+        accepted = self.bridge("run", "route.json", "--drain")
+        self.assertEqual(accepted.returncode, 0, accepted.stderr)
 
     def run_state_command(self, action, *options):
         done = self.bridge("state", action, "route.json", *options)
@@ -96,9 +107,9 @@ class Backup(WindowRoute):
             self.run_state_command("backup", "--to", "backup")
             for name in ("state", "windows"):
                 shutil.rmtree(self.folder / name)
-            return (self.folder / "route.json").read_text()
 
-        self.write("route.json", self.restore(write))
+        self.restore(write)
+        self.define(self.source, steps=self.steps)
         self.run_state_command("restore", "--from", "backup")
         self.assert_window_continues()
 
@@ -132,9 +143,9 @@ class Server(WindowRoute):
             self.open_window()
             self.run_state_command("backup", "--to", "backup")
             shutil.rmtree(self.folder / "state")
-            return json.loads((self.folder / "route.json").read_text())["routes"]
 
-        self.write("route.json", json.dumps(self.settings | {"routes": self.restore(write)}))
+        self.restore(write)
+        self.define(self.source, steps=self.steps)
         self.run_state_command("restore", "--from", "backup")
         self.assert_window_continues()
 

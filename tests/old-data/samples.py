@@ -22,8 +22,23 @@ BY_ID = {"unique_id": {"id": "${payload:id}"}}
 ONCE = {"require": ["exactly_once"]}
 
 
-def through(endpoint, *middlewares):
-    return endpoint | {"middlewares": list(middlewares)}
+def through(endpoint, *steps):
+    return endpoint | {"steps": list(steps)}
+
+
+def whole(path, **options):
+    """An input that reads its file again in each run."""
+    return routes.file(path, resume=False, **options)
+
+
+def group(path, **options):
+    """An input with a named position, by default beside its file."""
+    return routes.file(path, **{"group": "g", "position_in_state_dir": False} | options)
+
+
+def former_defaults(**options):
+    """The options, if the release wrote its samples with defaults that have changed since."""
+    return options if RELEASE in ("02685801", "4fd0147c") else {}
 
 
 def fnv1a(text):
@@ -47,7 +62,9 @@ class Case(routes.Case):
 
     def restore(self, write, sample=None):
         """Unpacks the files that `write` left in the scratch directory, and returns its result. `sample` borrows another test's."""
-        name = f"{type(self).__name__}.{sample or self._testMethodName.removeprefix('test_')}"
+        name = sample or self._testMethodName.removeprefix("test_")
+        if "." not in name:
+            name = f"{type(self).__name__}.{name}"
         if staging := os.environ.get("MQB_WRITE_SAMPLES"):
             if sample:
                 self.skipTest("has no sample of its own")
@@ -64,7 +81,7 @@ class Case(routes.Case):
 
     def replace_in_host_records(self, old, new):
         """The host records route files and buffers by their absolute paths."""
-        for path in (self.folder / "state/readers.json", self.folder / "state/buffers"):
+        for path in (self.folder / "state/readers.json", self.folder / "state/buffers", self.folder / "state/route-files.json"):
             if path.exists():
                 path.write_text(path.read_text().replace(old, new))
 
@@ -76,13 +93,15 @@ class Case(routes.Case):
             yield
         days.unlink()
 
-    def launch(self, source, target=None, *options, name="orders", **more):
+    def define(self, source, target=None, name="orders", **more):
+        """Writes route.json. The key `edition` lets the route start although an earlier release has run it."""
+        definition = {name: routes.route(source, target or routes.file("out"), **more)}
+        return self.write("route.json", json.dumps({"edition": 2} | self.settings | {"routes": definition}))
+
+    def launch(self, source, target=None, *options, **more):
         """Runs one route with the state directory `state`. The default output is the file `out`, which starts empty."""
         self.write("out", "")
-        definition = {name: routes.route(source, target or routes.file("out"), **more)}
-        if self.settings:
-            definition = self.settings | {"routes": definition}
-        running = self.start("run", self.write("route.json", json.dumps(definition)), *options)
+        running = self.start("run", self.define(source, target, **more), *options)
         running.state = "state"
         return running
 
@@ -100,10 +119,10 @@ class Case(routes.Case):
             self.assertEqual(self.finish(source, **more), expected, self.log)
             self.assertEqual(self.gaps, 0, self.log)
 
-    def feed(self, *rows, name="in"):
+    def feed(self, *rows, name="in", **options):
         """Appends JSON rows, and returns an input that reads the whole file."""
         self.append((json.dumps(row, separators=(",", ":")) for row in rows), name)
-        return routes.file(name)
+        return whole(name, **options)
 
     def sqlite(self, script):
         """Runs statements in data.db, and returns the rows of the last."""
@@ -138,9 +157,9 @@ class Case(routes.Case):
 
     def assert_store_continues(self, store, save=lambda: None, load=lambda _: None):
         """Deduplication keys and aggregates. `save` returns the content of a store on a server, and `load` puts it back."""
-        seen = {"deduplication": {"store": store, "key": "${payload:id}", "ttl_seconds": 100 * 365 * 86400}}
+        seen = {"deduplication": {"store": store, "key": "${payload:id}", "ttl": "36500d"}}
         totals = {"aggregate": {"store": store, "key": "${payload:shop}", "into": "totals", "fields": {"sum": "sum(amount)"}}}
-        source = through(routes.file("in"), totals, seen)
+        source = through(whole("in"), seen, totals)
 
         def write():
             self.feed(*({"id": key, "shop": "Zoë", "amount": 10.25} for key in (1, "é/2", "x" * 300)))

@@ -1,9 +1,9 @@
 """Writes an archive with a small sample of every stored format, using the program in MQB_BINARY. Run it once for each release:
 
     PYTHONPATH=tests/support MQB_TEST_BUILD=BUILD MQB_BINARY=BUILD/bin/mqbridge MQB_TEST_PLUGINS=BUILD/plugins \
-        /usr/bin/python3 tests/old-data/write_fixtures.py tests/old-data/COMMIT.tar.gz
+        /usr/bin/python3 tests/old-data/write_fixtures.py tests/old-data/COMMIT-fixtures.tar.gz
 
-The archive also holds the route files that read the data again, and what that release's program read."""
+The archive also holds what that release's program read. `write_route_files` gives the routes that read the data again."""
 
 import base64
 import json
@@ -19,7 +19,6 @@ import servers
 from bson import json_util
 
 KEY = base64.b64encode(bytes(range(32))).decode()
-CENTURY = 100 * 365 * 86400
 MESSAGES = [
     {"message_id": "01900000-0000-7000-8000-000000000001", "payload": '{"id":1,"name":"Zoë"}', "metadata": {"tenant": "a"}},
     {"message_id": "01900000-0000-7000-8000-000000000002", "payload_base64": "AP/+gA==", "metadata": {"tenant": "b", "k": "€"}},
@@ -27,44 +26,79 @@ MESSAGES = [
 ]
 CIPHERS = ("xchacha20poly1305", "aes256gcm")
 ALGORITHMS = ("gzip", "lz4", "zstd")
+POSITION = {"mqb.src.kafka_topic": "orders", "mqb.src.kafka_partition": "3", "mqb.src.kafka_offset": "42"}
 
 
-def file(path, form="raw", **options):
+def file(path, form="lines", **options):
     return {"file": {"path": path, "format": form, **options}}
 
 
-def through(endpoint, *middlewares):
-    return endpoint | {"middlewares": list(middlewares)}
+def whole(path, form="lines", **options):
+    return file(path, form, resume=False, **options)
+
+
+def group(path, name):
+    return file(path, group=name, position_in_state_dir=False)
+
+
+def through(endpoint, *steps):
+    return endpoint | {"steps": list(steps)}
+
+
+def stored_file(name, form="envelope", steps=(), **options):
+    return name, through(file(name, form, **options), *steps), through(whole(name, form, **options), *steps)
 
 
 def containers():
-    """Endpoints that store messages, by name. The same configuration writes and reads."""
-    for form in ("normal", "json", "text"):
-        yield f"file-{form}", file(f"file-{form}", form)
+    """The name, the output and the input of each place that stores messages."""
+    for suffix, form in (("normal", "envelope"), ("json", "envelope_json"), ("text", "envelope_text")):
+        yield stored_file(f"file-{suffix}", form)
     for algorithm in ALGORITHMS:
-        yield f"file-{algorithm}", file(f"file-{algorithm}", "normal", compression=algorithm)
-        yield f"payload-{algorithm}", through(file(f"payload-{algorithm}", "normal"), {"compression": {"algorithm": algorithm}})
+        yield stored_file(f"file-{algorithm}", compression=algorithm)
+        yield stored_file(f"payload-{algorithm}", steps=[{"compression": {"algorithm": algorithm}}])
     for cipher in CIPHERS:
         encryption = {"key": KEY, "key_id": "old", "cipher": cipher}
-        yield f"file-{cipher}", file(f"file-{cipher}", "normal", compression="zstd", encryption=encryption)
-        yield f"payload-{cipher}", through(file(f"payload-{cipher}", "normal"), {"encryption": encryption})
-    yield "spool", {"dir_spool": {"path": "spool"}}
-    yield "spool-sharded", {"dir_spool": {"path": "spool-sharded", "shard_depth": 2, "shard_width": 3}}
+        yield stored_file(f"file-{cipher}", compression="zstd", encryption=encryption)
+        yield stored_file(f"payload-{cipher}", steps=[{"encryption": encryption}])
+    for name, options in (("spool", {}), ("spool-sharded", {"shard_depth": 2, "shard_width": 3})):
+        spool = {"dir_spool": {"path": name} | options}
+        yield name, spool, spool
+    yield "pack", through(file("pack", "envelope"), {"pack": {}}), through(whole("pack", "envelope"), {"unpack": {}})
 
 
 def deduplicating(store):
-    return through(file("rows"), {"deduplication": {"store": store, "key": "${payload:id}", "ttl_seconds": CENTURY}})
+    return through(whole("rows"), {"deduplication": {"store": store, "key": "${payload:id}", "ttl": "36500d"}})
 
 
 def resuming():
     """Inputs that remember which rows they have read, by name."""
-    yield "position", file("rows", mode="group_subscribe", group_id="g")
-    yield "positions", file("row*s", mode="group_subscribe", group_id="many")
+    yield "position", group("rows", "g")
+    yield "positions", group("row*s", "many")
     yield "embedded", deduplicating("embedded://seen")
     yield "sqlite", deduplicating("sqlite://seen.db")
     for name, store in (("checkpoint-file", "file://${FIXTURES}/marks.json"), ("checkpoint-store", "embedded://marks")):
-        phases = [file("backlog"), file("rows", mode="group_subscribe", group_id=name)]
-        yield name, {"sequence": {"endpoints": phases, "cursor_id": "c", "checkpoint_store": store}}
+        yield name, {"sequence": {"endpoints": [whole("backlog"), group("rows", name)], "group": "c", "checkpoint_store": store}}
+
+
+def positioned(body):
+    return {"static": {"body": body, "count": 1, "metadata": POSITION}}, file("parts", name_by="source_position")
+
+
+def save(path, source, target):
+    """The key `edition` lets the route start although an earlier release has run it."""
+    path.write_text(json.dumps({"edition": 2, "routes": {"r": {"input": source, "output": target}}}))
+
+
+def write_route_files(folder):
+    for name, _, source in containers():
+        save(folder / f"read-{name}.json", source, file("out", "envelope"))
+    for name, source in resuming():
+        save(folder / f"resume-{name}.json", source, file("out"))
+    totals = {"aggregate": {"store": "embedded://totals", "key": "${payload:shop}", "into": "totals", "fields": {"sum": "sum(amount)"}}}
+    save(folder / "aggregate.json", through(whole("rows"), totals), file("out"))
+    save(folder / "parts.json", *positioned("redelivered"))
+    save(folder / "replay.json", whole("messages", "envelope"), file("out", "envelope"))
+    save(folder / "mongodb.json", deduplicating("${STORE}"), file("out"))
 
 
 class Writer:
@@ -75,43 +109,29 @@ class Writer:
         environment = bridge.environment() | {"FIXTURES": str(self.folder)}
         return subprocess.run([bridge.BINARY, *arguments], cwd=self.folder, env=environment, check=True, stdout=subprocess.PIPE).stdout
 
-    def save(self, name, source, target):
-        (self.folder / name).write_text(json.dumps({"r": {"input": source, "output": target}}))
-
-    def run(self, source, target, name="scratch.json"):
-        self.save(name, source, target)
-        self.call("run", "--drain", name)
-
-    def container(self, name, output, source):
-        self.run(file("messages", "normal"), output)
-        self.save(f"read-{name}.json", source, file("out", "normal"))
+    def run(self, source, target):
+        save(self.folder / "scratch.json", source, target)
+        self.call("run", "--drain", "scratch.json")
 
     def write(self):
         (self.folder / "messages").write_text("".join(json.dumps(message) + "\n" for message in MESSAGES))
         # The long id is stored as its SHA-256 digest.
         (self.folder / "rows").write_text("".join(json.dumps({"id": n, "shop": "a", "amount": 10}) + "\n" for n in (1, 2, "x" * 300)))
         (self.folder / "backlog").write_text('{"id": 0}\n')
-        for name, endpoint in containers():
-            self.container(name, endpoint, endpoint)
-        self.container("pack", through(file("pack", "normal"), {"pack": {}}), through(file("pack", "normal"), {"unpack": {}}))
-        for name, source in resuming():
-            self.run(source, file("out"), f"resume-{name}.json")
-        totals = {"aggregate": {"store": "embedded://totals", "key": "${payload:shop}", "into": "totals", "fields": {"sum": "sum(amount)"}}}
-        self.run(through(file("rows"), totals), file("out"), "aggregate.json")
-        position = {"mqb.src.kafka_topic": "orders", "mqb.src.kafka_partition": "3", "mqb.src.kafka_offset": "42"}
-        parts = file("parts", name_by="source_position")
-        self.run({"static": {"body": "stored", "count": 1, "metadata": position}}, parts)
-        self.save("parts.json", {"static": {"body": "redelivered", "count": 1, "metadata": position}}, parts)
-        self.run(file("messages", "normal"), file("out", "normal", max_message_bytes=1))
-        self.save("replay.json", file("messages", "normal"), file("out", "normal"))
+        write_route_files(self.folder)
+        for _, output, _ in containers():
+            self.run(whole("messages", "envelope"), output)
+        for path in [*sorted(self.folder.glob("resume-*.json")), self.folder / "aggregate.json"]:
+            self.call("run", "--drain", path.name)
+        self.run(*positioned("stored"))
+        self.run(whole("messages", "envelope"), file("out", "envelope", max_message_bytes=1))
         letters = [json.loads(self.call("dlq", "show", str(n + 1), "--json")) for n in range(len(MESSAGES))]
         (self.folder / "letters.json").write_text(json.dumps(letters))
         with servers.MongoDb() as server, pymongo.MongoClient(server.url()) as client:
             self.run(deduplicating(server.url().replace("/?", "/old?")), file("out"))
             documents = json_util.dumps(client.old.mqb_dedup_r.find(), json_options=json_util.CANONICAL_JSON_OPTIONS)
         (self.folder / "mongodb-store.json").write_text(documents)
-        self.save("mongodb.json", deduplicating("${STORE}"), file("out"))
-        for name in ("scratch.json", "out"):
+        for name in ("scratch.json", "out", "state/readers.json"):  # the last has the paths of this machine
             (self.folder / name).unlink()
 
 

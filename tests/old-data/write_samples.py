@@ -1,42 +1,20 @@
-"""Writes COMMIT.tar.gz and describe-COMMIT.json.gz with the build of a release that has all plugins and the tests' helpers. Run it once:
+"""Writes COMMIT.tar.gz with the build of a release that has all plugins and the tests' helpers. Run it once:
 
 /usr/bin/python3 tests/old-data/write_samples.py BUILD COMMIT [SUITE]
 
 An archive is never rewritten. With SUITE, the script writes only COMMIT-SUITE.tar.gz, with the samples of old_SUITE_test.py.
-Two more archives come from `git archive --format=tar.gz COMMIT PATH…`. Write them first:
-
-COMMIT-examples.tar.gz  'examples/*.yaml'
-COMMIT-sdk.tar.gz       plugin-api/include sdk/include sdk/template cmake/installed-headers.txt
+The archive for tests/old-plugins comes from `git archive -o COMMIT-sdk.tar.gz COMMIT plugin-api/include sdk/include sdk/template`.
 """
 
-import gzip
-import json
 import os
 import pathlib
-import re
 import subprocess
 import sys
 import tarfile
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
-SUITES = ("files", "databases", "brokers", "kafka", "sources", "state", "mirrors", "parts", "children", "examples")
-
-
-def descriptions(build):
-    """By plugin and name. The built-in types are under the plugin `host`."""
-
-    def query(*arguments):
-        return json.loads(subprocess.check_output([build / "bin/mqbridge", *arguments], env={"HOME": "/nowhere"}))
-
-    plugins = query("plugins", "--json")
-    in_schema = set(re.findall(r'"(?:input|output)-(?:middleware-)?(\w+)":', json.dumps(query("schema")))) - {"middleware"}
-    names = {"host": in_schema - {offer["name"] for plugin in plugins for offer in plugin["offers"]}}
-    for plugin in plugins:
-        if (HERE.parents[1] / "plugins" / plugin["name"]).is_dir():
-            offers = {offer["name"] + ("://" if offer["kind"] == "store" else "") for offer in plugin["offers"]}
-            names[plugin["name"]] = offers or {plugin["name"]}
-    return {plugin: {name: query("describe", name, "--json") | {"file": None} for name in sorted(types)} for plugin, types in names.items()}
+SUITES = ("files", "databases", "brokers", "kafka", "sources", "state", "mirrors", "parts", "children", "routes")
 
 
 def run_suites(build, commit, suites, staging):
@@ -77,8 +55,6 @@ def main(build, commit, suite=None):
         write_archive(build, commit, [suite], f"{commit}-{suite}")
         return
     write_archive(build, commit, SUITES, commit)
-    with gzip.open(HERE / f"describe-{commit}.json.gz", "xt") as target:
-        json.dump(descriptions(build), target)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,196 @@
+"""Routes that 0.5.0 has run, which start only from a file with `edition: 2`, and the receipts of its fanouts."""
+
+import json
+import shutil
+
+import bridge
+import databases
+import samples
+from routes import file
+from samples import HERE
+
+REFUSAL = "an earlier release has run this route"
+
+
+def copying(name, **output):
+    """Release 0.5.0 accepts this with the key and without it, where it keeps no position and writes envelopes."""
+    return {"input": file(f"{HERE}/in"), "output": {"file": {"path": f"{name}.jsonl"} | output}}
+
+
+class Case(samples.Case):
+    def save(self, path, *names, states_edition=False, **output):
+        document = ({"edition": 2} if states_edition else {}) | self.settings | {"routes": {name: copying(name, **output) for name in names}}
+        return self.write(path, json.dumps(document) + "\n")
+
+    def call(self, *arguments, code=0):
+        done = self.bridge(*arguments)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stderr
+
+    def drain(self, *names, code=0, **how):
+        return self.call("run", self.save("routes.json", *names, **how).name, "--drain", code=code)
+
+    def assert_refused(self, name):
+        self.assertIn(f"routes.json: {name}: {REFUSAL}", self.drain(name, code=2))
+
+    def assert_needs_the_key_once(self, name):
+        self.assert_refused(name)
+        self.drain(name, states_edition=True)
+        self.feed(2)
+        self.drain(name)
+
+
+class Origins(Case):
+    def write_sample(self):
+        """The route `stated` has run from a file with the key. The others have run without it, and `failing` has a dead letter."""
+        (self.folder / "separate").mkdir()
+        self.feed(1)
+        self.call("run", self.save("stated.json", "stated", states_edition=True), "--drain")
+        self.call("run", self.save("unstated.json", "unstated"), "--drain")
+        self.call("run", self.save("failing.json", "failing", max_message_bytes=1), "--drain")
+        self.save("separate/own.json", "separate")
+        self.call("run", "--separate-files", "separate", "--drain")
+        for name in ("stated", "unstated", "failing"):
+            (self.folder / f"{name}.json").unlink()
+
+    def setUp(self):
+        super().setUp()
+        self.restore(self.write_sample, None if self._testMethodName == "test_directory" else "directory")
+
+    def contents(self):
+        paths = [*(self.folder / "state").rglob("*"), *self.folder.glob("*.jsonl")]
+        transient = ("lock", "letters.db-shm", "letters.db-wal")
+        return {path: path.is_file() and path.read_bytes() for path in paths if path.name not in transient}
+
+    def test_directory(self):
+        self.assert_needs_the_key_once("stated")
+        self.assertEqual(self.lines("stated.jsonl"), ["1", "2"])
+        self.assert_refused("unstated")
+
+    def test_a_refusal_starts_no_route_and_changes_nothing(self):
+        before = self.contents()
+        refusal = self.drain("new", "stated", "unstated", code=2)
+        self.assertEqual(self.contents(), before)
+        self.assertEqual(refusal.count(REFUSAL), 2)
+        self.assertRegex(refusal, r'add "edition: 2" .*`mqbridge upgrade --write` of release 0\.5\.0')
+        self.assertNotIn("import", refusal)
+
+    def test_a_file_in_the_dialect_of_mq_bridge_is_refused_too(self):
+        definition = {"unstated": {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"file": {"path": "unstated.jsonl"}}}}
+        self.assertIn(REFUSAL, self.call("run", self.write("routes.json", json.dumps(definition)), "--drain", code=2))
+
+    def test_a_new_route_never_needs_the_key(self):
+        self.save("routes.json", "shown", "set")
+        self.call("checkpoint", "show", "routes.json")
+        self.call("checkpoint", "reset", "set", "routes.json")
+        for _ in range(2):
+            self.drain("shown", "set", "new")
+            (self.folder / "state/readers.json").unlink()
+        self.assert_refused("stated")
+
+    def test_a_disabled_route_is_not_refused_and_still_needs_the_key(self):
+        routes = {"stated": copying("stated") | {"enabled": False}, "new": copying("new")}
+        for key in ({}, {"edition": 2}):
+            self.call("run", self.write("routes.json", json.dumps(key | {"routes": routes})), "--drain")
+        self.assert_refused("stated")
+
+    def test_transfer_is_exempt(self):
+        (self.folder / "state/instances/copy").mkdir()
+        self.call("transfer", "in?format=lines", "copy.jsonl", "--state-dir", "state")
+        self.assertEqual(self.lines("copy.jsonl"), ["1"])
+
+    def test_a_reload(self):
+        running = self.start("run", self.save("routes.json", "new"))
+        self.until(lambda: running.wait_a_moment() and self.bridge("status").returncode == 0)
+        self.save("routes.json", "new", "stated")
+        refused = self.bridge("reload")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn(REFUSAL, refused.stdout + refused.stderr)
+        for states_edition in (True, False):
+            self.save("routes.json", "new", "stated", states_edition=states_edition)
+            self.call("reload")
+        self.stop(running)
+        self.drain("stated")
+
+    def test_the_last_valid_text_of_a_separate_file(self):
+        before = self.lines("separate.jsonl")
+        self.save("separate/other.json", "new")
+        self.write("separate/own.json", '{"edition": 2, "routes": {"separate": {"inptu": {}}}}\n')
+        log = self.call("run", "--separate-files", "separate", "--drain", code=1)
+        self.assertIn(REFUSAL, log)
+        self.assertIn("own.json: refused; its routes do not run", log)
+        self.assertEqual((self.lines("separate.jsonl"), self.lines("new.jsonl")), (before, ["1"]))
+
+    def test_a_replay_needs_the_key_and_does_not_replace_a_run(self):
+        self.assertIn(REFUSAL, self.call("dlq", "replay", self.save("routes.json", "failing"), code=2))
+        self.call("dlq", "replay", self.save("routes.json", "failing", states_edition=True))
+        self.assertEqual(self.lines("failing.jsonl"), ["1"])
+        self.assert_refused("failing")
+
+    def test_a_checkpoint_is_not_changed(self):
+        self.assertIn(REFUSAL, self.call("checkpoint", "reset", "stated", self.save("routes.json", "stated"), code=2))
+        self.call("checkpoint", "show", "routes.json")
+        self.assert_needs_the_key_once("stated")
+        self.assertEqual(self.lines("stated.jsonl"), ["1", "2"])
+
+    def test_a_backup_keeps_the_origins(self):
+        """As in the first releases, the only sign of `unstated` is its empty folder."""
+        (self.folder / "state/readers.json").unlink()
+        self.drain("new")
+        self.call("state", "backup", "routes.json", "--to", "backup")
+        self.call("run", self.save("later.json", "later"), "--drain")
+        self.drain("unstated", states_edition=True)
+        self.call("state", "restore", "routes.json", "--from", "backup", "--force")
+        self.assert_refused("unstated")
+        self.drain("new", "later")
+
+    def test_a_renamed_route_keeps_its_origin(self):
+        self.call("state", "move", self.save("routes.json", "renamed"), "--from-route", "unstated", "--to-route", "renamed")
+        self.assert_refused("renamed")
+        self.drain("renamed", states_edition=True, format="envelope")
+        self.drain("unstated")
+
+
+class OriginsOnServer(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(databases.Postgres())
+
+    def test_a_move_keeps_the_origins_in_both_directions(self):
+        self.restore(None, "Origins.directory")
+        self.call("run", self.save("new.json", "new"), "--drain")
+        self.settings = on_server = {"state": {"url": self.server.url(), "deployment": "shop"}}
+        self.call("state", "move", self.save("routes.json", "stated", "new"), "--to", "server")
+        shutil.rmtree(self.folder / "state")
+        self.call("run", self.save("new.json", "new"), "--drain")
+        self.assert_needs_the_key_once("stated")
+        shutil.rmtree(self.folder / "state")
+        self.assert_refused("unstated")
+        self.server.sql("DELETE FROM mqb_state WHERE table_name = 'hosts'")  # a host does not wait long for the removal of its registration
+        self.call("state", "move", self.write("server.json", json.dumps(on_server | {"routes": {"new": copying("new")}})), "--to", "directory")
+        self.settings = {}
+        self.drain("stated")
+        self.call("run", self.save("new.json", "new"), "--drain")
+        self.assert_refused("unstated")
+        self.assertEqual((self.lines("stated.jsonl"), self.lines("new.jsonl")), (["1", "2"], ["1", "2"]))
+
+
+class Receipts(samples.Case):
+    def test_fanout(self):
+        """The release hashed all options of a branch, under names that have changed since."""
+
+        def fanout(**options):
+            return {"fanout": [file("a"), file("b", **options)]}
+
+        self.restore(lambda: self.finish(self.feed(1, 22), fanout(max_message_bytes=1)))
+        self.define(samples.whole("in"), fanout())
+        held = self.bridge("dlq", "replay", "route.json")
+        self.assertEqual((held.returncode, self.lines("a"), self.lines("b")), (1, ["1", "22"], ["1"]), held.stderr)
+        self.assertRegex(held.stdout, "an earlier release stored it.*--force")
+        forced = self.bridge("dlq", "replay", "route.json", "--force")
+        self.assertEqual((forced.returncode, self.lines("a"), self.lines("b")), (0, ["1", "22", "22"], ["1", "22"]), forced.stderr)
+        self.assertIn("gets the message again", forced.stderr)
+
+
+if __name__ == "__main__":
+    bridge.main()
