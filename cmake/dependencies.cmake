@@ -43,7 +43,7 @@ endif()
 # mqb::asio: Boost.Asio whose functions are compiled once, in this library, and not in every user's files.
 add_library(mqb_asio STATIC "${CMAKE_CURRENT_LIST_DIR}/asio/asio.cpp")
 add_library(mqb::asio ALIAS mqb_asio)
-target_compile_features(mqb_asio PUBLIC cxx_std_20)
+target_compile_features(mqb_asio PUBLIC cxx_std_23)
 target_compile_definitions(mqb_asio PUBLIC BOOST_ASIO_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 target_link_libraries(mqb_asio PUBLIC Boost::headers Threads::Threads)
 set_target_properties(mqb_asio PROPERTIES EXPORT_NAME asio)

@@ -288,7 +288,7 @@ target_link_libraries(mqb_core PRIVATE Boost::json simdjson::simdjson mqb::re2 O
 
 foreach(name IN ITEMS engine expressions builtins core)
     add_library(mqb::${name} ALIAS mqb_${name})
-    target_compile_features(mqb_${name} PUBLIC cxx_std_20)
+    target_compile_features(mqb_${name} PUBLIC cxx_std_23)
     target_include_directories(mqb_${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:include/mqbridge>)
     target_link_libraries(mqb_${name} PUBLIC mqb::asio mqb::base)
 endforeach()

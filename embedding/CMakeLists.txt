@@ -23,7 +23,7 @@ add_library(mqb_embedding STATIC
     detail/self_wait.cpp
     simple_endpoint.cpp)
 add_library(mqb::embedding ALIAS mqb_embedding)
-target_compile_features(mqb_embedding PUBLIC cxx_std_20)
+target_compile_features(mqb_embedding PUBLIC cxx_std_23)
 target_link_libraries(mqb_embedding PUBLIC mqb_core mqb_loading mqb_state PRIVATE mqb_running mqb_config Boost::json)
 set_target_properties(mqb_embedding PROPERTIES EXPORT_NAME embedding)
 # The installed <mqbridge.hpp> is beside the directories of cmake/installed-headers.txt.

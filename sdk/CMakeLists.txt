@@ -2,7 +2,7 @@
 add_library(mqb_base INTERFACE)
 add_library(mqb::base ALIAS mqb_base)
 target_include_directories(mqb_base INTERFACE $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>)
-target_compile_features(mqb_base INTERFACE cxx_std_20)
+target_compile_features(mqb_base INTERFACE cxx_std_23)
 
 # sdk: for plugin authors. Headers only; mqb_add_plugin() is in cmake/.
 add_library(mqb_sdk INTERFACE)

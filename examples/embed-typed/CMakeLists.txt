@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(embed_typed LANGUAGES C CXX)
 
 if(NOT TARGET mqb::embedding) # not inside the source tree of mqbridge

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(logbook LANGUAGES CXX)
 find_package(mqbridge-sdk REQUIRED COMPONENTS http_sink)
 

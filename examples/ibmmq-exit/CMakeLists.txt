@@ -1,6 +1,6 @@
 # A plugin with user exits for the ibmmq endpoint. It also builds on its own against an installed SDK.
 if(NOT TARGET mqb::sdk)
-    cmake_minimum_required(VERSION 3.25)
+    cmake_minimum_required(VERSION 4.4)
     project(mqb_transaction_code LANGUAGES C)
     find_package(mqbridge-sdk REQUIRED)
 endif()

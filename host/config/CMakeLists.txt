@@ -83,7 +83,7 @@ add_library(mqb_config STATIC
     variables.cpp
     yaml_reader.cpp)
 mqb_embed_config_text(retired_names_json retired_names.json)
-target_compile_features(mqb_config PUBLIC cxx_std_20)
+target_compile_features(mqb_config PUBLIC cxx_std_23)
 target_link_libraries(mqb_config PUBLIC mqb_core PRIVATE mqb_plugin_api mqb::yaml simdjson::simdjson Boost::json)
 
 mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_config mqb_plugin_api Boost::json SOURCES

@@ -52,7 +52,7 @@ add_library(mqb_loading STATIC
     trust.cpp
     watchdog.cpp)
 add_library(mqb::loading ALIAS mqb_loading)
-target_compile_features(mqb_loading PUBLIC cxx_std_20)
+target_compile_features(mqb_loading PUBLIC cxx_std_23)
 target_link_libraries(mqb_loading PUBLIC mqb_core mqb_plugin_api PRIVATE mqb_dropin Boost::json ${CMAKE_DL_LIBS})
 set_target_properties(mqb_loading PROPERTIES EXPORT_NAME loading)
 

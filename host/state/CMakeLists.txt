@@ -35,7 +35,7 @@ add_library(mqb_state STATIC
     task_thread.cpp
     utf8.cpp)
 add_library(mqb::state ALIAS mqb_state)
-target_compile_features(mqb_state PUBLIC cxx_std_20)
+target_compile_features(mqb_state PUBLIC cxx_std_23)
 target_link_libraries(mqb_state PUBLIC mqb_core PRIVATE Boost::json SQLite::SQLite3)
 set_target_properties(mqb_state PROPERTIES EXPORT_NAME state)
 

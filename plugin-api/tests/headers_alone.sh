@@ -18,6 +18,6 @@ for header in "$@"; do
   for year in c++11 c++14 c++17 c++20; do compile "$header" "$cxx" c++ "-std=$year"; done
   # What a careful author's own flags would say about the inline functions.
   compile "$header" "$cc" c -std=c11 -Wconversion -Wsign-conversion -Wcast-qual -Wcast-align -Wshadow -Wundef -Wstrict-prototypes
-  compile "$header" "$cxx" c++ -std=c++20 -Wconversion -Wsign-conversion -Wcast-qual -Wshadow -Wundef
+  compile "$header" "$cxx" c++ -std=c++23 -Wconversion -Wsign-conversion -Wcast-qual -Wshadow -Wundef
 done
 exit $failed

@@ -1,6 +1,6 @@
 # ibmmq: IBM MQ, through its client library, which is opened at run time: no file of IBM is needed here. Builds alone too, against the installed SDK.
 if(NOT TARGET mqb::sdk)
-    cmake_minimum_required(VERSION 3.25)
+    cmake_minimum_required(VERSION 4.4)
     project(mqb_ibmmq LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
     set(MQB_SDK_LIB "${CMAKE_CURRENT_SOURCE_DIR}/../../sdk/lib" CACHE PATH "The directory sdk/lib of mqbridge's sources")

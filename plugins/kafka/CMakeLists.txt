@@ -1,10 +1,10 @@
 # kafka: Apache Kafka, through librdkafka. Builds alone too, against the installed SDK.
 if(NOT TARGET mqb::sdk)
-    cmake_minimum_required(VERSION 3.25)
+    cmake_minimum_required(VERSION 4.4)
     project(mqb_kafka LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
     find_package(Boost 1.81 CONFIG REQUIRED)
-    set(CMAKE_CXX_STANDARD 20)
+    set(CMAKE_CXX_STANDARD 23)
     set(MQB_SDK_LIB "${CMAKE_CURRENT_SOURCE_DIR}/../../sdk/lib" CACHE PATH "The directory sdk/lib of mqbridge's sources")
     function(mqb_add_room path)
         cmake_path(GET path FILENAME name)

@@ -1,6 +1,6 @@
 # mongodb: collections as queues, as streams of changes and as targets, through libmongoc. Builds alone too, against the installed SDK.
 if(NOT TARGET mqb::sdk)
-    cmake_minimum_required(VERSION 3.25)
+    cmake_minimum_required(VERSION 4.4)
     project(mqb_mongodb LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()

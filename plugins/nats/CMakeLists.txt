@@ -1,6 +1,6 @@
 # nats: NATS and JetStream, through nats.c. Builds alone too, against the installed SDK.
 if(NOT TARGET mqb::sdk)
-    cmake_minimum_required(VERSION 3.25)
+    cmake_minimum_required(VERSION 4.4)
     project(mqb_nats LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()

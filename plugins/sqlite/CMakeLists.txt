@@ -1,6 +1,6 @@
 # sqlite: the embedded store, and queues in a local file. Builds alone too, against the installed SDK.
 if(NOT TARGET mqb::sdk)
-    cmake_minimum_required(VERSION 3.25)
+    cmake_minimum_required(VERSION 4.4)
     project(mqb_sqlite LANGUAGES CXX)
     find_package(mqbridge-sdk REQUIRED)
 endif()

@@ -1,6 +1,6 @@
 # cmake -DLIBRARY=libmqb_NAME.so -DSOURCE_DIR=… -DOUTPUT_DIR=… -DPROCESSOR=… [-DHOST=mqbridge] -P archive.cmake
 # Packs a plugin with its index, a page of its options, and the README.md and LICENSE of SOURCE_DIR.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 if(NOT HOST)
     unset(HOST CACHE)
     find_program(HOST mqbridge)

@@ -53,7 +53,7 @@ function(mqb_add_plugin name)
     endif()
     get_property(languages GLOBAL PROPERTY ENABLED_LANGUAGES)
     if("CXX" IN_LIST languages)
-        target_compile_features(${target} PRIVATE cxx_std_20)
+        target_compile_features(${target} PRIVATE cxx_std_23)
     endif()
     set_target_properties(${target} PROPERTIES
         OUTPUT_NAME mqb_${name} PREFIX lib SUFFIX .so

@@ -7,7 +7,7 @@ add_library(mqb_conformance STATIC
     cases/redelivery.cpp cases/round_trip.cpp cases/sending.cpp cases/settling.cpp cases/stamps.cpp cases/stateless.cpp cases/store.cpp cases/units.cpp)
 add_library(mqb::conformance ALIAS mqb_conformance)
 target_include_directories(mqb_conformance PUBLIC include)
-target_compile_features(mqb_conformance PUBLIC cxx_std_20)
+target_compile_features(mqb_conformance PUBLIC cxx_std_23)
 target_link_libraries(mqb_conformance PUBLIC mqb::plugin_api PRIVATE mqb_dropin mqb::sdk Boost::json ${CMAKE_DL_LIBS})
 
 # `mqbridge conformance` starts this program from its own directory. Plugins get the same allocator as in the host.

@@ -59,7 +59,7 @@ step_install() {
   with_tools cmake --install "$build" --prefix "$prefix" >/dev/null
   mkdir "$project"
   cp tests/c-plugin/tiny.c "$project/"
-  printf '%s\n' 'cmake_minimum_required(VERSION 3.25)' 'project(tiny LANGUAGES C)' 'find_package(mqbridge-sdk REQUIRED)' \
+  printf '%s\n' 'cmake_minimum_required(VERSION 4.4)' 'project(tiny LANGUAGES C)' 'find_package(mqbridge-sdk REQUIRED)' \
     'mqb_add_plugin(tiny SOURCES tiny.c)' >"$project/CMakeLists.txt"
   with_tools cmake -S "$project" -B "$project/build" -G Ninja -DCMAKE_INSTALL_PREFIX="$prefix" >/dev/null
   with_tools cmake --build "$project/build" --target install >/dev/null

@@ -55,7 +55,7 @@ class Components(web.Case):
 
     def test_json_and_payload_build_without_the_libraries_of_the_others(self):
         project = """
-            cmake_minimum_required(VERSION 3.25)
+            cmake_minimum_required(VERSION 4.4)
             project(middleware LANGUAGES CXX)
             find_package(mqbridge-sdk REQUIRED COMPONENTS payload OPTIONAL_COMPONENTS http_client)
             find_package(mqbridge-sdk REQUIRED COMPONENTS json payload)
@@ -71,7 +71,7 @@ class Components(web.Case):
 
     def test_an_endpoint_reads_and_writes_the_formats(self):
         page = (TREE / "sdk/lib/formats/README.md").read_text()
-        project = "cmake_minimum_required(VERSION 3.25)\nproject(body LANGUAGES CXX)\n"
+        project = "cmake_minimum_required(VERSION 4.4)\nproject(body LANGUAGES CXX)\n"
         self.write("CMakeLists.txt", project + page.partition("```cmake\n")[2].partition("```")[0])
         self.write("plugin.cpp", page.partition("```cpp\n")[2].partition("```")[0])
         self.configure()
@@ -94,7 +94,7 @@ class Components(web.Case):
 
     def test_each_installed_header_of_the_libraries_compiles_alone(self):
         include = pathlib.Path(os.environ["MQB_TEST_PREFIX"]) / "include"
-        compiler = ["c++", "-std=c++20", f"-I{include}", f"-I{include}/mqb/lib"]
+        compiler = ["c++", "-std=c++23", f"-I{include}", f"-I{include}/mqb/lib"]
         standard = ("algorithm", "chrono", "filesystem", "functional", "map", "memory", "mutex", "random", "set", "thread", "vector")
         self.write("standard.hpp", "".join(f"#include <{name}>\n" for name in standard))
         subprocess.run([*compiler, "-x", "c++-header", "standard.hpp"], cwd=self.folder, check=True)
@@ -109,7 +109,7 @@ class Components(web.Case):
     def test_the_installed_headers_of_the_host_include_only_installed_ones(self):
         include = pathlib.Path(os.environ["MQB_TEST_PREFIX"]) / "include"
         self.write("all.cpp", "".join(f'#include "{header}"\n' for header in (include / "mqbridge").rglob("*.hpp")))
-        command = ["c++", "-std=c++20", f"-I{include}", f"-I{include}/mqbridge", "-M", "all.cpp"]
+        command = ["c++", "-std=c++23", f"-I{include}", f"-I{include}/mqbridge", "-M", "all.cpp"]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
 

@@ -39,12 +39,12 @@ for compiler in gcc clang; do
 done
 outside made_by_gcc gcc g++
 ok "GCC builds the starter plugin against the installed package"
-outside made_by_clang clang-14 clang++-14
+outside made_by_clang clang-22 clang++-22
 ok "Clang builds it too"
 mkdir "$work/tiny"
 cp "$tree/tests/c-plugin/tiny.c" "$work/tiny/"
 cat >"$work/tiny/CMakeLists.txt" <<'EOT'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(tiny LANGUAGES C)
 find_package(mqbridge-sdk REQUIRED)
 mqb_add_plugin(tiny SOURCES tiny.c)
@@ -72,7 +72,7 @@ MQB_TEST_PREFIX=$work/prefix MQB_BINARY=$host MQB_TEST_PLUGINS=$work/prefix/lib/
 ok "the optional components build, and the guide's HTTP sink runs"
 
 cp -r "$tree/examples/format-plugin" "$work/framed"
-outside framed clang-14 clang++-14
+outside framed clang-22 clang++-22
 installed=$work/prefix/lib/mqbridge/plugins
 mv "$work"/plugins/libmqb_framed.* "$installed/"
 MQB_BINARY=$host MQB_TEST_PLUGINS=$installed MQB_TEST_BUILD=$build PYTHONPATH=$tree/tests/support \
@@ -89,7 +89,7 @@ released_sdk=$tree/tests/old-data/4fd0147c-sdk.tar.gz
   tar -tf "$released_sdk" | grep -oP '/include/\K.*\.h(pp)?$'
 } | sed 's/.*/#include <&>/' >"$work/embed/headers_of_4fd0147c.cpp"
 cat >"$work/embed/CMakeLists.txt" <<'EOT'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(released LANGUAGES C CXX)
 add_subdirectory(embed-direct)
 add_subdirectory(embed-endpoint)

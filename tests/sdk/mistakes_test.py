@@ -89,7 +89,7 @@ class Mistakes(installed_sdk.Case):
                 self.assert_one_short_message(done.stdout, "error", fix)
 
     def test_clang_prints_the_same_error(self):
-        clang = shutil.which("clang++-14") or self.skipTest("needs clang++-14")
+        clang = shutil.which("clang++-22") or self.skipTest("needs clang++-22")
         done = self.compile(FATAL_MISTAKES["receive without slice"][0], compiler=clang)
         self.assert_one_short_message(done.stdout, "error", "std::chrono::milliseconds slice")
 

@@ -1,6 +1,6 @@
 # Fails if a directory of the plugin includes a header against the direction that CMakeLists.txt declares.
 # Each variable allowed_DIRECTORY lists, with commas, the directories whose headers it may include.
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 4.4)
 cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH root)
 file(GLOB_RECURSE files RELATIVE "${root}" "${root}/*.[ch]pp")
 list(FILTER files INCLUDE REGEX "/")

@@ -9,7 +9,7 @@ endforeach()
 add_library(mqb_codec STATIC
     aead.cpp base64_key.cpp compression.cpp envelope.cpp gzip.cpp key_texts.cpp lz4.cpp member_reader.cpp opener.cpp sealer.cpp zstd.cpp)
 add_library(mqb::codec ALIAS mqb_codec)
-target_compile_features(mqb_codec PUBLIC cxx_std_20)
+target_compile_features(mqb_codec PUBLIC cxx_std_23)
 target_include_directories(mqb_codec PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(mqb_codec PRIVATE ZLIB::ZLIB OpenSSL::Crypto ${MQB_zstd_LIBRARY} ${MQB_lz4_LIBRARY} ${MQB_sodium_LIBRARY})
 set_target_properties(mqb_codec PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)

@@ -2,7 +2,7 @@
 # Core contains the model, and the package mqbridge exports it, so it needs only headers.
 add_library(mqb_type_model STATIC notation.cpp type.cpp)
 target_include_directories(mqb_type_model PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/..>")
-target_compile_features(mqb_type_model PUBLIC cxx_std_20)
+target_compile_features(mqb_type_model PUBLIC cxx_std_23)
 target_link_libraries(mqb_type_model PUBLIC mqb::base PRIVATE mqb::sdk)
 
 add_library(mqb_types STATIC connect_schema.cpp connect_types.cpp json_nulls.cpp nested_values.cpp plain_values.cpp schema_file.cpp)
