@@ -39,4 +39,4 @@ if(TARGET mqb_mqi) # of the plugin ibmmq
     target_link_libraries(floor_loop PRIVATE PkgConfig::loop_clients test_mqi)
 endif()
 add_executable(floor_store stores/floor.cpp)
-target_link_libraries(floor_store PRIVATE SQLite::SQLite3 mqb::allocator)
+target_link_libraries(floor_store PRIVATE SQLite3::SQLite3 mqb::allocator)

@@ -36,7 +36,7 @@ add_library(mqb_state STATIC
     utf8.cpp)
 add_library(mqb::state ALIAS mqb_state)
 target_compile_features(mqb_state PUBLIC cxx_std_23)
-target_link_libraries(mqb_state PUBLIC mqb_core PRIVATE Boost::json SQLite::SQLite3)
+target_link_libraries(mqb_state PUBLIC mqb_core PRIVATE Boost::json SQLite3::SQLite3)
 set_target_properties(mqb_state PROPERTIES EXPORT_NAME state)
 
 mqb_add_test(state_test LABEL unit LIBS mqb::state SOURCES

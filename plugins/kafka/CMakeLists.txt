@@ -54,12 +54,12 @@ if(COMMAND mqb_add_test)
     mqb_add_test(kafka_commit_window_test SINGLE_THREADED LABEL unit SOURCES commit_window_test.cpp)
     mqb_add_test(kafka_writer_decisions_test SINGLE_THREADED LABEL unit LIBS kafka_client SOURCES writers/decisions_test.cpp)
     mqb_add_test(kafka_offset_map_test SINGLE_THREADED LABEL unit SOURCES mirror/offset_map.cpp mirror/offset_map_test.cpp)
-    mqb_add_test(kafka_stamps_state_test SINGLE_THREADED LABEL unit LIBS mqb::sdk SQLite::SQLite3
+    mqb_add_test(kafka_stamps_state_test SINGLE_THREADED LABEL unit LIBS mqb::sdk SQLite3::SQLite3
         SOURCES stamps/log_archive.cpp stamps/state.cpp stamps/state_test.cpp
                 stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp stamps/state_cursor_test.cpp)
 endif()
 
-mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite::SQLite3
+mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite3::SQLite3
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp group_lag.cpp
             connection_error.cpp consumer_direct.cpp permissions.cpp topic_selection.cpp
             plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp

@@ -6,7 +6,7 @@ if(NOT TARGET mqb::sdk)
 endif()
 find_package(SQLite3 3.35 REQUIRED)
 
-mqb_add_plugin(sqlite SURFACE surface.json LIBS SQLite::SQLite3 CONFORMANCE conformance.json
+mqb_add_plugin(sqlite SURFACE surface.json LIBS SQLite3::SQLite3 CONFORMANCE conformance.json
     SOURCES buffer.cpp buffer_file.cpp connection.cpp disk_space.cpp entries.cpp page_releaser.cpp page_scanner.cpp plugin.cpp
     progress_file.cpp queue.cpp queue_file.cpp rebuild.cpp store_file.cpp)
 

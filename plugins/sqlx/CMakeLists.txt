@@ -40,7 +40,7 @@ function(mqb_sqlx_library name)
 endfunction()
 
 mqb_sqlx_library(database DIRECTORIES sql dialects drivers options
-    LIBS mqb::changes mqb::mirror mqb::support mqb::types PkgConfig::libpq PkgConfig::libmariadb SQLite::SQLite3 mqb::json OpenSSL::Crypto)
+    LIBS mqb::changes mqb::mirror mqb::support mqb::types PkgConfig::libpq PkgConfig::libmariadb SQLite3::SQLite3 mqb::json OpenSSL::Crypto)
 mqb_sqlx_library(state DIRECTORIES state USES database)
 mqb_sqlx_library(digest DIRECTORIES digest USES database)
 mqb_sqlx_library(output DIRECTORIES schema repair exactly_once output USES digest)
