@@ -36,6 +36,10 @@ add_library(mqb_config STATIC
     json_schema.cpp
     load_checks.cpp
     metric_names.cpp
+    mq_bridge/advice.cpp
+    mq_bridge/marks.cpp
+    mq_bridge/table.cpp
+    mq_bridge/translator.cpp
     near_match.cpp
     option_text.cpp
     option_warnings.cpp
@@ -82,6 +86,7 @@ add_library(mqb_config STATIC
     validation.cpp
     variables.cpp
     yaml_reader.cpp)
+mqb_embed_config_text(mq_bridge_table_json mq_bridge/table.json)
 mqb_embed_config_text(retired_names_json retired_names.json)
 target_compile_features(mqb_config PUBLIC cxx_std_23)
 target_link_libraries(mqb_config PUBLIC mqb_core PRIVATE mqb_plugin_api mqb::yaml simdjson::simdjson Boost::json)

@@ -62,6 +62,15 @@ void findings::retired(position at, std::string_view path, std::string text) {
     all_.back().code = finding_code::retired_name;
 }
 
+bool findings::has_retired_names(std::string_view file) const noexcept {
+    return std::ranges::any_of(all_, [&](const finding& f) { return f.code == finding_code::retired_name && f.file == file; });
+}
+
+void findings::append_to_retired(std::string_view file, std::string_view text) {
+    for (finding& f : all_)
+        if (f.code == finding_code::retired_name && f.file == file) f.text += text;
+}
+
 bool findings::repeat_error(position at, std::string_view path) {
     const auto known = std::ranges::find_if(all_, [&](const finding& f) {
         return f.how == severity::error && f.at.line == at.line && f.at.column == at.column && f.path == path;

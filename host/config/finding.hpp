@@ -45,6 +45,9 @@ public:
     void warning(position at, std::string_view path, std::string text, finding_code code = finding_code::other);
     // An error about a name that an earlier release accepted.
     void retired(position at, std::string_view path, std::string text);
+    [[nodiscard]] bool has_retired_names(std::string_view file) const noexcept;
+    // Appends the text to each error of that kind in the file.
+    void append_to_retired(std::string_view file, std::string_view text);
 
     [[nodiscard]] std::size_t error_count() const noexcept;
     // Where something is wrong with the value there already, it counts once more, and is told once. False: there is nothing.

@@ -62,7 +62,9 @@ struct route_file {
     std::string name;
     settings set;
     std::vector<route_shape> routes;
-    bool is_translated = false;  // it was read in the dialect of mq-bridge
+    bool is_translated = false;       // it was read in the dialect of mq-bridge
+    std::string dialect_reason = {};  // why, as a clause that can follow "because"
+    node_ptr unmarked_tree = {};      // of a file that shows no sign of either language
 };
 
 // Tells every error that needs no plugin. Names under `endpoints` go to `names`.

@@ -3,6 +3,8 @@
 #include "host/config/document.hpp"
 #include "host/config/edition_key.hpp"
 #include "host/config/endpoint_planner.hpp"
+#include "host/config/mq_bridge/marks.hpp"
+#include "host/config/mq_bridge/translator.hpp"
 #include "host/config/overrides.hpp"
 #include "host/config/replicas.hpp"
 #include "host/config/route_sources.hpp"
@@ -32,24 +34,57 @@ node_ptr without_tests(const node_ptr& root) {
     return std::make_shared<const node>(std::move(out));
 }
 
+// One file on its way from a document to routes.
+struct source_file {
+    node_ptr root;     // null if the file could not be read
+    std::string path;  // of the root
+    bool states_edition = false;
+    std::string dialect_reason = {};  // empty for a file in our language
+};
+
+source_file classify(const node_ptr& document, dialect spoken, findings& to) {
+    if (!document) return {};
+    source_file file{without_tests(document), ""};
+    file.states_edition = take_edition_key(file.root, to);
+    if (file.states_edition) return file;
+    file.dialect_reason = mq_bridge::find_mark(*file.root);
+    if (file.dialect_reason.empty() && spoken == dialect::mq_bridge) file.dialect_reason = "that dialect was requested";
+    if (const node_ptr content = mq_bridge::wrapped_content(*file.root)) {
+        file.root = content;
+        file.path = "config";
+    }
+    return file;
+}
+
+// Translates after variables and overrides, which address the file as it is written.
+route_file read_file(const std::string& name, const source_file& source, const node_ptr& tree, mq_bridge_form form, references& names,
+                     findings& to, std::vector<std::string>& secrets) {
+    const bool is_translated = !source.dialect_reason.empty();
+    const node_ptr ours = is_translated ? mq_bridge::translate(tree, {.form = form, .path = source.path}, to) : tree;
+    route_file file = read_route_tree(name, *ours, source.path, names, to, secrets);
+    file.is_translated = is_translated;
+    file.dialect_reason = source.dialect_reason;
+    if (!is_translated && !source.states_edition) file.unmarked_tree = tree;
+    for (route_shape& route : file.routes) route.states_edition = source.states_edition;
+    return file;
+}
+
 // `roots`: null where a file could not be read.
 route_set read(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
-               std::vector<std::string>& secrets) {
-    std::vector<bool> states_edition;
+               std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form) {
+    std::vector<source_file> sources;
     std::vector<node_ptr> trees;
     for (std::size_t i = 0; i < names.size(); ++i) {
         to.in_file(names[i]);
-        node_ptr root = roots[i] ? without_tests(roots[i]) : nullptr;
-        states_edition.push_back(root && take_edition_key(root, to));
-        trees.push_back(root ? expand_variables(root, "", from, to, secrets) : nullptr);
+        const source_file& source = sources.emplace_back(classify(roots[i], spoken, to));
+        trees.push_back(source.root ? expand_variables(source.root, source.path, from, to, secrets) : nullptr);
     }
     apply_overrides(trees, from, to);
     route_set out;
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (!trees[i]) continue;
         to.in_file(names[i]);
-        out.files.push_back(read_route_tree(names[i], *trees[i], "", out.names, to, secrets));
-        for (route_shape& route : out.files.back().routes) route.states_edition = states_edition[i];
+        out.files.push_back(read_file(names[i], sources[i], trees[i], form, out.names, to, secrets));
     }
     refuse_repeated_names(out.files, to);
     declare_replicas(out, to);
@@ -90,23 +125,23 @@ type_names route_set::unknown_names(const known_types& known) const {
 }
 
 route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to, std::vector<std::string>& secrets,
-                         dialect /*spoken*/) {
-    if (names.empty()) return read_route_texts({{"environment", "routes: {}\n"}}, from, to, secrets);
+                         dialect spoken) {
+    if (names.empty()) return read_route_texts({{"environment", "routes: {}\n"}}, from, to, secrets, spoken);
     const std::vector<std::string> files = list_route_files(names, to);
     std::vector<node_ptr> roots;
     for (const std::string& file : files) roots.push_back(read_document_file(file, to));
-    return read(files, roots, from, to, secrets);
+    return read(files, roots, from, to, secrets, spoken, mq_bridge_form::program);
 }
 
 route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from, findings& to,
-                           std::vector<std::string>& secrets, dialect /*spoken*/) {
+                           std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form) {
     std::vector<std::string> names;
     std::vector<node_ptr> roots;
     for (const auto& [name, text] : texts) {
         names.push_back(name);
         roots.push_back(read_document(name, text, to));
     }
-    return read(names, roots, from, to, secrets);
+    return read(names, roots, from, to, secrets, spoken, form);
 }
 
 }  // namespace mqb::config

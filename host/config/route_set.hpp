@@ -28,6 +28,7 @@ struct route_set {
                                        std::vector<std::string>& secrets, dialect spoken = dialect::automatic);
 // The same of texts: file name, text.
 [[nodiscard]] route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from,
-                                         findings& to, std::vector<std::string>& secrets, dialect spoken = dialect::automatic);
+                                         findings& to, std::vector<std::string>& secrets, dialect spoken = dialect::automatic,
+                                         mq_bridge_form form = mq_bridge_form::program);
 
 }  // namespace mqb::config

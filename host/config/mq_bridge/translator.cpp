@@ -202,9 +202,9 @@ private:
         const entry* const output = keys.find("output");
         if (!output) result->entries.push_back({"output", at, null_endpoint(at)});
         if (!output || output->value->is_omitted || (output->value->what == shape::map && output->value->entries.empty()))
-            to_.warning(output ? output->at : at, joined(path, "output"),
-                        "is missing or empty, so all messages will be acknowledged and discarded; write \"output: null\" if that is intended",
-                        finding_code::omitted_output);
+            to_.warning(
+                output ? output->at : at, joined(path, "output"),
+                "is missing or empty, so all messages will be acknowledged and discarded; write \"output: null\" if that is intended");
         return result;
     }
 
@@ -348,7 +348,8 @@ private:
     node_ptr duration(const node_ptr& count, std::int64_t unit_ms, const std::string& path) {
         const bool has_variable = options_.expand && count->text.find("${") != std::string::npos;
         if (!has_variable && (!is_json_integer(count->text) || count->text.starts_with('-'))) {
-            to_.error(count->at, path, fmt::format("must be a whole number of {}, without a unit", unit_ms == 1 ? "milliseconds" : "seconds"));
+            to_.error(count->at, path,
+                      fmt::format("must be a whole number of {}, without a unit", unit_ms == 1 ? "milliseconds" : "seconds"));
             return nullptr;
         }
         const auto result = std::make_shared<node>(*count);
@@ -378,7 +379,8 @@ private:
         }
         std::vector<std::string> names;
         for (const auto& choice : choices) names.emplace_back(choice.key());
-        to_.error(member.value->at, path, fmt::format("must be one of {} in mq-bridge's dialect; {}", fmt::join(names, ", "), options_.advice));
+        to_.error(member.value->at, path,
+                  fmt::format("must be one of {} in mq-bridge's dialect; {}", fmt::join(names, ", "), options_.advice));
     }
 
     // The value with its variables expanded. Null after an error.
@@ -430,9 +432,10 @@ private:
         const node_ptr written = value.is_string() ? filled(value.get_string().c_str(), at, map) : node_of_json(value, at);
         if (!written) return;
         if (value == "{route}" && options_.form == mq_bridge_form::program)
-            to_.warning(at, joined(map.path, name),
-                        fmt::format("is not set, so it is \"{}\", as in mq-bridge's program; set it to \"{}\" if the file is for its library",
-                                    written->text, *route_));
+            to_.warning(
+                at, joined(map.path, name),
+                fmt::format("is not set, so it is \"{}\", as in mq-bridge's program; set it to \"{}\" if the file is for its library",
+                            written->text, *route_));
         put_entry(map.result, name, {{}, at, written});
     }
 

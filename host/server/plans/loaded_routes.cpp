@@ -1,7 +1,9 @@
 #include "host/server/plans/loaded_routes.hpp"
 
 #include "host/config/dotenv.hpp"
+#include "host/config/mq_bridge/advice.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "host/server/plans/dialect_flag.hpp"
 #include "host/server/plans/memory_budget.hpp"
 #include "host/server/services/load_services.hpp"
 #include "host/server/services/state_flags.hpp"
@@ -48,8 +50,10 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     config::environment variables = instead.variables;
     variables.merge(config::process_environment());
     config::read_dotenv_file(".env", variables, out.found);
-    config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets)
-                                                  : config::read_route_texts(options.texts, variables, out.found, out.secrets);
+    const config::dialect spoken = dialect_flag();
+    config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets, spoken)
+                                                  : config::read_route_texts(options.texts, variables, out.found, out.secrets, spoken);
+    out.dialect_notes = config::mq_bridge::dialect_notes(set);
     refuse_no_routes(set, out.found);
     for (config::route_file& file : set.files)
         for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;
@@ -78,6 +82,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
         if (std::ranges::count(peer_variables, name) != 0)
             out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    config::mq_bridge::advise_import(set, out.found);
     if (!instead.add_types) share_memory(set, out.types, out.routes, out.found);
     for (config::planned_route& route : out.routes) {
         if (!route.feeder.empty()) out.file_of_route.emplace(route.definition.name, out.file_of_route[route.feeder]);
@@ -102,6 +107,7 @@ std::vector<config::finding> findings_to_print(const loaded_routes& loaded) {
 
 bool tell_findings(const loaded_routes& loaded) {
     const scrubber clean{loaded.secrets};
+    for (const std::string& note : loaded.dialect_notes) std::cerr << note << '\n';
     for (const std::string& text : loaded.warnings) std::cerr << "warning: " << clean.clean(text) << '\n';
     for (const config::finding& f : findings_to_print(loaded)) std::cerr << clean.clean(f.line()) << '\n';
     return !loaded.found.has_errors();

@@ -21,6 +21,7 @@ struct loaded_routes {
     std::map<std::string, std::string> file_of_route = {};
     plugin_options plugin_search = {};                  // with the files that the route files name
     std::vector<loading::plugin_version> plugins = {};  // as in plugin_catalogue::loaded
+    std::vector<std::string> dialect_notes = {};        // one line for each file that was translated
 };
 
 // What a test puts in the place of the world.

@@ -5,6 +5,7 @@
 #include "host/config/route_sources.hpp"
 #include "host/config/settings.hpp"
 #include "host/runtime/scrubber.hpp"
+#include "host/server/plans/dialect_flag.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/state/state_directory.hpp"
 
@@ -123,7 +124,7 @@ void separate_files::read_record(const std::string& state_option) {
     std::vector<std::string> secrets;
     config::environment variables = config::process_environment();
     config::read_dotenv_file(".env", variables, ignored);
-    const config::route_set set = config::read_route_set(host_files, variables, ignored, secrets);
+    const config::route_set set = config::read_route_set(host_files, variables, ignored, secrets, dialect_flag());
     const auto place = find_state_directory(state_option, set.all_settings().state_dir);
     if (!place) return;
     state_directory_ = *place;

@@ -84,6 +84,7 @@ void print_verdict(const std::string& problem) {
 
 void print_check(const loaded_routes& loaded, bool begins_with_verdict) {
     const scrubber clean{loaded.secrets};
+    for (const std::string& note : loaded.dialect_notes) std::cerr << note << '\n';
     for (const std::string& text : loaded.warnings)
         std::cerr << coloured("warning: ", colour::yellow, STDERR_FILENO) << clean.clean(text) << '\n';
     for (const config::finding& f : findings_to_print(loaded))

@@ -6,6 +6,7 @@
 #include "host/runtime/type_lookup.hpp"
 #include "host/server/admin/client.hpp"
 #include "host/server/exit_code.hpp"
+#include "host/server/plans/dialect_flag.hpp"
 #include "host/server/plans/separate_files.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/services/load_services.hpp"
@@ -23,7 +24,7 @@ bool read_state_place(const std::vector<std::string>& files, const std::string& 
     config::findings found;
     config::environment variables = config::process_environment();
     config::read_dotenv_file(".env", variables, found);
-    const config::route_set set = config::read_route_set(files, variables, found, into.secrets);
+    const config::route_set set = config::read_route_set(files, variables, found, into.secrets, dialect_flag());
     if (found.has_errors()) {  // a faulty separate file must not keep a command from its host
         const std::vector<std::string> host_files = separate_files{files, state_option}.host_arguments();
         if (host_files != files) return read_state_place(host_files, state_option, into);
