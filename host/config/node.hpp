@@ -20,7 +20,7 @@ struct entry {
     std::string key;
     position at;  // of the key
     node_ptr value;
-    std::string written_key = {};  // the common name that the file has in place of `key`
+    std::string written_key = {};  // the alias that the file has in place of `key`
 
     [[nodiscard]] const std::string& name() const noexcept { return written_key.empty() ? key : written_key; }
 };

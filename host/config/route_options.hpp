@@ -42,7 +42,6 @@ struct route_options {
 };
 
 [[nodiscard]] const schema& route_schema();
-// By its own or its common name.
 [[nodiscard]] bool is_route_key(std::string_view key);
 // Fills `definition` and answers the rest. `written` is a map.
 [[nodiscard]] route_options read_route_options(const node& written, const place& where, core::route_definition& definition,

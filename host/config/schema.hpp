@@ -113,7 +113,7 @@ struct schema {
     std::string why_durable = {};               // of a store: the error if it is in memory; empty: it may be
     std::shared_ptr<const format_rules> formats = {};
     bool names_format = false;                       // takes the name of a format plugin besides its choices
-    std::shared_ptr<const surface> appearance = {};  // common names and x-mqb-surface; null: none
+    std::shared_ptr<const surface> appearance = {};  // x-mqb-surface and the names for name_adapter.hpp; null: none
 
     [[nodiscard]] bool takes(std::uint32_t type) const noexcept { return types == 0 || (types & type) != 0; }
     // A list of [name, value] pairs, which a route file may also write as a map.

@@ -22,7 +22,7 @@ struct plugin_options {
 // The endpoints that need no plugin.
 void add_built_in(config::known_types& to);
 // The built-in steps and endpoints that look_up adds only if no plugin has their name.
-inline constexpr std::array replaceable_steps{"log", "metric", "parallel", "types"};
+inline constexpr std::array replaceable_steps{"log", "metric", "types"};
 inline constexpr std::array replaceable_endpoints{"fanin"};
 // Looks every name up; what is missing or broken is noted there.
 void look_up(const config::type_names& names, loading::plugin_catalogue& in, config::known_types& to);

@@ -1,4 +1,4 @@
-// What `describe` prints in edition 2: for each side an example and the options with their defaults.
+// What `describe` prints: for each side an example and the options with their defaults.
 #pragma once
 
 #include "host/config/schema.hpp"

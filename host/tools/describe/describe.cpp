@@ -112,7 +112,7 @@ struct side_name {
 };
 constexpr side_name side_names[] = {{core::consumer_side, "consumer"}, {core::publisher_side, "publisher"}};
 
-// With the plugin's own names and defaults.
+// For a component without a surface.
 void print_own_options(const config::schema& schema, std::uint32_t sides) {
     if (schema.properties.empty()) return;
     std::cout << "\n  " << std::left << std::setw(26) << "option" << ' ' << std::setw(16) << "type" << ' ' << std::setw(14) << "default"

@@ -2,6 +2,7 @@
 
 #include "core/expressions/dates.hpp"
 #include "core/route/component_description.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/test_schema.hpp"
 #include "host/tools/test/mocks.hpp"
@@ -20,6 +21,9 @@ std::uint64_t number_at(const node& map, std::string_view key, std::uint64_t sta
 }
 
 std::string item_path(const std::string& path, std::size_t i) { return path + '[' + std::to_string(i) + ']'; }
+
+// The message has a time.
+std::string time_path(const node& message, const std::string& path) { return joined(path, message.find("at_ms")->name()); }
 
 written_message message_of(const node& written) {
     written_message message{""};
@@ -101,13 +105,15 @@ private:
         else if (*time_ms < out_.start_ms() || *time_ms > end_ms)
             to_.error(written.at, path,
                       "is never reached: the test runs from " + core::expressions::date_text(out_.start_ms(), nullptr) + " to " +
-                          core::expressions::date_text(end_ms, nullptr) + "; set start and until_ms");
+                          core::expressions::date_text(end_ms, nullptr) + "; set \"start\" and \"until\"");
     }
 
     written_message read_message(const node& one, const std::string& path) {
         if (const config::entry* at = one.find("at")) check_date(*at, joined(path, "at"));
         if (number_at(one, "at_ms") > out_.until_ms)
-            to_.error(one.at, joined(path, "at_ms"), "is never reached: the test ends at until_ms, " + std::to_string(out_.until_ms));
+            to_.error(one.at, time_path(one, path),
+                      "is never reached: the test ends after " + config::duration_spelling(static_cast<std::int64_t>(out_.until_ms)) +
+                          "; set \"until\"");
         written_message message = message_of(one);
         const config::entry* const encoded = one.find("payload_base64");
         if (encoded && one.find("payload")) to_.error(one.at, path, "set either payload or payload_base64, not both");
@@ -128,7 +134,7 @@ private:
                                                                         number_at(*one, "at_ms", last), read_message(*one, path), one->at});
             require_one_of(inputs_, made.from, "input", one->at, joined(path, "from"));
             if (made.at_ms < std::exchange(last, made.at_ms))
-                to_.error(one->at, joined(path, "at_ms"), "is earlier than at_ms of the previous message");
+                to_.error(one->at, time_path(*one, path), "is earlier than the time of the previous message");
         }
     }
 

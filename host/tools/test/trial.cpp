@@ -94,7 +94,7 @@ public:
         out.end = route_->snapshot();
         if (has_too_many_messages()) {
             out.end.state = core::route_state::failed;
-            out.end.cause = "the input created more than " + std::to_string(max_scheduled_messages) + " messages; lower until_ms";
+            out.end.cause = "the input created more than " + std::to_string(max_scheduled_messages) + " messages; lower \"until\"";
         }
         {
             std::lock_guard lock{mutex_};

@@ -1,6 +1,7 @@
 #include "host/tools/try/case_printer.hpp"
 
 #include "core/expressions/dates.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/utf8.hpp"
@@ -57,7 +58,7 @@ yaml_lines input_yaml(const test_input& input) {
     add_flow_map(lines, "metadata", values);
     add_flow_map(lines, "metadata_types", types);
     lines.push_back("id: " + yaml_string(input.message.id));
-    if (input.at_ms != 0) lines.push_back(fmt::format("at_ms: {}", input.at_ms));
+    if (input.at_ms != 0) lines.push_back("at: " + config::duration_spelling(static_cast<std::int64_t>(input.at_ms)));
     return lines;
 }
 

@@ -167,7 +167,7 @@ try_report step_recorder::finish(const observations& seen) {
     if (bytes_ > max_recorded_bytes)
         report.warnings.emplace_back("later steps are not shown, because the report has reached 256 MiB; lower --limit");
     else if (is_waiting && seen.end.state == core::route_state::running)
-        report.warnings.emplace_back("a step still holds messages after one simulated hour; a route test with until_ms can run longer");
+        report.warnings.emplace_back("a step still holds messages after one simulated hour; a route test with \"until\" can run longer");
     std::erase(report.warnings, "failed: " + secrets_.clean(seen.end.cause));
     if (seen.end.state == core::route_state::failed || seen.end.state == core::route_state::paused)
         report.error = "the route has " + std::string{core::to_text(seen.end.state)} + ": " + secrets_.clean(seen.end.cause);
