@@ -256,6 +256,7 @@ add_library(mqb_builtins STATIC
     steps/output_gate.cpp
     steps/send_merger.cpp
     steps/step_keys.cpp
+    steps/step_place.cpp
     structural/branch.cpp
     structural/branching_publisher.cpp
     structural/fanin.cpp

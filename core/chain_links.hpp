@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/departed_senders.hpp"
+#include "core/expired_requests.hpp"
 #include "core/stall.hpp"
 
 #include <algorithm>
@@ -101,6 +102,7 @@ public:
     std::size_t batches_read_ahead = 0;
     bool phase_redelivers = false;  // the input is a sequence, and what it has in flight would come again after a stop
     departed_senders departed;
+    expired_requests expired;
     std::shared_ptr<branch_receipts> receipts;  // null until receipts_of is called
     std::shared_ptr<output_distance> distance;  // null if the send window is fixed
     // Reports that a middleware is sending this many messages again.

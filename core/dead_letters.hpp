@@ -35,6 +35,7 @@ struct failure_note {
     bool is_unreadable = false;                // the source could not parse the record, so the payload is not a message
     std::string receipts = {};                 // of the fanout branches that have the message, from branch_receipts::saved
     wait_reason cause = wait_reason::message;  // if it is tried again
+    bool has_expired = false;                  // it is a request that was not repeated, because its `expiry` had passed
 };
 
 // One message to bury. Borrowed for the call.

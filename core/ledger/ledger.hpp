@@ -242,6 +242,7 @@ private:
     failure_notes notes_;
     wait_reason unclaimed_cause_ = wait_reason::message;  // of the last note, until a settlement has taken one
     std::uint64_t unclaimed_at_ = 0;                      // its `last_at`
+    bool has_unclaimed_expired_ = false;                  // its `has_expired`
     std::optional<skip_order> skip_;
     std::optional<returned_failure> returned_failure_;
     bool takes_back_ = false;

@@ -16,6 +16,7 @@ constexpr std::uint64_t grain_ns = 1'000'000;
 void ledger::note(const message& about, failure_note what) {
     unclaimed_cause_ = what.cause;
     unclaimed_at_ = what.last_at;
+    has_unclaimed_expired_ = what.has_expired;
     notes_.put(about.id, std::move(what));
 }
 
@@ -26,13 +27,17 @@ bool ledger::take_note(ledger_batch& b, const settle_entry& entry) {
     if (auto noted = notes_.take(b.messages[entry.index].id, std::string_view{entry.reason})) {
         now = std::move(*noted);
         unclaimed_cause_ = wait_reason::message;
+        has_unclaimed_expired_ = false;
     } else {
         now.endpoint = policy_.input;
         now.error.assign(std::string_view{entry.reason});
         now.attempts = 1;
         now.first_at = now.last_at = clock_.now_wall();
         // A step has failed the message, or has changed the id of one that the output has failed.
-        if (now.last_at - unclaimed_at_ < note_lifetime_ns) now.cause = unclaimed_cause_;
+        if (now.last_at - unclaimed_at_ < note_lifetime_ns) {
+            now.cause = unclaimed_cause_;
+            now.has_expired = has_unclaimed_expired_;
+        }
     }
     setback& last = b.redelivery_of(entry.index).last_failure;
     last = {now.cause, now.endpoint, now.error.empty() ? last.error : now.error, last.failures + 1};
@@ -42,6 +47,7 @@ bool ledger::take_note(ledger_batch& b, const settle_entry& entry) {
     if (all.first_at == 0) all.first_at = now.first_at;
     all.last_at = now.last_at;
     all.why = now.why;
+    all.has_expired = now.has_expired;
     all.endpoint = std::move(now.endpoint);
     all.error = std::move(now.error);
     return true;

@@ -2,7 +2,6 @@
 #include "core/broken_record.hpp"
 #include "core/ledger/branch_receipts.hpp"
 #include "core/ledger/ledger_ops.hpp"
-#include "core/released_texts.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -67,7 +66,7 @@ void ledger::die(ledger_batch& b, std::uint32_t index, death why) {
     }
     if (policy_.on_error == error_policy::stop || !policy_.store) return stop_for(b, index);
     // An outage makes many requests expire in a row, so they do not count towards stop_after.
-    if (why != death::skipped && !released::means(note.error, released::meaning::request_expired)) ++dead_in_a_row_;
+    if (why != death::skipped && !note.has_expired) ++dead_in_a_row_;
     longest_dead_row_ = std::max(longest_dead_row_, dead_in_a_row_);
     if (!dying_) dying_ = std::make_unique<bury_op>();
     b.states[index] = entry_state::burying;

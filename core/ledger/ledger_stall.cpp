@@ -1,6 +1,6 @@
 // How the ledger finds the message that holds a route up, and makes it a dead letter on request.
 #include "core/ledger/ledger_ops.hpp"
-#include "core/released_texts.hpp"
+#include "core/steps/step_place.hpp"
 
 #include <algorithm>
 
@@ -70,7 +70,7 @@ std::optional<failing_message> ledger::oldest_failing() const {
     const bool is_on_input = failure.endpoint == policy_.input;
     if (!is_on_input && !found.is_beside_success)
         found.failure.cause = wait_reason::output;
-    else if (is_on_input || released::means(failure.error, released::meaning::names_step))
+    else if (is_on_input || names_step(failure.error))
         found.failure.cause = wait_reason::step;
     return found;
 }

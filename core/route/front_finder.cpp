@@ -1,7 +1,7 @@
 #include "core/route/front_finder.hpp"
 
-#include "core/released_texts.hpp"
 #include "core/route/component_traits.hpp"
+#include "core/steps/step_place.hpp"
 #include "core/text/encoding.hpp"
 
 #include <algorithm>
@@ -110,8 +110,7 @@ bool front_finder::has_step_with_server() const {
 void front_finder::judge_step_failure(front_message& front) const {
     wait_reason& cause = front.failure.cause;
     if (cause == wait_reason::message) {
-        const bool is_in_step =
-            front.failure.endpoint == route_.input.path || released::means(front.failure.error, released::meaning::names_step);
+        const bool is_in_step = front.failure.endpoint == route_.input.path || names_step(front.failure.error);
         if (is_in_step && !front.is_beside_success && has_step_with_server()) cause = wait_reason::step;
     } else if (cause == wait_reason::step && !has_step_with_server()) {
         const bool keeps_order = route_.asks_for_order(consumer_side) || route_.requires_exactly_once;

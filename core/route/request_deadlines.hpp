@@ -1,8 +1,8 @@
 // Refuses to repeat a request whose `expiry` has passed: nobody waits for its reply, and the service may act on it again.
 #pragma once
 
+#include "core/expired_requests.hpp"
 #include "core/metadata_time.hpp"
-#include "core/released_texts.hpp"
 #include "core/route/screening_publisher.hpp"
 #include "core/timers.hpp"
 
@@ -13,7 +13,8 @@ namespace mqb::core {
 // Stands next to the output, so it sees the repeats of the route, of a step and of a reconnection. A first attempt is always made.
 class request_deadlines final : public screening_publisher {
 public:
-    request_deadlines(std::unique_ptr<publisher> output, timers& clock) : screening_publisher(std::move(output)), clock_(clock) {}
+    request_deadlines(std::unique_ptr<publisher> output, timers& clock, expired_requests* expired)
+        : screening_publisher(std::move(output)), clock_(clock), expired_(expired) {}
 
 private:
     static constexpr std::size_t max_unanswered = 65536;
@@ -30,7 +31,8 @@ private:
         if (!deadline || *deadline > clock_.now_wall() / 1'000'000) return {};
         const bool is_repeat = unanswered_.erase({*deadline, request.id}) != 0 || request.delivery_count > 1;
         if (!is_repeat) return {};
-        return {.refusal = released::expired_request_reason};
+        if (expired_ != nullptr) expired_->add(request.id);
+        return {.refusal = "the request has expired without a response, so it is not sent again"};
     }
 
     void on_outcome(const message& request, const outcome& result) override {
@@ -47,6 +49,7 @@ private:
     }
 
     timers& clock_;
+    expired_requests* const expired_;                                       // may be null
     std::set<std::pair<std::uint64_t, decltype(message::id)>> unanswered_;  // by deadline
 };
 

@@ -138,6 +138,7 @@ void send_review::reject(flight& sent, std::uint32_t position, death why, flight
     }
     failure_note note = note_of(sent, position);
     note.why = why;
+    note.has_expired = context_.links.expired.take(sent.messages[sent.batch_index(position)].id);
     ledger_.note(sent.messages[sent.batch_index(position)], std::move(note));
     add_entry(sent, position, disposition::reject, reason);
 }

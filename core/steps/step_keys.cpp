@@ -1,26 +1,12 @@
 #include "core/steps/step_keys.hpp"
 
 #include "core/points/point.hpp"
-#include "core/released_texts.hpp"
+#include "core/steps/step_place.hpp"
 #include "core/table_marker.hpp"
 #include "core/text/readable.hpp"
 #include "core/tombstone.hpp"
 
 namespace mqb::core {
-
-namespace {
-
-// An error can reach the sender of the message, so it omits the file's directory.
-std::string step_place_text(const middleware_definition& step) {
-    if (step.name.empty() && step.line == 0) return {};
-    std::string text{released::step_place_prefix};
-    if (!step.name.empty()) text += '"' + step.name + "\" ";
-    text += "at " + step.path;
-    if (step.line != 0) text += ", " + step.file.substr(step.file.rfind('/') + 1) + ':' + std::to_string(step.line);
-    return text + ')';
-}
-
-}  // namespace
 
 step_keys::step_keys(const middleware_definition& step, const instance_context& context)
     : error_prefix(step.type + ": "), place(step_place_text(step)), on_error(step.on_error), observed(context.observed), log_(context.log),
@@ -28,7 +14,7 @@ step_keys::step_keys(const middleware_definition& step, const instance_context& 
 
 std::string step_keys::placed(std::string_view error) const {
     std::string text{error};
-    if (!released::means(text, released::meaning::names_step)) text += place;
+    if (!names_step(text)) text += place;
     return text;
 }
 

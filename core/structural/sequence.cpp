@@ -101,7 +101,7 @@ std::string_view sequence_factory::schema() const noexcept {
   "properties": {
     "endpoints": {"type": "array", "items": {"x-mqb-endpoint": "consumer"}, "description": "The input endpoints, in the order in which they are read."},
     "group": {"type": "string", "minLength": 1, "description": "The name of the checkpoint that records the current endpoint, so that a restart resumes with it. Requires `checkpoint_store`."},
-    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "x-mqb-warnings": [{"prefix": "file:", "local_state": true, "text": "the checkpoint is saved in a file"}], "description": "Where the checkpoint is saved: a store, or a file given as `file:///PATH`, which several sequences can share. Requires `group`."}
+    "checkpoint_store": {"type": "string", "x-mqb-store": "cursors", "x-mqb-warnings": [{"prefix": "file:", "local_state": "file", "text": "the checkpoint is saved in a file"}], "description": "Where the checkpoint is saved: a store, or a file given as `file:///PATH`, which several sequences can share. Requires `group`."}
   },
   "required": ["endpoints"],
   "additionalProperties": false

@@ -1,4 +1,3 @@
-#include "core/released_texts.hpp"
 #include "host/cli/check_connect.hpp"
 #include "host/cli/commands.hpp"
 #include "host/server/exit_code.hpp"
@@ -21,8 +20,7 @@ namespace {
 void suggest_env_file(loaded_routes& loaded) {
     if (!env_files::of_process().paths().empty()) return;
     for (const config::finding& diagnostic : loaded.found.sorted()) {
-        if (diagnostic.how != config::severity::error || !core::released::means(diagnostic.text, core::released::meaning::variable_unset))
-            continue;
+        if (diagnostic.code != config::finding_code::unset_variable) continue;
         const std::filesystem::path file = std::filesystem::path{diagnostic.file}.replace_filename("environment");
         std::error_code missing;
         if (!std::filesystem::is_regular_file(file, missing)) continue;

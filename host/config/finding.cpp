@@ -57,9 +57,12 @@ void findings::warning(position at, std::string_view path, std::string text, fin
     all_.push_back({severity::warning, name_of(at), at, std::string{path}, std::move(text), {}, code});
 }
 
+void findings::error(position at, std::string_view path, std::string text, finding_code code) {
+    all_.push_back({severity::error, name_of(at), at, std::string{path}, std::move(text), {}, code});
+}
+
 void findings::retired(position at, std::string_view path, std::string text) {
-    error(at, path, std::move(text));
-    all_.back().code = finding_code::retired_name;
+    error(at, path, std::move(text), finding_code::retired_name);
 }
 
 bool findings::has_retired_names(std::string_view file) const noexcept {

@@ -12,7 +12,7 @@ namespace mqb::config {
 enum class severity { warning, error };
 
 // The findings that a command treats specially.
-enum class finding_code { other, retired_name, unused_endpoint };
+enum class finding_code { other, retired_name, unused_endpoint, unset_variable };
 
 struct finding {
     severity how = severity::error;
@@ -43,6 +43,7 @@ public:
     [[nodiscard]] std::string place_text(position at) const;
     void error(position at, std::string_view path, std::string text, std::string excerpt = {});
     void warning(position at, std::string_view path, std::string text, finding_code code = finding_code::other);
+    void error(position at, std::string_view path, std::string text, finding_code code);
     // An error about a name that an earlier release accepted.
     void retired(position at, std::string_view path, std::string text);
     [[nodiscard]] bool has_retired_names(std::string_view file) const noexcept;

@@ -1,7 +1,6 @@
 #include "host/config/option_warnings.hpp"
 
 #include "core/expressions/program.hpp"
-#include "core/released_texts.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
 
@@ -156,7 +155,8 @@ void add_local_state(const node& options, const schema& against, const place& wh
         if (!has_rule && !names_checkpoint_file(option.what, value)) return;
         state_item item{state_kind::file, here.path, here.at, "the position is saved in a file"};
         if (has_rule) item.text = rule->text;
-        if (core::released::means(item.text, core::released::meaning::position_in_state_directory))
+        item.has_backlog = has_rule && rule->has_backlog;
+        if (has_rule && rule->is_in_state_directory)
             item.kind = state_kind::position;
         else if (option.name == "path" || option.what.uri == "path" || !option.what.store.empty())
             item.local_path = value.starts_with("file://") ? value.substr(7) : value;

@@ -3,6 +3,7 @@
 #include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/surface/surface.hpp"
+#include "host/config/surface/vocabulary.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -124,6 +125,13 @@ void read_properties(const json::object& from, schema& to) {
     }
 }
 
+void read_local_state(const json::value& kind, warning_rule& rule) {
+    rule.is_about_local_state = kind.is_string() || kind == true;
+    rule.is_in_state_directory = kind == "state_directory";
+    rule.has_backlog = kind == "buffer";
+    if (kind == true) add_local_state_keys(rule);
+}
+
 warning_rule read_warning(const json::object& from) {
     warning_rule rule;
     rule.is_unset = is_set(from, "unset");
@@ -149,7 +157,7 @@ warning_rule read_warning(const json::object& from) {
     if (const json::value* value = from.if_contains("with"))
         for (const auto& one : value->as_object()) rule.with.emplace_back(std::string{one.key()}, text_of(one.value()));
     rule.is_about_loss = is_set(from, "loss");
-    rule.is_about_local_state = is_set(from, "local_state");
+    if (const json::value* value = from.if_contains("local_state")) read_local_state(*value, rule);
     rule.needs_one_process = is_set(from, "one_process");
     if (const json::value* value = from.if_contains("prefix")) rule.prefix = text_of(*value);
     return rule;

@@ -50,6 +50,10 @@ struct warning_rule {
     std::vector<std::pair<std::string, std::string>> input_with = {};
     std::vector<std::string> input_without = {};
     bool is_about_crash = false;  // of a limit: only `explain` prints it, with the effects of a crash
+
+    // Of local state.
+    bool is_in_state_directory = false;  // a position in the instance directory
+    bool has_backlog = false;            // the value is a directory whose file `backlog` means unsent messages
 };
 
 // x-mqb-formats, on the option that holds the options of a format plugin.

@@ -28,6 +28,7 @@ struct state_item {
     std::string local_path = {};                        // store, file: as written; empty if no option names it
     std::string server_table = {};                      // store
     std::optional<core::nested_definition> store = {};  // store, external_store: as written
+    bool has_backlog = false;                           // file: a directory whose file `backlog` means unsent messages
 };
 
 }  // namespace mqb::config

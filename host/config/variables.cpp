@@ -221,7 +221,8 @@ private:
             std::string hint =
                 is_in_backticks ? "; to read a field in a template string, write \"$" + std::string{as_written} + '"' : near(name);
             if (hint.empty()) hint = "; export it, or write ${" + name + ":-DEFAULT}";
-            return fail(into, path, "the variable " + name + " is not set and has no default" + hint);
+            to_.error(into.at, path, "the variable " + name + " is not set and has no default" + hint, finding_code::unset_variable);
+            return false;
         }
         return add(found.empty() && what.standard ? std::string{*what.standard} : found, into, path);
     }

@@ -95,6 +95,7 @@ target_link_libraries(mqb_server PUBLIC mqb_running PRIVATE fmt::fmt simdjson::s
 mqb_add_test(host_server_test LABEL unit LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb_server>" mqb_core SOURCES
     admin/server_test.cpp
     fleet/shares_test.cpp
+    isolation/crash_report_test.cpp
     logs/line_logger_test.cpp
     routes/replay_test.cpp
     routes/report_test.cpp

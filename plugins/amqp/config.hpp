@@ -85,7 +85,7 @@ struct config : broker::settings, broker::header_settings {
                        .value("classic")
                        .value("quorum")
                        .value("stream")
-                       .warns(R"([{"is":"stream","sides":["consumer"],"local_state":true,)"
+                       .warns(R"([{"is":"stream","sides":["consumer"],"local_state":"state_directory",)"
                               R"("text":"the position in the stream is saved in the state directory"}])")
                        .doc("The type of the queue that the endpoint creates or expects. The default is the broker's."),
                    option("queue_arguments", &config::queue_arguments)
@@ -94,7 +94,7 @@ struct config : broker::settings, broker::header_settings {
                        .doc("The arguments with which the queue is declared, such as `x-dead-letter-exchange`."),
                    option("start", &config::start)
                        .consumer_only()
-                       .warns(R"([{"without":["queue_type"],"with":{"create":"false"},"local_state":true,)"
+                       .warns(R"([{"without":["queue_type"],"with":{"create":"false"},"local_state":"state_directory",)"
                               R"("text":"the position in the stream is saved in the state directory"}])")
                        .doc("Where the input starts in a RabbitMQ stream if it has no saved position: `earliest` (the default), `latest`, "
                             "an offset or an RFC 3339 time."),

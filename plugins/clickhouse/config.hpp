@@ -79,7 +79,7 @@ struct config : http_sink::settings {
             option("checkpoint_store", &config::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .consumer_only()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"},)"
+                .warns(R"([{"prefix":"file:","local_state":"file","text":"the position is saved in a file"},)"
                        R"({"without":["group"],"text":"has no effect without group"}])")
                 .doc("Where the cursor is saved: `file:///PATH` or a store. By default, it is saved in the state directory."),
             option("select_columns", &config::select_columns)

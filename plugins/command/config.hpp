@@ -104,7 +104,7 @@ struct endpoint_config : config {
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view protocol_rules =
-            R"([{"sides":["consumer"],"local_state":true,"text":"the program may save its position in the state directory"}])";
+            R"([{"sides":["consumer"],"local_state":"state_directory","text":"the program may save its position in the state directory"}])";
         constexpr std::string_view timeout_rules =
             R"([{"sides":["consumer"],"without":["protocol","interval","cron"],)"
             R"("text":"has no effect on an input that runs without a schedule; set interval or cron, or remove it"}])";

@@ -192,7 +192,7 @@ struct config : format_options {
                 .alias("group_id")
                 .consumer_only()
                 .uri_query()
-                .warns(R"([{"local_state":true,"text":"the position is saved in a file"}])")
+                .warns(R"([{"local_state":"file","text":"the position is saved in a file"}])")
                 .doc("The name under which the input saves its position. Only one input at a time may use it."),
             sdk::option("position_in_state_dir", &config::checkpoints_in_state)
                 .by_default(false)

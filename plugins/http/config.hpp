@@ -168,7 +168,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .consumer_only()
                 .warns(
                     R"([{"is":"poll","without":["pages"],"loss":true,"text":"a response that is lost in a crash is not requested again"},)"
-                    R"({"is":"sse","local_state":true,"text":"the last event id is saved in the state directory"}])")
+                    R"({"is":"sse","local_state":"state_directory","text":"the last event id is saved in the state directory"}])")
                 .doc("How the input gets its messages. `listen` accepts requests, `poll` requests `url` at an interval, and `sse` reads "
                      "server-sent events from `url`."),
             option("poll_interval", &config::poll_interval_ms)

@@ -235,7 +235,7 @@ struct config : broker::settings {
                        .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","mongodb","mongodb+srv"])")
                        .not_empty()
                        .consumer_only()
-                       .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                       .warns(R"([{"prefix":"file:","local_state":"file","text":"the position is saved in a file"}])")
                        .doc("Where the position is stored: a collection, `file:///PATH` or a store. The default is the collection "
                             "`mqb_cursors_COLLECTION`."),
                    option("on_gap", &config::on_gap)

@@ -112,7 +112,7 @@ struct config : aws::settings, object_properties, formats::format_options {
                     R"("type":["string","object"],"x-mqb-checkpoint-store":["file","s3","s3a","az","azure","abfs","abfss","local-store"])")
                 .not_empty()
                 .consumer_only()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                .warns(R"([{"prefix":"file:","local_state":"file","text":"the position is saved in a file"}])")
                 .doc("Where the position is saved: `file:///PATH`, a store, or an `s3://` or `az://` prefix outside `url`. The default is "
                      "the state directory."),
             option("delete", &config::remove)

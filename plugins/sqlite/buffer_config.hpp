@@ -25,7 +25,7 @@ struct buffer_config {
                                 .uri_path()
                                 .exclusive_path()
                                 .address("path")
-                                .warns(R"([{"local_state":true,"without":["follows_writer"],"text":"the buffer is a file"}])")
+                                .warns(R"([{"local_state":"buffer","without":["follows_writer"],"text":"the buffer is a file"}])")
                                 .doc("The buffer's own directory on a local disk. It is created if it does not exist."),
                             option("to", &buffer_config::to)
                                 .child_publisher()

@@ -17,7 +17,7 @@ struct config {
                 .required()
                 .not_empty()
                 .uri_path()
-                .warns(R"([{"local_state":true,"text":"the store is a file"}])")
+                .warns(R"([{"local_state":"file","text":"the store is a file"}])")
                 .exclusive_path()
                 .doc("The directory of the store, or its file with `sqlite://`. It is created if it does not exist."),
             option("table", &config::table)
@@ -59,7 +59,7 @@ struct queue_config {
                 .not_empty()
                 .uri_path()
                 .address("scope")
-                .warns(R"([{"local_state":true,"text":"the queue is a file"}])")
+                .warns(R"([{"local_state":"file","text":"the queue is a file"}])")
                 .doc("The directory of the queues. It is created if it does not exist."),
             option("tree", &queue_config::tree).by_default("default").not_empty().address("name").doc("The name of the queue."),
             option("start", &queue_config::start)

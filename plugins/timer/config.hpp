@@ -54,12 +54,13 @@ struct config {
                      "only the latest tick that is due. `all` sends every tick and does not wait."),
             option("group", &config::group)
                 .not_empty()
-                .warns(R"([{"without":["checkpoint_store"],"local_state":true,"text":"the last tick is saved in the state directory"}])")
+                .warns(
+                    R"([{"without":["checkpoint_store"],"local_state":"state_directory","text":"the last tick is saved in the state directory"}])")
                 .doc("Saves the time of the last settled tick under this name, so that the schedule continues from there after a restart."),
             option("checkpoint_store", &config::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .not_empty()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the last tick is saved in a file"}])")
+                .warns(R"([{"prefix":"file:","local_state":"file","text":"the last tick is saved in a file"}])")
                 .doc("Where `group` saves the last tick: `file:///PATH` or a store. The default is the state directory."),
             option("resume", &config::resume)
                 .doc("Saves the time of the last tick under the route's name, so that the schedule continues after a restart. It is off by "

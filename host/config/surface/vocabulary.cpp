@@ -1,13 +1,14 @@
 #include "host/config/surface/vocabulary.hpp"
 
-#include "core/released_texts.hpp"
-
 #include <algorithm>
 #include <array>
 
 namespace mqb::config {
 
 namespace {
+
+// Released SDKs marked such an option only by the start of its warning.
+constexpr std::string_view ignored_option_phrase = "has no effect; it is accepted";
 
 enum class relation : std::uint8_t { replaces, negates, adds };
 
@@ -96,10 +97,15 @@ void add_vocabulary(const schema& options, std::vector<common_name>& names) {
     add_login_names(options, names);
 }
 
+void add_local_state_keys(warning_rule& rule) noexcept {
+    constexpr std::string_view position_phrase = "in the state directory";
+    constexpr std::string_view buffer_phrase = "the buffer ";
+    rule.is_in_state_directory = rule.text.ends_with(position_phrase);
+    rule.has_backlog = rule.text.starts_with(buffer_phrase);
+}
+
 bool is_without_effect(const schema& option) noexcept {
-    return std::ranges::any_of(option.warnings, [](const warning_rule& rule) {
-        return core::released::means(rule.text, core::released::meaning::rule_of_ignored_option);
-    });
+    return std::ranges::any_of(option.warnings, [](const warning_rule& rule) { return rule.text.starts_with(ignored_option_phrase); });
 }
 
 std::vector<std::string> preferred_names(const schema& options, std::uint32_t side) {

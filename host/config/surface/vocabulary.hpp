@@ -8,6 +8,9 @@ namespace mqb::config {
 // Leaves out a name that the schema or `names` has already, and an option that `names` covers.
 void add_vocabulary(const schema& options, std::vector<common_name>& names);
 
+// For a rule with `local_state: true`, whose text states the kind of the state.
+void add_local_state_keys(warning_rule& rule) noexcept;
+
 // Whether an option exists only so that mq-bridge's files load.
 [[nodiscard]] bool is_without_effect(const schema& option) noexcept;
 

@@ -1,7 +1,7 @@
 #include "host/server/isolation/child_process.hpp"
 
-#include "core/released_texts.hpp"
 #include "host/server/isolation/child_main.hpp"
+#include "host/server/isolation/crash_report.hpp"
 #include "host/server/routes/resident_memory.hpp"
 
 #include <boost/asio/local/connect_pair.hpp>
@@ -138,8 +138,9 @@ std::string child_process::crash_report() {
     std::array<char, 1024> text;
     const ssize_t size = ::recv(crashes_.native_handle(), text.data(), text.size(), MSG_DONTWAIT);
     const std::string_view line{text.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
-    crash_location_ = core::released::location_in_crash_report(line);
-    return std::string{core::released::cause_in_crash_report(line)};
+    const crash_report_parts report = parse_crash_report(line);
+    crash_location_ = report.location;
+    return std::string{report.cause};
 }
 
 std::uint64_t child_process::resident_bytes() const { return resident_bytes_of(std::to_string(id_)); }

@@ -1,7 +1,6 @@
 // Warns of a disk buffer that the routes no longer name although it holds messages (docs/disk-buffer.md).
 #pragma once
 
-#include "core/released_texts.hpp"
 #include "host/config/plan.hpp"
 #include "host/server/state/state_record.hpp"
 
@@ -16,9 +15,7 @@ inline std::set<std::string> buffer_paths_of(const std::vector<config::planned_r
     std::set<std::string> paths;
     for (const config::planned_route& route : routes) {
         for (const config::state_item& item : route.inventory) {
-            if (!route.is_enabled || item.local_path.empty() ||
-                !core::released::means(item.text, core::released::meaning::buffer_directory))
-                continue;
+            if (!route.is_enabled || item.local_path.empty() || !item.has_backlog) continue;
             std::error_code unknown;
             paths.insert(std::filesystem::absolute(item.local_path + '/', unknown).lexically_normal().parent_path().string());
         }

@@ -1,7 +1,5 @@
 #include "host/server/supervisor/replay_desk.hpp"
 
-#include "core/released_texts.hpp"
-
 #include <algorithm>
 #include <utility>
 
@@ -74,12 +72,11 @@ watched_route* replay_desk::borrower_of(const std::string& name) const {
     return replay != nullptr && replay->plan.definition.borrows_output && !replay->run.is_stopped ? replay : nullptr;
 }
 
-// The paused route keeps its locks, so a replay that waits for one would never end. A file output reports that wait with this text,
-// when it connects or, for a templated path, when it sends.
+// The paused route keeps its locks, so a replay that waits for one would never end.
 bool replay_desk::fail_if_locked_out(watched_route& replay) const {
-    const std::string cause = replay.report().snapshot.cause;
-    const bool is_locked_out = core::released::means(cause, core::released::meaning::target_locked);
-    if (is_locked_out) fail(replay, cause + "; stop the host and replay with the route file");
+    const core::route_snapshot snapshot = replay.report().snapshot;
+    const bool is_locked_out = snapshot.counts.contains("lock_waits") && !snapshot.cause.empty();
+    if (is_locked_out) fail(replay, snapshot.cause + "; stop the host and replay with the route file");
     return is_locked_out;
 }
 

@@ -1,4 +1,3 @@
-#include "core/released_texts.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -113,8 +112,7 @@ private:
     }
 
     [[nodiscard]] std::string comments(const config::property& one, const std::string& prefix) const {
-        if (!is_shown(one) || core::released::means(one.what.description, core::released::meaning::description_of_ignored_option))
-            return {};
+        if (!is_shown(one)) return {};
         const bool is_block = !one.what.properties.empty();
         std::string out = line(prefix + one.name + ':' + (one.what.standard && !is_block ? ' ' + *one.what.standard : ""), one.what);
         for (const config::property& inner : one.what.properties) out += comments(inner, prefix + "  ");

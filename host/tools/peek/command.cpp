@@ -1,6 +1,5 @@
 #include "host/tools/peek/command.hpp"
 
-#include "core/released_texts.hpp"
 #include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
@@ -12,6 +11,8 @@
 #include "host/tools/peek/printer.hpp"
 #include "host/tools/peek/rules.hpp"
 #include "host/tools/peek/unsettled_input.hpp"
+
+#include <mqb/base/log_labels.hpp>
 
 #include <fmt/format.h>
 #include <boost/asio/steady_timer.hpp>
@@ -33,7 +34,7 @@ public:
     [[nodiscard]] core::log_level lowest() const noexcept override { return lines_.lowest(); }
     [[nodiscard]] std::string without_secrets(std::string_view text) const override { return lines_.without_secrets(text); }
     void write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept override {
-        if (core::released::means(text, core::released::meaning::may_lose_messages)) return;
+        if (text.starts_with(base::lossy_delivery_label)) return;
         lines_.write(level, route, endpoint, text);
     }
     void write_dead_letters(std::string_view route, std::string_view endpoint, const core::dead_letter_summary& summary) override {

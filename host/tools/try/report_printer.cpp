@@ -1,6 +1,6 @@
 #include "host/tools/try/report_printer.hpp"
 
-#include "core/released_texts.hpp"
+#include "core/steps/step_place.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/utf8.hpp"
 #include "host/tools/common/terminal.hpp"
@@ -37,8 +37,7 @@ std::string step_label(const step_record& step) {
 std::string_view bare_reason(const step_record& step) {
     std::string_view reason = step.reason;
     if (reason.starts_with(step.type + ": ")) reason.remove_prefix(step.type.size() + 2);
-    if (reason.find(" at " + step.path + ", ") != std::string_view::npos)
-        reason = reason.substr(0, core::released::step_place_start(reason));
+    if (reason.find(" at " + step.path + ", ") != std::string_view::npos) reason = reason.substr(0, core::step_place_start(reason));
     return reason;
 }
 

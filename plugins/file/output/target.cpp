@@ -75,7 +75,12 @@ sdk::promises target::promise(const config& chosen) {
 }
 
 void target::connect() {
-    if (one_) one_->connect();
+    try {
+        if (one_) one_->connect();
+    } catch (const locked_target&) {
+        host().count(locked_target::counter, 1);
+        throw;
+    }
 }
 
 sdk::status target::send(sdk::send_call& call) { return one_ ? one_->send(call) : send_to_files(call); }
@@ -165,6 +170,7 @@ target::write_result target::write(group& g) {
         const sdk::status answer = file.send(call);
         return {answer, std::move(part.why)};
     } catch (const locked_target& failed) {
+        host().count(locked_target::counter, 1);
         return {.answer = failed.answer, .why = failed.what(), .is_locked = true};
     } catch (const sdk::failure& failed) {
         if (failed.answer != sdk::status::bad_config || files_.find(g.path)) return {failed.answer, failed.what()};

@@ -7,14 +7,14 @@
 
 namespace mqb::file {
 
-// A released phrase, because only an error's text crosses the C ABI. The host stops a replay whose error contains it, because the
-// paused route would hold the lock forever.
-inline constexpr std::string_view has_other_publisher = "is open in another publisher";
-
 // Another publisher has the file open. `kind` names the files that allow only one, such as "a JSON array".
 struct locked_target : sdk::failure {
+    explicit locked_target(std::string_view path) : failure(sdk::retry_later("file target '", path, "' is open in another publisher")) {}
     locked_target(std::string_view path, std::string_view kind)
-        : failure(sdk::retry_later("file target '", path, "' ", has_other_publisher, "; ", kind, " allows one at a time")) {}
+        : failure(sdk::retry_later(locked_target(path).what(), "; ", kind, " allows one at a time")) {}
+
+    // The host stops a replay that counts it, because the paused route would hold the lock forever.
+    static constexpr std::string_view counter = "lock_waits";
 };
 
 // A full or failing disk is not the fault of the message, so it does not count as a delivery attempt. EFBIG does count: it concerns one

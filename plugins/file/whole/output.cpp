@@ -3,6 +3,7 @@
 #include <mqb/sdk/thread.hpp>
 
 #include "growing_file.hpp"
+#include "output/write_failure.hpp"
 #include "part_series.hpp"
 #include "single_file.hpp"
 #include "timed_series.hpp"
@@ -152,6 +153,9 @@ std::optional<sdk::failure> output::attempt(const std::function<void()>& work) {
     std::optional<sdk::failure> error;
     try {
         work();
+    } catch (const locked_target& thrown) {
+        host().count(locked_target::counter, 1);
+        error = thrown;
     } catch (const sdk::failure& thrown) { error = thrown; } catch (const std::exception& thrown) {
         error = sdk::retry_later("file target '", context_.settings.path, "': ", thrown.what());
     }

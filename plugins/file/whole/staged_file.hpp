@@ -12,7 +12,7 @@
 namespace mqb::file::whole {
 
 inline void check_lock(int error, std::string_view path) {
-    if (error == EWOULDBLOCK) throw sdk::retry_later("file target '", path, "' ", has_other_publisher);
+    if (error == EWOULDBLOCK) throw locked_target(path);
     check_write(error, path);
 }
 

@@ -44,7 +44,7 @@ struct preset_config : config {
                                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                                 .not_empty()
                                 .consumer_only()
-                                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                                .warns(R"([{"prefix":"file:","local_state":"file","text":"the position is saved in a file"}])")
                                 .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."),
                             option("poll_interval", &self::poll_interval_ms)
                                 .duration()

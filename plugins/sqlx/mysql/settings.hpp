@@ -86,10 +86,11 @@ struct capture_settings : server_settings, events::format_settings, snapshots::m
                    option("checkpoint_store", &self::checkpoint_store)
                        .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                        .not_empty()
-                       .warns(R"([{"with":{"consume":"snapshot"},"text":"has no effect with consume: snapshot"},)"
-                              R"({"unset":true,"warn":true,"local_state":true,"text":"the position is saved in the state directory"},)"
-                              R"({"matches":"[/.]*","local_state":true,"text":"the position is saved in a file"},)"
-                              R"({"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                       .warns(
+                           R"([{"with":{"consume":"snapshot"},"text":"has no effect with consume: snapshot"},)"
+                           R"({"unset":true,"warn":true,"local_state":"state_directory","text":"the position is saved in the state directory"},)"
+                           R"({"matches":"[/.]*","local_state":"file","text":"the position is saved in a file"},)"
+                           R"({"prefix":"file:","local_state":"file","text":"the position is saved in a file"}])")
                        .doc("The file or store that holds the position and the progress of snapshots. The default is in the state "
                             "directory.")) +
                mysql_format_options() + mirror_options() + server_options() + source_options();

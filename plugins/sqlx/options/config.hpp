@@ -124,7 +124,7 @@ struct config : server_settings {
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file","postgres","postgresql","mysql","mariadb"])")
                 .not_empty()
                 .consumer_only()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"}])")
+                .warns(R"([{"prefix":"file:","local_state":"file","text":"the position is saved in a file"}])")
                 .doc("Where the cursor is saved: a table name, `file:///PATH`, a store, or a PostgreSQL or MariaDB URL that ends in "
                      "`/DATABASE/TABLE`. The default is the table `mqb_cursors_TABLE`."),
             option("single_writer", &config::single_writer)

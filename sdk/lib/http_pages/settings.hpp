@@ -114,8 +114,9 @@ struct settings {
             option("checkpoint_store", &settings::checkpoint_store)
                 .schema(R"("type":["string","object"],"x-mqb-checkpoint-store":["file"])")
                 .not_empty()
-                .warns(R"([{"prefix":"file:","local_state":true,"text":"the position is saved in a file"},)"
-                       R"({"unset":true,"warn":true,"local_state":true,"text":"a position can only be saved in the state directory"}])")
+                .warns(
+                    R"([{"prefix":"file:","local_state":"file","text":"the position is saved in a file"},)"
+                    R"({"unset":true,"warn":true,"local_state":"state_directory","text":"a position can only be saved in the state directory"}])")
                 .doc("Where the position is saved: `file:///PATH` or a store. The default is the state directory."));
     }
 };

@@ -217,9 +217,6 @@ struct option : option_traits {
     constexpr option warns(std::string_view rules) const {
         return with([&](option& o) { o.warning_rules = rules; });
     }
-    constexpr option without_effect() const {
-        return warns(R"([{"text":"has no effect; it is accepted for compatibility with mq-bridge"}])");
-    }
     // The value that `mqbridge new route` writes, where that differs from the default.
     constexpr option suggested(std::string_view value) const {
         return with([&](option& o) { o.suggestion = value; });

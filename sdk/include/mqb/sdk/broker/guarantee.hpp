@@ -1,6 +1,7 @@
 // Reports the ways in which the broker that an endpoint meets delivers less than the configuration promised.
 #pragma once
 
+#include <mqb/base/log_labels.hpp>
 #include <mqb/sdk/context.hpp>
 
 #include <set>
@@ -15,7 +16,7 @@ public:
     // Messages can be lost for this reason. Throws bad_config if the route requires at-least-once delivery; otherwise warns once.
     void weakened(const std::string& reason) {
         if (is_required_) throw bad_config("the route requires at_least_once, but ", reason);
-        if (reported_.insert(reason).second) host_.warn("delivery is not at least once: " + reason);
+        if (reported_.insert(reason).second) host_.warn(std::string{base::lossy_delivery_label} + ": " + reason);
     }
 
 private:
