@@ -89,7 +89,7 @@ def component_page(root: Path, component: Component) -> str:
 def component_pages(root: Path, program: str) -> dict[str, str]:
     """Returns the index and a page for each component, by their paths in the site."""
     components = find_components(root, program)
-    index = ["# All components", "", "Each page lists all options of edition 2. `mqbridge describe NAME --edition 1` shows edition 1."]
+    index = ["# All components", "", "Each page lists all options of a component, as `mqbridge describe NAME --all` does."]
     for kind, title in KINDS.items():
         rows = [
             f"| [`{component.name}`]({component.page}) | {', '.join(component.sides) or '–'} | {package(root, component)} |"

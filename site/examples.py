@@ -12,7 +12,7 @@ import tempfile
 import textwrap
 from pathlib import Path
 
-from page_blocks import ROOT, Block, PageError, manual_pages, pages_of_part, parse_page, save_file
+from page_blocks import ROOT, Block, PageError, manual_pages, parse_page, save_file
 
 SIDES = {"input": "input: {file: {path: in.jsonl}}\n", "output": "output: {file: {path: out.jsonl}}\n"}
 SECRET_PATH = re.compile(r"(\$\{file:|\b(?:ca|cert|\w*key|\w*token)_file: \"?)/?(\w[\w./-]*)")
@@ -26,7 +26,7 @@ def top_level_keys(text: str) -> set[str]:
 
 def file_with_route(route: str) -> str:
     missing = [text for side, text in SIDES.items() if side not in top_level_keys(route)]
-    return "edition: 2\nroutes:\n  example:\n" + textwrap.indent(route + "".join(missing), "    ")
+    return "routes:\n  example:\n" + textwrap.indent(route + "".join(missing), "    ")
 
 
 def supply_secrets(text: str, directory: Path) -> str:
@@ -56,9 +56,11 @@ class Checker:
     def describe(self, name: str) -> str:
         return subprocess.run([self.program, "describe", name, "--all"], capture_output=True, text=True, check=False).stdout
 
-    def route_file(self, fragment: str, previous_file: str) -> str:
+    def route_file(self, block: Block, previous_file: str) -> str:
+        fragment = block.body
         keys = top_level_keys(fragment)
-        if keys & {"edition", "routes"}:
+        is_file_of_one_route = block.file_name and keys >= SIDES.keys()
+        if "routes" in keys or is_file_of_one_route:
             return fragment
         if keys == {"tests"}:
             return previous_file + fragment
@@ -72,9 +74,6 @@ class Checker:
         self.errors.append(str(PageError(page, line, text)))
 
     def check_route(self, page: Path, block: Block, text: str, directory: Path) -> None:
-        if not re.search(r"^edition: 2\b", text, re.M) and page not in pages_of_part("Migrate"):
-            self.report(page, block.line, "add `edition: 2`; only the part Migrate shows edition 1")
-            return
         name = block.file_name or "routes.yaml"
         save_file(directory / name, supply_secrets(text, directory))
         environment = {key: os.environ[key] for key in ("PATH", "MQB_PLUGIN_PATH") if key in os.environ}
@@ -111,7 +110,7 @@ class Checker:
             text = ""
             for block in blocks:
                 if block.language in ("yaml", "yml") and "foreign" not in block.markers:
-                    text = self.route_file(block.body, text)
+                    text = self.route_file(block, text)
                     self.check_route(page, block, text, Path(scratch))
 
 

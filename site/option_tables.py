@@ -1,11 +1,10 @@
-"""Generates the option tables of the manual from `mqbridge describe`, with the names and defaults of edition 2.
+"""Generates the option tables of the manual from `mqbridge describe`.
 
 usage: option_tables.py check|write MQBRIDGE DIRECTORY|PAGE…
 
 A table stands between one of these lines and `<!-- end -->`:
   <!-- options: TYPE -->                all options; TYPE.OPTION selects those inside an option
   <!-- common: TYPE [input|output] -->  the common options
-  <!-- options: replaced-names -->      the names of edition 1 that edition 2 replaces
 """
 
 import difflib
@@ -23,6 +22,10 @@ ROOT = Path(__file__).resolve().parents[1]
 BLOCK = re.compile(r"^<!-- (options|common): ([^\n]+) -->\n.*?^<!-- end -->$", re.M | re.S)
 SIDES = {"consumer": "input", "publisher": "output"}
 VARYING_DEFAULT = "\\* The default depends on the other options or on the route."
+UNITS = {
+    "size": {"GiB": 1 << 30, "MiB": 1 << 20, "KiB": 1 << 10},
+    "duration": {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1},
+}
 
 
 @dataclass(frozen=True)
@@ -59,7 +62,8 @@ def default_cell(text: str) -> str:
 
 
 def meaning_cell(text: str) -> str:
-    text = re.sub(r" \((?:replaces \S+|sets \S+|\w+put only)\)", "", text)
+    aliases = re.findall(r" \(alias: (\S+)\)", text)
+    text = re.sub(r" \((?:alias: \S+|\w+put only)\)", "", text)
     for remark in ("Deprecated", "Secret"):
         text, count = re.subn(rf" \({remark.lower()}\)$", "", text)
         if count and not text.startswith(remark):
@@ -67,7 +71,7 @@ def meaning_cell(text: str) -> str:
     if choices := re.fullmatch(r"(.*) \[([^\[]*?)(, or a format plugin)?\]", text):
         supported = [value for value in choices[2].split(", ") if f". {value} is not supported" not in text.lower()]
         text = f"{choices[1]} One of {code_list(supported)}{choices[3] or ''}."
-    return text
+    return f"{text} Also written {code_list(aliases)}." if aliases else text
 
 
 def split_row(line: str, widths: list[int]) -> list[str]:
@@ -80,37 +84,28 @@ def split_row(line: str, widths: list[int]) -> list[str]:
     return [*cells, line]
 
 
-def normalized_row(row: list[str], description: dict[str, Any]) -> list[str]:
-    """For a store, a format or a service, `describe` prints the names of edition 1, and sizes in bytes."""
-    if description["kind"] in ("endpoint", "middleware"):
-        return row
-    path, type_name, default, meaning = row
-    for common in description["common_names"]:
-        if common["replaces"] and common["option"] == path:
-            if common["type"] == "duration" and default:
-                default += "ms" if path.endswith("_ms") else "s"
-            choices = f" [{', '.join(common['enum'])}]" if "enum" in common else ""
-            sides = "".join(re.findall(r" \(\w+put only\)", meaning))
-            is_valid = not choices or default.strip('"') in common["enum"]
-            return [common["name"], common["type"], default if is_valid else "", common["description"] + choices + sides]
-    for unit, size in (("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)):
-        if type_name == "size" and default.isdigit() and default != "0" and int(default) % size == 0:
-            default = f"{int(default) // size}{unit}"
-    return [path, type_name, default, meaning]
+def with_unit(default: str, type_name: str) -> str:
+    """For a store, a format or a service, `describe` prints sizes in bytes and durations in milliseconds."""
+    if not default.isdigit():
+        return default
+    if default == "0":
+        return "0s" if type_name == "duration" else default
+    for unit, size in UNITS.get(type_name, {}).items():
+        if int(default) % size == 0:
+            return f"{int(default) // size}{unit}"
+    return default
 
 
 def described_options(program: str, name: str, *flags: str) -> Options:
-    """Reads the text of `describe`, because its JSON is the plugin's own schema, with the defaults of edition 1."""
+    """Reads the text of `describe`, because its JSON lacks the defaults that depend on the route."""
     text = output_of(program, "describe", name, *flags)
     tables = re.findall(r"^  (option +)(type +)(default +)description\n((?:  +[^* ].*\n)+)", text, re.M)
-    description = query(program, "describe", name, "--json")
     options: Options = {}
     for table_side, (*titles, lines) in zip(SIDES.values() if len(tables) == 2 else ["both"], tables, strict=False):
         for line in lines.splitlines():
-            row = split_row(line[2:], [len(title) for title in titles])
-            path, type_name, default, meaning = normalized_row(row, description)
+            path, type_name, default, meaning = split_row(line[2:], [len(title) for title in titles])
             parent, _, key = path.rpartition(".")
-            option = Option(parent, key, type_name, default_cell(default), meaning_cell(meaning))
+            option = Option(parent, key, type_name, default_cell(with_unit(default, type_name)), meaning_cell(meaning))
             only = re.search(r" \((\w+put) only\)", meaning)
             side = only[1] if only else table_side
             options[option] = side if options.get(option, side) == side else "both"
@@ -167,24 +162,9 @@ def offered_names(root: Path, program: str) -> Iterator[tuple[str, str]]:
         yield name, ""
 
 
-def replaced_names_table(program: str) -> str:
-    """Leaves out durations that only lose their unit, which one sentence covers."""
-    components: dict[tuple[str, str], set[str]] = {}
-    for argument, _ in offered_names(ROOT, program):
-        description = query(program, "describe", argument, "--json")
-        for name in description["common_names"]:
-            if name["replaces"] and name["option"] not in (name["name"], name["name"] + "_ms"):
-                components.setdefault((name["option"], name["name"]), set()).add(description["name"])
-    rows = [[f"`{old}`", f"`{new}`", code_list(sorted(names))] for (old, new), names in sorted(components.items())]
-    durations = "Any other option `NAME_ms` of an endpoint or a step becomes `NAME`, and takes a duration such as `5s`."
-    return markdown_table([["Edition 1", "Edition 2", "Components"], *rows]) + "\n\n" + durations
-
-
 def block(program: str, selector: str, kind: str = "options") -> str:
     if kind == "common":
         content = common_table(program, *selector.split())
-    elif selector == "replaced-names":
-        content = replaced_names_table(program)
     else:
         name, _, parent = selector.partition(".")
         content = table(described_options(program, name, "--all"), parent)

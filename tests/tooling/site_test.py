@@ -13,7 +13,7 @@ from check_links import broken_links  # noqa: E402
 from citations import broken_citations  # noqa: E402
 from component_reference import component_pages  # noqa: E402
 from examples import Checker  # noqa: E402
-from option_tables import block  # noqa: E402
+from option_tables import block, meaning_cell, with_unit  # noqa: E402
 from page_blocks import PageError, parse_page  # noqa: E402
 from site_pages import Manual, convert  # noqa: E402
 
@@ -66,12 +66,22 @@ class Site(bridge.Case):
         self.assertIn("host/a.cpp:2: docs/gone.md is not in the repository", errors)
         self.assertIn("docs/abi.md must exist, because released programs cite it", errors)
 
-    def test_tables_have_the_names_and_defaults_of_edition_2(self):
+    def test_tables_have_durations_and_mark_defaults_that_depend_on_the_route(self):
         table = block(bridge.BINARY, "file")
         self.assertIn("| `fsync_interval` | duration | `1s` | output |", table)
         self.assertIn("| `format` | string | `jsonl`\\* | both |", table)
         self.assertNotIn("`fsync_interval`", block(bridge.BINARY, "file output", "common"))
-        self.assertIn("| `max_record_bytes` | `max_message_bytes` |", block(bridge.BINARY, "replaced-names"))
+
+    def test_numbers_get_their_units_and_aliases_follow_the_choices(self):
+        for default, type_name, expected in (
+            ("90000", "duration", "90s"),
+            ("0", "duration", "0s"),
+            ("5s", "duration", "5s"),
+            ("1048576", "size", "1MiB"),
+            ("1024", "integer", "1024"),
+        ):
+            self.assertEqual(with_unit(default, type_name), expected)
+        self.assertEqual(meaning_cell("A mode. [a, b] (input only) (alias: kind)"), "A mode. One of `a`, `b`. Also written `kind`.")
 
 
 class Examples(page_runner.Case):
@@ -94,7 +104,8 @@ class Examples(page_runner.Case):
             ("```yaml\ninput: {file: {paht: a}}\n```\n", "2: check .*paht"),
             (self.WARNING, "2: check .*warning"),
             (f"<!-- diagnostics -->\n{self.WARNING}```text\nanother\n```\n", "3: check "),
-            ("```yaml\nroutes: {}\n```\n", "2: add `edition: 2`"),
+            ("```yaml\nroutes: {a: {input: {file: {paht: a}}}}\n```\n", "2: check .*paht"),
+            ("```yaml\n# b.yaml\ninput: {file: {paht: a}}\noutput: {stdout: {}}\n```\n", "2: check .*b.yaml:2:.*paht"),
             ("<!-- skip -->\n", "2: unknown marker"),
             ("<!-- background -->\nText\n```sh\ntrue\n```\n", "2: this marker must"),
         ):
