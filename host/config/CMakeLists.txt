@@ -94,6 +94,7 @@ target_link_libraries(mqb_config PUBLIC mqb_core PRIVATE mqb_plugin_api mqb::yam
 mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_DIR}/docs" LIBS mqb_config mqb_plugin_api Boost::json SOURCES
     document_test.cpp
     dotenv_test.cpp
+    edition_key_test.cpp
     exclusive_test.cpp
     guarantee_test.cpp
     json_schema_test.cpp
@@ -106,6 +107,9 @@ mqb_add_test(host_config_test LABEL unit DEFINITIONS MQB_DOCS="${PROJECT_SOURCE_
     references_test.cpp
     route_set_test.cpp
     scalar_test.cpp
-    surface/surface_test.cpp
+    surface/name_adapter_test.cpp
+    surface/option_forms_test.cpp
+    surface/retired_names_test.cpp
+    surface/rule_runner_test.cpp
     validation_test.cpp
     variables_test.cpp)

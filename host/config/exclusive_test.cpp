@@ -14,23 +14,32 @@ using fakes::complaints;
 using fakes::lines;
 using fakes::plan;
 
+namespace {
+
+std::string writer_of(const std::string& path) { return "input: {queue: {}}, output: {file: {path: " + path + "}}"; }
+
+lines complaints_of_two(const std::string& first, const std::string& second) {
+    return complaints("routes: {a: {" + first + "}, b: {" + second + "}}");
+}
+
+}  // namespace
+
 TEST_CASE("a route does not write the file that it reads") {
-    CHECK(complaints("r:\n  input: {file: {path: in.jsonl}}\n  output: {file: {path: ./in.jsonl}}\n") ==
-          lines{"f.yaml:3:25: r.output.file.path: \"./in.jsonl\" is read by the same route, at r.input.file.path (f.yaml:2:24)"});
-    CHECK(complaints("r:\n  input: {file: {path: x}}\n  output: {spread: [{file: {path: y}}, {file: {path: a/../x}}]}\n").size() == 1);
-    CHECK(complaints("r:\n  input: {file: {path: x}}\n  output: {sink: {}, middlewares: [{aside: {endpoint: {file: {path: x}}}}]}\n")
-              .size() == 1);
+    CHECK(complaints("input: {file: {path: in.jsonl}}\noutput: {file: {path: ./in.jsonl}}\n") ==
+          lines{"f.yaml:2:23: output.file.path: \"./in.jsonl\" is read by the same route, at input.file.path (f.yaml:1:22)"});
+    CHECK(complaints("input: {file: {path: x}}\noutput: {spread: [{file: {path: y}}, {file: {path: a/../x}}]}\n").size() == 1);
+    CHECK(complaints("input: {file: {path: x}}\noutput: {sink: {}, steps: [{aside: {endpoint: {file: {path: x}}}}]}\n").size() == 1);
 }
 
 TEST_CASE("standard input and output have one name and are two things") {
-    CHECK(complaints("r:\n  input: {file: {path: \"-\"}}\n  output: {file: {path: \"-\"}}\n").empty());
-    CHECK(complaints("r:\n  input: {file: {path: ./-}}\n  output: {file: {path: ./-}}\n").size() == 1);
+    CHECK(complaints("input: {file: {path: \"-\"}}\noutput: {file: {path: \"-\"}}\n").empty());
+    CHECK(complaints("input: {file: {path: ./-}}\noutput: {file: {path: ./-}}\n").size() == 1);
 }
 
 TEST_CASE("a file has one writer in all files of the set") {
-    CHECK(plan({{"a.yaml", "a: {input: {queue: {}}, output: {file: {path: x}}}\n"},
-                {"b.yaml", "b: {input: {queue: {}}, output: {file: {path: x}}}\n"}})
-              .lines == lines{"b.yaml:1:47: b.output.file.path: \"x\" is written by a.output.file.path too (a.yaml:1:47)"});
+    CHECK(plan({{"a.yaml", "routes: {a: {input: {queue: {}}, output: {file: {path: x}}}}\n"},
+                {"b.yaml", "routes: {b: {input: {queue: {}}, output: {file: {path: x}}}}\n"}})
+              .lines == lines{"b.yaml:1:56: routes.b.output.file.path: \"x\" is written by routes.a.output.file.path too (a.yaml:1:56)"});
 }
 
 TEST_CASE("a named endpoint that two routes refer to names both") {
@@ -51,33 +60,28 @@ TEST_CASE("a file that is there is one by all its names: a hard link, a symbolic
     fs::create_hard_link(folder + "/in.jsonl", folder + "/hard.jsonl");
     fs::create_directory_symlink(folder, folder + "/soft");
     const auto route = [&](const char* input, const char* output) {
-        lines out = complaints("r:\n  input: {file: {path: " + folder + input + "}}\n  output: {file: {path: " + folder + output + "}}\n");
+        lines out = complaints("input: {file: {path: " + folder + input + "}}\noutput: {file: {path: " + folder + output + "}}\n");
         for (std::string& line : out)
             for (std::size_t at; (at = line.find(folder)) != std::string::npos;) line.replace(at, folder.size(), "DIR");
         return out;
     };
-    CHECK(route("/in.jsonl", "/hard.jsonl") == lines{"f.yaml:3:25: r.output.file.path: \"DIR/hard.jsonl\" is read by the same route, at "
-                                                     "r.input.file.path (f.yaml:2:24): \"DIR/in.jsonl\" is the same file"});
+    CHECK(route("/in.jsonl", "/hard.jsonl") == lines{"f.yaml:2:23: output.file.path: \"DIR/hard.jsonl\" is read by the same route, at "
+                                                     "input.file.path (f.yaml:1:22): \"DIR/in.jsonl\" is the same file"});
     CHECK(route("/in.jsonl", "/soft/hard.jsonl").size() == 1);
     CHECK(route("/in.jsonl", "/soft/in.jsonl").size() == 1);
     CHECK(route("/soft/none.jsonl", "/none.jsonl").size() == 1);
     CHECK(route("/in.jsonl", "/other.jsonl").empty());
-    CHECK(complaints("a: {input: {queue: {}}, output: {file: {path: " + folder +
-                     "/hard.jsonl}}}\nb: {input: {queue: {}}, output: {file: {path: " + folder + "/in.jsonl}}}\n")
-              .size() == 1);
+    CHECK(complaints_of_two(writer_of(folder + "/hard.jsonl"), writer_of(folder + "/in.jsonl")).size() == 1);
     fs::remove_all(folder);
 }
 
 TEST_CASE("sharing that does no harm is no finding") {
     // Two readers; one route that writes what another one reads; a disabled route; a device.
-    CHECK(complaints("a: {input: {file: {path: x}}}\nb: {input: {file: {path: x}}}\n").empty());
-    CHECK(complaints("a: {input: {queue: {}}, output: {file: {path: x}}}\nb: {input: {file: {path: x}}}\n").empty());
-    CHECK(complaints(
-              "a: {input: {queue: {}}, output: {file: {path: x}}}\nb: {enabled: false, input: {queue: {}}, output: {file: {path: x}}}\n")
-              .empty());
-    CHECK(complaints(
-              "a: {input: {queue: {}}, output: {file: {path: /dev/null}}}\nb: {input: {queue: {}}, output: {file: {path: /dev/null}}}\n")
-              .empty());
+    const std::string reader = "input: {file: {path: x}}, output: null";
+    CHECK(complaints_of_two(reader, reader).empty());
+    CHECK(complaints_of_two(writer_of("x"), reader).empty());
+    CHECK(complaints_of_two(writer_of("x"), "enabled: false, " + writer_of("x")).empty());
+    CHECK(complaints_of_two(writer_of("/dev/null"), writer_of("/dev/null")).empty());
 }
 
 TEST_CASE("names that are no paths are compared as they are written") {

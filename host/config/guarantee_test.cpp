@@ -33,7 +33,7 @@ lines reasons(const std::string& route) { return plan(route).routes.at(0).has.va
 
 }  // namespace
 
-TEST_CASE("O02: an input that does not say where it keeps its position waits for the state server") {
+TEST_CASE("an input that does not say where it keeps its position waits for the state server") {
     const auto sharing_of = [](const char* schema_text, std::uint32_t flags) {
         known_types types = fakes::make_types();
         types.endpoints.add("own", std::make_shared<fakes::endpoint>(schema_text, 1U, flags));
@@ -60,66 +60,64 @@ TEST_CASE("O02: an input that does not say where it keeps its position waits for
 }
 
 TEST_CASE("the guarantee line gives a reason only if messages can be lost") {
-    CHECK(text("r: {input: {wire: {}}, output: {file: {path: x}}}") == "at most once (input.wire does not acknowledge messages), ordered");
-    CHECK(text("r: {input: {wire: {}}, output: {spread: []}}") == "at most once (input.wire does not acknowledge messages), not ordered");
-    CHECK(text("r: {input: {file: {path: x}}, output: {file: {path: y}}}") == "at least once, ordered");
-    CHECK(text("r: {input: {queue: {}}, output: {sink: {}}}") == "effectively once, not ordered");
+    CHECK(text("{input: {wire: {}}, output: {file: {path: x}}}") == "at most once (input.wire does not acknowledge messages), ordered");
+    CHECK(text("{input: {wire: {}}, output: {spread: []}}") == "at most once (input.wire does not acknowledge messages), not ordered");
+    CHECK(text("{input: {file: {path: x}}, output: {file: {path: y}}}") == "at least once, ordered");
+    CHECK(text("{input: {queue: {}}, output: {sink: {}}}") == "effectively once, not ordered");
 }
 
 TEST_CASE("the reasons name the link that weakens the guarantee") {
-    CHECK(reasons("r: {input: {wire: {}}, output: {file: {path: x}}}").empty());
-    CHECK(reasons("r: {input: {file: {path: x}}, output: {file: {path: y}}}") ==
+    CHECK(reasons("{input: {wire: {}}, output: {file: {path: x}}}").empty());
+    CHECK(reasons("{input: {file: {path: x}}, output: {file: {path: y}}}") ==
           lines{"duplicates are possible: input.file may give redelivered messages a new id, so duplicates cannot be detected"});
-    CHECK(reasons("r: {input: {queue: {}}, output: {file: {path: y}}}") ==
+    CHECK(reasons("{input: {queue: {}}, output: {file: {path: y}}}") ==
           lines{"duplicates are possible: output.file does not detect duplicates"});
-    CHECK(reasons("r: {input: {queue: {}}, output: {sink: {}}}") == lines{"the order can change: output.sink does not preserve order"});
-    CHECK(reasons("r: {input: {queue: {}, middlewares: [{shuffle: {}}, {shuffle: {}}]}, output: {sink: {}}}") ==
-          lines{"duplicates are possible: input.middlewares[1].shuffle may give redelivered messages a new id, so duplicates cannot be "
+    CHECK(reasons("{input: {queue: {}}, output: {sink: {}}}") == lines{"the order can change: output.sink does not preserve order"});
+    CHECK(reasons("{input: {queue: {}, steps: [{shuffle: {}}, {shuffle: {}}]}, output: {sink: {}}}") ==
+          lines{"duplicates are possible: input.steps[0].shuffle may give redelivered messages a new id, so duplicates cannot be "
                 "detected",
                 "the order can change: output.sink does not preserve order"});
-    CHECK(reasons("r: {input: {wire: {}}, output: {file: {path: y}, middlewares: [{again: {}}, {shuffle: {}}]}}") ==
-          lines{"the order can change: output.middlewares[1].shuffle does not preserve order"});
-    CHECK(reasons("r: {input: {wire: {}}, output: {spread: []}}") ==
+    CHECK(reasons("{input: {wire: {}}, output: {file: {path: y}, steps: [{shuffle: {}}, {again: {}}]}}") ==
+          lines{"the order can change: output.steps[0].shuffle does not preserve order"});
+    CHECK(reasons("{input: {wire: {}}, output: {spread: []}}") ==
           lines{"the order can change: output.spread may receive a retried message after later ones"});
 }
 
 TEST_CASE("asking for the order makes an ordered output keep it") {
-    CHECK(text("r: {require: [ordered], input: {wire: {}}, output: {spread: []}}") ==
+    CHECK(text("{require: [ordered], input: {wire: {}}, output: {spread: []}}") ==
           "at most once (input.wire does not acknowledge messages), ordered");
 }
 
 TEST_CASE("with concurrency the order is kept only where the workers cannot pass each other") {
     const auto order = [](const std::string& more) {
-        const std::string all = text("r: {concurrency: 4, input: {wire: {}}, " + more + "}");
+        const std::string all = text("{concurrency: 4, input: {wire: {}}, " + more + "}");
         return all.substr(all.find("), ") + 3);
     };
-    const std::string workers = "output: {file: {path: y}, middlewares: [{again: {}}]}";
+    const std::string workers = "output: {file: {path: y}, steps: [{again: {}}]}";
     CHECK(order("output: {file: {path: y}}") == "ordered");  // one at a time
     CHECK(order(workers) == "not ordered");
-    CHECK(reasons("r: {concurrency: 4, input: {wire: {}}, " + workers + "}") ==
+    CHECK(reasons("{concurrency: 4, input: {wire: {}}, " + workers + "}") ==
           lines{"the order can change: with `concurrency`, a worker may retry a message after later ones"});
     CHECK(order("order_by: '${lane}', " + workers) == "ordered");
     CHECK(order("order_by: '${metadata:k}', " + workers) == "ordered by key");
     CHECK(order("require: [ordered], " + workers) == "ordered");  // no workers then
     CHECK(order("require: [ordered], order_by: '${message:id}', " + workers) == "ordered by key");
-    CHECK(complaints("r:\n  concurrency: 4\n  require: [at_least_once]\n  input: {file: {path: x}}\n  " + workers + "\n").empty());
+    CHECK(complaints("concurrency: 4\nrequire: [at_least_once]\ninput: {file: {path: x}}\n" + workers + "\n").empty());
 }
 
 TEST_CASE("a guarantee that is not met is refused with the link that is in the way") {
+    CHECK(complaints("require: [effectively_once]\ninput: {file: {path: x}}\noutput: {sink: {}}\n") ==
+          lines{"f.yaml:1:11: require: requires effectively_once, but the route is at least once: input.file may give redelivered "
+                "messages a new id, so duplicates cannot be detected"});
+    CHECK(complaints("require: [effectively_once]\ninput: {queue: {}}\noutput: {sink: {}}\n").empty());
+    CHECK(complaints("require: [at_most_once]\ninput: {wire: {}}\noutput: null\n").empty());
+    CHECK(complaints("require: [at_least_once]\ninput: {wire: {}}\noutput: null\n") ==
+          lines{"f.yaml:1:11: require: requires at_least_once, but the route is at most once: input.wire does not acknowledge messages"});
+    CHECK(complaints("require: [effectively_once, ordered]\ninput: {queue: {}}\noutput: {sink: {}}\n") ==
+          lines{"f.yaml:1:29: require: requires ordered, but the route is not ordered: output.sink does not preserve order"});
     CHECK(
-        complaints("r:\n  required_delivery: effectively_once\n  input: {file: {path: x}}\n  output: {sink: {}}\n") ==
-        lines{"f.yaml:2:3: r.required_delivery: requires effectively_once, but the route is at least once: input.file may give redelivered "
-              "messages a new id, so duplicates cannot be detected"});
-    CHECK(complaints("r:\n  required_delivery: effectively_once\n  input: {queue: {}}\n  output: {sink: {}}\n").empty());
-    CHECK(complaints("r:\n  required_delivery: at_most_once\n  input: {wire: {}}\n").empty());
-    CHECK(complaints("r:\n  require: [at_least_once]\n  input: {wire: {}}\n") ==
-          lines{"f.yaml:2:13: r.require: requires at_least_once, but the route is at most once: input.wire does not acknowledge messages"});
-    CHECK(complaints("r:\n  require: [effectively_once, ordered]\n  input: {queue: {}}\n  output: {sink: {}}\n") ==
-          lines{"f.yaml:2:31: r.require: requires ordered, but the route is not ordered: output.sink does not preserve order"});
-    CHECK(
-        complaints("r:\n  require: [effectively_once]\n  input: {wire: {}}\n  output: {sink: {}}\n") ==
-        lines{
-            "f.yaml:2:13: r.require: requires effectively_once, but the route is at most once: input.wire does not acknowledge messages"});
+        complaints("require: [effectively_once]\ninput: {wire: {}}\noutput: {sink: {}}\n") ==
+        lines{"f.yaml:1:11: require: requires effectively_once, but the route is at most once: input.wire does not acknowledge messages"});
 }
 
 TEST_CASE("what an inner link lacks and an outer one mends is not held against either") {
@@ -132,7 +130,7 @@ TEST_CASE("what an inner link lacks and an outer one mends is not held against e
           lines{"duplicates are possible: output.c does not detect duplicates", "the order can change: output.c does not preserve order"});
 }
 
-TEST_CASE("N02: late redelivery removes the order from the guarantee, and the route still starts") {
+TEST_CASE("late redelivery removes the order from the guarantee, and the route still starts") {
     const chain_promises input{made("input.a", promises::acknowledges | promises::redelivers_late),
                                made("input.b", promises::acknowledges)};
     const guarantee late = guarantee_of(input, {made("output.a", promises::ordered | promises::ordered_retry)}, {});
@@ -142,7 +140,7 @@ TEST_CASE("N02: late redelivery removes the order from the guarantee, and the ro
     CHECK_FALSE(shortfall("ordered", guarantee_of(input, {made("output.a", 0)}, {})).empty());
 }
 
-TEST_CASE("W05: a secret without a value warns, also in a block, and a limit is a note") {
+TEST_CASE("a secret without a value warns, also in a block, and a limit is a note") {
     const auto against = read_schema(R"({"properties": {
         "token": {"x-mqb-secret": true}, "name": {},
         "signature": {"properties": {"secret": {"x-mqb-secret": true}}},
@@ -161,7 +159,7 @@ TEST_CASE("W05: a secret without a value warns, also in a block, and a limit is 
     CHECK(remarks("{signature: {secret: null}, size: 5 MiB}") == lines{"keeps 5 MiB", "signature.secret"});
 }
 
-TEST_CASE("U31: the schema names the option that makes an endpoint at most once") {
+TEST_CASE("the schema names the option that makes an endpoint at most once") {
     const auto against = read_schema(R"({"properties": {
         "group": {"x-mqb-warnings": [{"unset": true, "loss": true, "sides": ["consumer"]}]},
         "qos": {"x-mqb-warnings": [{"is": "0", "loss": true, "text": "no acknowledgements"}]}}})");

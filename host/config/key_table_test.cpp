@@ -1,3 +1,4 @@
+#include "host/config/duration.hpp"
 #include "host/config/route_options.hpp"
 
 #include <doctest/doctest.h>
@@ -23,6 +24,7 @@ std::string default_of(const property& p) {
     if (!p.what.standard || *p.what.standard == "\"\"") return "–";
     std::string text = *p.what.standard;
     if (text.starts_with('"')) text = text.substr(1, text.size() - 2);
+    if (p.what.duration_step_ms != 0) return duration_spelling(std::stoll(text));
     if (!p.what.is_size) return text;
     const std::uint64_t bytes = std::stoull(text);
     return bytes % (1u << 30) == 0 ? std::to_string(bytes >> 30) + " GiB" : std::to_string(bytes >> 20) + " MiB";

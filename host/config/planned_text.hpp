@@ -24,23 +24,17 @@ namespace mqb::config::fakes {
 struct planned {
     std::vector<planned_route> routes;
     std::vector<std::string> lines;
-    std::vector<std::string> omitted_outputs;  // paths; this warning is kept out of `lines`, so that a test may leave the output out
     std::vector<std::string> secrets;
     route_set set;
 };
 
-inline planned plan(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from = {}) {
+inline planned plan(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from = {},
+                    const known_types& types = make_types()) {
     findings found;
     planned out;
-    const known_types types = fakes::make_types();
     out.set = read_route_texts(texts, from, found, out.secrets);
     out.routes = plan_routes(out.set, types, found, out.secrets);
-    for (const finding& f : found.sorted()) {
-        if (f.code == finding_code::omitted_output)
-            out.omitted_outputs.push_back(f.path);
-        else
-            out.lines.push_back(f.line());
-    }
+    for (const finding& f : found.sorted()) out.lines.push_back(f.line());
     return out;
 }
 

@@ -50,7 +50,7 @@ read_files read(const std::vector<std::string>& names, const std::string& folder
     return out;
 }
 
-std::string route(const std::string& name) { return name + ": {input: {file: {path: x}}}\n"; }
+std::string route(const std::string& name) { return "routes:\n  " + name + ": {input: {file: {path: x}}}\n"; }
 
 }  // namespace
 
@@ -58,7 +58,7 @@ TEST_CASE("a directory stands for its route files in the order of their names") 
     const scratch_directory d;
     d.write("20.yml", route("b"));
     d.write("10.yaml", route("a"));
-    d.write("30.json", R"({"c": {"input": {"file": {"path": "x"}}}})");
+    d.write("30.json", R"({"routes": {"c": {"input": {"file": {"path": "x"}}}}})");
     d.write(".hidden.yaml", "{");
     d.write("notes.txt", "{");
     d.write("deeper/40.yaml", route("d"));
@@ -72,15 +72,15 @@ TEST_CASE("a directory stands for its route files in the order of their names") 
 TEST_CASE("one name twice is refused with both places, one file twice as well") {
     const scratch_directory d;
     d.write("a.yaml", "\n" + route("r"));
-    const std::string b = d.write("b.yaml", "routes:\n  " + route("r"));
-    CHECK(read({d.path}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route with this name is already defined at DIR/a.yaml:2:1"});
+    const std::string b = d.write("b.yaml", route("r"));
+    CHECK(read({d.path}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route with this name is already defined at DIR/a.yaml:3:3"});
     CHECK(read({b, b}, d.path).found == lines{"DIR/b.yaml:2:3: routes.r: a route with this name is already defined at DIR/b.yaml:2:3"});
 }
 
 TEST_CASE("a name that a terminal would obey is refused, and shown without what it would do") {
     const scratch_directory d;
-    d.write("a.yaml", "\"a\\e[31mred\": {input: {file: {path: x}}}\n");
-    CHECK(read({d.path}, d.path).found == lines{"DIR/a.yaml:1:1: a [31mred: the route name contains a control character"});
+    d.write("a.yaml", route(R"("a\e[31mred")"));
+    CHECK(read({d.path}, d.path).found == lines{"DIR/a.yaml:2:3: routes.a [31mred: the route name contains a control character"});
 }
 
 TEST_CASE("what cannot be read is told, and the rest is read") {
@@ -124,9 +124,9 @@ TEST_CASE("a file of 1 GiB is refused by its size, an endless one after a bound"
 TEST_CASE("the last of several files that says a setting wins, plugins add up") {
     findings to;
     std::vector<std::string> secrets;
-    const route_set set =
-        read_route_texts({{"a.yaml", "log_level: debug\nplugins: [x]\nstate_dir: /a\n"}, {"b.yaml", "log: {level: error}\nplugins: [y]\n"}},
-                         {}, to, secrets);
+    const route_set set = read_route_texts(
+        {{"a.yaml", "log: {level: debug}\nplugins: [x]\nstate_dir: /a\n"}, {"b.yaml", "log: {level: error}\nplugins: [y]\n"}}, {}, to,
+        secrets);
     CHECK_FALSE(to.has_errors());
     CHECK(set.all_settings().log_level == "error");
     CHECK(set.all_settings().state_dir == "/a");
