@@ -3,6 +3,8 @@
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/plans/separate_files.hpp"
+#include "host/server/plans/state_option.hpp"
+#include "host/server/state/position_guard.hpp"
 #include "host/tools/common/check_report.hpp"
 #include "host/tools/common/terminal.hpp"
 
@@ -62,6 +64,10 @@ int check(const check_options& options) {
     std::vector<refused_file> refused;
     loaded_routes loaded = load_for_check(options, refused);
     suggest_env_file(loaded);
+    // A trial connection can create a group or a subscription under another default name.
+    if (options.connect && !loaded.found.has_errors())
+        if (const auto state_dir = find_state_directory(options.state_dir, loaded.set.state_dir))
+            refuse_routes_of_earlier_releases(loaded, *state_dir);
     const bool ends_with_verdict = options.connect || options.strict || !refused.empty();
     if (!options.json) {
         print_refused_files(refused);

@@ -39,6 +39,8 @@ public:
     // For a command beside a host, or without: no lock. Fails where there is no state directory, and as open() does but for the lock;
     // root may visit that of any user.
     [[nodiscard]] static core::result<state_directory> visit(const std::filesystem::path& path);
+    // Only to name its files: the directory need not exist, and is not checked.
+    [[nodiscard]] static state_directory named(const std::filesystem::path& path) { return state_directory{path}; }
 
     [[nodiscard]] const std::filesystem::path& path() const noexcept { return path_; }
     [[nodiscard]] std::filesystem::path letters_file() const { return path_ / "letters.db"; }

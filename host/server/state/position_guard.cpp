@@ -172,6 +172,18 @@ std::string earlier_release_refusal(const config::planned_route& route, const st
            R"("edition: 2" to it for one run. Otherwise convert it with `mqbridge upgrade --write` of release 0.5.0)";
 }
 
+void refuse_routes_of_earlier_releases(loaded_routes& loaded, const std::filesystem::path& state_dir) {
+    const state::state_directory directory = state::state_directory::named(state_dir);
+    state::route_origins origins{directory};
+    (void)origins.read_server(loaded.helpers.server);  // the caller reports a server that does not respond
+    for (const config::planned_route& route : loaded.routes) {
+        std::string refusal = will_run(route) ? earlier_release_refusal(route, origins) : std::string{};
+        if (refusal.empty()) continue;
+        const std::string& name = route.definition.name;
+        loaded.found.error({.source = loaded.found.source(loaded.file_of_route.at(name))}, name, std::move(refusal));
+    }
+}
+
 position_guard::position_guard(const state::state_directory& directory, core::logger& log) : directory_(directory), log_(log) {
     auto record = read_record();
     is_record_lost_ = !record;

@@ -13,6 +13,8 @@ namespace mqb::host {
 
 // Why the route must not start, to follow its name. Empty if it may: see docs/state.md#routes-of-earlier-releases.
 [[nodiscard]] std::string earlier_release_refusal(const config::planned_route& route, const state::route_origins& origins);
+// Adds an error for each such route, for a command that connects without opening the state directory.
+void refuse_routes_of_earlier_releases(loaded_routes& loaded, const std::filesystem::path& state_dir);
 
 // Used by one thread at a time. All functions may block on I/O. A record that cannot be read or written stops no route.
 class position_guard {
