@@ -57,10 +57,11 @@ source_file classify(const node_ptr& document, dialect spoken, findings& to) {
 }
 
 // Translates after variables and overrides, which address the file as it is written.
-route_file read_file(const std::string& name, const source_file& source, const node_ptr& tree, mq_bridge_form form, references& names,
-                     findings& to, std::vector<std::string>& secrets) {
+route_file read_file(const std::string& name, const source_file& source, const node_ptr& tree, mq_bridge::translation_options how,
+                     references& names, findings& to, std::vector<std::string>& secrets) {
     const bool is_translated = !source.dialect_reason.empty();
-    const node_ptr ours = is_translated ? mq_bridge::translate(tree, {.form = form, .path = source.path}, to) : tree;
+    how.path = source.path;
+    const node_ptr ours = is_translated ? mq_bridge::translate(tree, how, to) : tree;
     route_file file = read_route_tree(name, *ours, source.path, names, to, secrets);
     file.is_translated = is_translated;
     file.dialect_reason = source.dialect_reason;
@@ -71,7 +72,7 @@ route_file read_file(const std::string& name, const source_file& source, const n
 
 // `roots`: null where a file could not be read.
 route_set read(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
-               std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form) {
+               std::vector<std::string>& secrets, dialect spoken, const mq_bridge::translation_options& how) {
     std::vector<source_file> sources;
     std::vector<node_ptr> trees;
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -84,7 +85,7 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (!trees[i]) continue;
         to.in_file(names[i]);
-        out.files.push_back(read_file(names[i], sources[i], trees[i], form, out.names, to, secrets));
+        out.files.push_back(read_file(names[i], sources[i], trees[i], how, out.names, to, secrets));
     }
     refuse_repeated_names(out.files, to);
     declare_replicas(out, to);
@@ -130,18 +131,18 @@ route_set read_route_set(const std::vector<std::string>& names, const environmen
     const std::vector<std::string> files = list_route_files(names, to);
     std::vector<node_ptr> roots;
     for (const std::string& file : files) roots.push_back(read_document_file(file, to));
-    return read(files, roots, from, to, secrets, spoken, mq_bridge_form::program);
+    return read(files, roots, from, to, secrets, spoken, {.form = mq_bridge_form::program});
 }
 
 route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from, findings& to,
-                           std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form) {
+                           std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form, const std::string& lone_route) {
     std::vector<std::string> names;
     std::vector<node_ptr> roots;
     for (const auto& [name, text] : texts) {
         names.push_back(name);
         roots.push_back(read_document(name, text, to));
     }
-    return read(names, roots, from, to, secrets, spoken, form);
+    return read(names, roots, from, to, secrets, spoken, {.form = form, .lone_route = lone_route});
 }
 
 }  // namespace mqb::config

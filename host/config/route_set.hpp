@@ -26,9 +26,9 @@ struct route_set {
 // Files and directories. What cannot be read is told; the others are read all the same.
 [[nodiscard]] route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to,
                                        std::vector<std::string>& secrets, dialect spoken = dialect::automatic);
-// The same of texts: file name, text.
+// The same of texts: file name, text. The dialect derives defaults of a route that has no name in its text from `lone_route`.
 [[nodiscard]] route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from,
                                          findings& to, std::vector<std::string>& secrets, dialect spoken = dialect::automatic,
-                                         mq_bridge_form form = mq_bridge_form::program);
+                                         mq_bridge_form form = mq_bridge_form::program, const std::string& lone_route = "route");
 
 }  // namespace mqb::config

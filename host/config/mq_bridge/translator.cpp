@@ -117,6 +117,8 @@ public:
         for (const entry& member : root->entries) {
             const bool is_route = !listed && !is_lone_route && member.value->find("input") && member.key != "env_vars";
             const bool is_override = member.at.line == 0;
+            const bool lists_endpoints = !is_route && (member.key == "publishers" || member.key == "consumers");
+            if (lists_endpoints && options_.form == mq_bridge_form::library) continue;  // the application opens them by their names
             if (file_settings().find(member.key) && !is_route)
                 settings.entries.push_back(member);
             else if (is_override && is_setting(member.key))
@@ -127,7 +129,7 @@ public:
         const auto result = std::make_shared<node>(*translate_settings(settings, root->at));
         std::ranges::copy(own_settings.entries, std::back_inserter(result->entries));
         if (is_lone_route) {
-            std::ranges::copy(route("route", rest, root->at, options_.path)->entries, std::back_inserter(result->entries));
+            std::ranges::copy(route(options_.lone_route, rest, root->at, options_.path)->entries, std::back_inserter(result->entries));
         } else if (listed) {
             for (const entry& member : rest.entries) refuse_beside_routes(member);
             result->entries.push_back({"routes", listed->at, routes(listed->value, joined(options_.path, "routes"))});
@@ -174,7 +176,14 @@ private:
         if (member.value->find("input"))
             to_.error(member.at, joined(options_.path, member.key), "this file has a \"routes\" key, so every route must be under it");
         else
-            refuse_key(member, options_.path, names_of(file_settings()));
+            report_top_level_key(member);
+    }
+
+    // mq-bridge ignores an unknown key, which often holds YAML anchors. To ignore a setting of ours, such as `state_dir`, would do harm.
+    void report_top_level_key(const entry& member) {
+        const std::vector<std::string> known = file_settings().names();
+        if (is_setting(member.key)) return refuse_key(member, options_.path, known);
+        to_.warning(member.at, joined(options_.path, member.key), "unknown key, which mq-bridge ignores" + did_you_mean(member.key, known));
     }
 
     node_ptr top_level_routes(const node& rest) {
@@ -184,7 +193,7 @@ private:
             if (has_endpoint)
                 named->entries.push_back(member);
             else
-                refuse_key(member, options_.path, names_of(file_settings()));
+                report_top_level_key(member);
         }
         return routes(named, options_.path);
     }
@@ -282,7 +291,7 @@ private:
         for (const entry& member : map.source.entries) {
             const option* const known = map.table.find(member.key);
             if (!known)
-                refuse_key(member, map.path, names_of(map.table));
+                refuse_key(member, map.path, map.table.names());
             else if (removed.contains(member.key))
                 continue;
             else if ((known->sides & map.side) == 0)
@@ -301,12 +310,6 @@ private:
         for (const boost::json::object* const body : rules)
             if (const boost::json::value* const list = body->if_contains(action))
                 for (const boost::json::value& name : list->as_array()) names.emplace(name.as_string().c_str());
-        return names;
-    }
-
-    static std::vector<std::string> names_of(const component& table) {
-        std::vector<std::string> names;
-        for (const option& known : table.options) names.push_back(known.name);
         return names;
     }
 
@@ -431,11 +434,13 @@ private:
     void write(std::string name, const boost::json::value& value, position at, option_map& map) {
         const node_ptr written = value.is_string() ? filled(value.get_string().c_str(), at, map) : node_of_json(value, at);
         if (!written) return;
-        if (value == "{route}" && options_.form == mq_bridge_form::program)
+        if (value.is_string() && value.get_string().ends_with("{route}") && options_.form == mq_bridge_form::program) {
+            const std::string_view pattern = value.get_string();
             to_.warning(
                 at, joined(map.path, name),
-                fmt::format("is not set, so it is \"{}\", as in mq-bridge's program; set it to \"{}\" if the file is for its library",
-                            written->text, *route_));
+                fmt::format(R"(is not set, so it is "{}", as in mq-bridge's program; set it to "{}{}" if the file is for its library)",
+                            written->text, pattern.substr(0, pattern.find('{')), *route_));
+        }
         put_entry(map.result, name, {{}, at, written});
     }
 
