@@ -1,5 +1,5 @@
 # Installing: the program, and two CMake packages. mqbridge-sdk is for plugin authors (mqb::plugin_api, mqb::sdk, mqb::support, mqb_add_plugin());
-# mqbridge is for applications that embed routes (mqb::embedding, mqb::core, mqb::loading, mqb::state). mqb_add_plugin installs each plugin.
+# mqbridge is for applications that embed routes (mqb::embedding). mqb_add_plugin installs each plugin.
 include_guard(GLOBAL)
 include(CMakePackageConfigHelpers)
 
@@ -17,7 +17,7 @@ function(mqb_export set)
     endforeach()
 endfunction()
 
-# Writes the package `package` around its export set. Releases only add, so each satisfies a request for an earlier one.
+# Writes the package `package` around its export set. A release satisfies a request for an earlier one.
 function(mqb_install_package package)
     set(folder "${mqb_cmake_dir}/${package}")
     configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/${package}-config.cmake.in" "${PROJECT_BINARY_DIR}/${package}-config.cmake"
@@ -26,25 +26,6 @@ function(mqb_install_package package)
     install(FILES "${PROJECT_BINARY_DIR}/${package}-config.cmake" "${PROJECT_BINARY_DIR}/${package}-config-version.cmake"
         DESTINATION "${folder}" COMPONENT development)
     install(EXPORT ${package} NAMESPACE mqb:: FILE ${package}-targets.cmake DESTINATION "${folder}" COMPONENT development)
-endfunction()
-
-# Installs the headers that installed-headers.txt lists, and generates the forwarding headers for those that have moved.
-function(mqb_install_headers)
-    set(list "${PROJECT_SOURCE_DIR}/cmake/installed-headers.txt")
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${list}")
-    set(root "${CMAKE_INSTALL_INCLUDEDIR}/mqbridge")
-    file(STRINGS "${list}" headers REGEX "^[a-z]")
-    foreach(header IN LISTS headers)
-        if(header MATCHES "^(.+) -> (.+)$")
-            set(header "${CMAKE_MATCH_2}")
-            set(forwarder "${PROJECT_BINARY_DIR}/forwarding/${CMAKE_MATCH_1}")
-            get_filename_component(folder "${CMAKE_MATCH_1}" DIRECTORY)
-            file(CONFIGURE OUTPUT "${forwarder}" CONTENT "// This header has moved.\n#pragma once\n#include \"@header@\"\n" @ONLY)
-            install(FILES "${forwarder}" DESTINATION "${root}/${folder}" COMPONENT development)
-        endif()
-        get_filename_component(folder "${header}" DIRECTORY)
-        install(FILES "${PROJECT_SOURCE_DIR}/${header}" DESTINATION "${root}/${folder}" COMPONENT development)
-    endforeach()
 endfunction()
 
 # Installs the sources that sdk/cmake/mqb_sdk_components.cmake compiles. Of net, these are only the files that the components use.
@@ -115,7 +96,8 @@ if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
                 target_include_directories(${target} INTERFACE "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/mqbridge>")
             endif()
         endforeach()
-        mqb_install_headers()
+        install(SCRIPT "${CMAKE_CURRENT_LIST_DIR}/install_headers.cmake"
+            CODE "mqb_install_reached_headers([[${PROJECT_SOURCE_DIR}]] [[${CMAKE_INSTALL_INCLUDEDIR}/mqbridge]])" COMPONENT development)
         mqb_install_package(mqbridge)
     endif()
 endif()

@@ -4,6 +4,7 @@ import gzip
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 
@@ -42,7 +43,7 @@ class Components(web.Case):
 
         service = self.stub(respond)
         (self.folder / "in").write_bytes(b'"first"\nbusy\nrefused\n\xff\nlast\n')
-        target = {"logbook": {"url": service.url, "bearer_token": "token", "compression": "gzip"}}
+        target = {"logbook": {"url": service.url, "token": "token", "compression": "gzip"}}
         running = self.host("--drain", "--plugin", "build/libmqb_logbook.so", r=route(file("in"), target))
         self.assertEqual(running.end(), 0, running.text)
         self.assertCountEqual(stored, ['"first"', "busy", "last"])
@@ -78,7 +79,7 @@ class Components(web.Case):
         self.cmake("--build", "build")
         source = {"body": {"text": 'id;name\n1;"a;b"\n2;c,d\n', "format": "csv", "csv": {"separator": ";"}}}
         for name, expected in {"jsonl": '{"id":"1","name":"a;b"}\n{"id":"2","name":"c,d"}\n', "csv": 'id,name\n1,a;b\n2,"c,d"\n'}.items():
-            self.write("routes.json", json.dumps({"r": route(source, {"body": {"format": name}})}))
+            self.write("routes.json", json.dumps({"routes": {"r": route(source, {"body": {"format": name}})}}))
             done = self.bridge("run", "routes.json", "--drain", "--plugin", "build/libmqb_body.so")
             self.assertEqual((done.returncode, done.stdout), (0, expected), done.stderr)
 
@@ -106,12 +107,14 @@ class Components(web.Case):
                 done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
                 self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_the_installed_headers_of_the_host_include_only_installed_ones(self):
+    def test_the_installed_headers_of_the_host_are_those_that_its_main_header_reaches(self):
         include = pathlib.Path(os.environ["MQB_TEST_PREFIX"]) / "include"
-        self.write("all.cpp", "".join(f'#include "{header}"\n' for header in (include / "mqbridge").rglob("*.hpp")))
+        self.write("all.cpp", "#include <mqbridge.hpp>\n")
         command = ["c++", "-std=c++23", f"-I{include}", f"-I{include}/mqbridge", "-M", "all.cpp"]
         done = subprocess.run(command, cwd=self.folder, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
+        installed = {str(header.relative_to(include)) for header in (include / "mqbridge").rglob("*.hpp")}
+        self.assertEqual(installed, set(re.findall(r"/include/(mqbridge/\S+)", done.stdout)))
 
 
 if __name__ == "__main__":

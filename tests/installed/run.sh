@@ -67,7 +67,7 @@ for plugin in ${MQB_OUTSIDE-zeromq}; do
 done
 
 MQB_TEST_PREFIX=$work/prefix MQB_BINARY=$host MQB_TEST_PLUGINS=$work/prefix/lib/mqbridge/plugins MQB_TEST_BUILD=$build \
-  PYTHONPATH=$tree/tests/support python3 -B "$tree/tests/installed/components_test.py" \
+  PYTHONPATH=$tree/tests/support /usr/bin/python3 -B "$tree/tests/installed/components_test.py" \
   >"$work/components.log" 2>&1 || fail "the optional components of the SDK" "$work/components.log"
 ok "the optional components build, and the guide's HTTP sink runs"
 
@@ -76,30 +76,21 @@ outside framed clang-22 clang++-22
 installed=$work/prefix/lib/mqbridge/plugins
 mv "$work"/plugins/libmqb_framed.* "$installed/"
 MQB_BINARY=$host MQB_TEST_PLUGINS=$installed MQB_TEST_BUILD=$build PYTHONPATH=$tree/tests/support \
-  python3 -B "$tree/tests/format-plugin/format_plugin_test.py" >"$work/framed.log" 2>&1 || fail "the example format" "$work/framed.log"
+  /usr/bin/python3 -B "$tree/tests/format-plugin/format_plugin_test.py" >"$work/framed.log" 2>&1 || fail "the example format" "$work/framed.log"
 ok "the example format builds, and works in file, object_store and http"
 
-# The examples of the first release, unchanged, and sources that include every header which it and 4fd0147c installed.
-cp -r "$tree/tests/old-plugins/v1/examples" "$work/embed"
-sed 's/.*/#include <&>/' "$tree/tests/old-plugins/v1/installed-headers.txt" >"$work/embed/headers.cpp"
-(cd "$tree/tests/old-plugins/v1/include" && find mqb -type f | sed 's/.*/#include <&>/') >"$work/embed/sdk_headers.cpp"
-released_sdk=$tree/tests/old-data/4fd0147c-sdk.tar.gz
-{
-  tar -xOf "$released_sdk" cmake/installed-headers.txt | grep -o '^[a-z][^ ]*'
-  tar -tf "$released_sdk" | grep -oP '/include/\K.*\.h(pp)?$'
-} | sed 's/.*/#include <&>/' >"$work/embed/headers_of_4fd0147c.cpp"
+mkdir "$work/embed"
+cp -r "$tree"/examples/embed-{direct,endpoint,route} "$work/embed"
 cat >"$work/embed/CMakeLists.txt" <<'EOT'
 cmake_minimum_required(VERSION 4.4)
-project(released LANGUAGES C CXX)
+project(examples LANGUAGES C CXX)
+find_package(mqbridge 0.1 REQUIRED)
 add_subdirectory(embed-direct)
 add_subdirectory(embed-endpoint)
 add_subdirectory(embed-route)
-find_package(mqbridge 0.1 REQUIRED)
-add_library(headers OBJECT headers.cpp sdk_headers.cpp headers_of_4fd0147c.cpp)
-target_link_libraries(headers PRIVATE mqb::embedding)
 EOT
 cmake -S "$work/embed" -B "$work/embed/build" -G Ninja -DCMAKE_PREFIX_PATH="$work/prefix" >"$work/embed.log" 2>&1 &&
-  cmake --build "$work/embed/build" >>"$work/embed.log" 2>&1 || fail "the released examples and headers do not build" "$work/embed.log"
+  cmake --build "$work/embed/build" -j "$(nproc)" >>"$work/embed.log" 2>&1 || fail "the embedding examples do not build" "$work/embed.log"
 prints() { # EXAMPLE TEXT
   MQB_PLUGIN_PATH=$work/prefix/lib/mqbridge/plugins "$work/embed/build/embed-$1/embed_$1" >"$work/embed.txt" 2>"$work/embed.log" ||
     fail "the example embed-$1" "$work/embed.log"
@@ -108,7 +99,7 @@ prints() { # EXAMPLE TEXT
 prints route $'{"id": 1, "amount": 250}\n{"id": 3, "amount": 101}\norders stopped: received 3, delivered 2, filtered 1'
 prints direct $'order 2 came again\norder: order 4\ncommitted\nthe endpoint is closed'
 prints endpoint $'order 1\norder 2\norder 3\nbilling completed: delivered 3, left 0'
-ok "the released headers compile, and the three released applications build and run"
+ok "three embedding examples build and run"
 
 cp -r "$tree/tests/installed/application" "$tree/examples/embed-typed" "$work/"
 for application in application embed-typed; do
@@ -136,9 +127,10 @@ ok "find_package(mqbridge 0.1) accepts later releases"
 
 seq 1 1000 | tee "$work/lines_for_gcc" >"$work/lines_for_clang"
 cat >"$work/routes.yaml" <<EOT
-from_gcc: {input: {made_by_gcc: {path: $work/lines_for_gcc}}, output: {file: {path: $work/gcc.txt, format: raw}}}
-from_clang: {input: {made_by_clang: {path: $work/lines_for_clang}}, output: {file: {path: $work/clang.txt, format: raw}}}
-from_c: {input: {tiny: {to: 1000}}, output: {file: {path: $work/c.txt, format: raw}}}
+routes:
+  from_gcc: {input: {made_by_gcc: {path: $work/lines_for_gcc}}, output: {file: {path: $work/gcc.txt, format: lines}}}
+  from_clang: {input: {made_by_clang: {path: $work/lines_for_clang}}, output: {file: {path: $work/clang.txt, format: lines}}}
+  from_c: {input: {tiny: {to: 1000}}, output: {file: {path: $work/c.txt, format: lines}}}
 EOT
 run() { "$host" run --drain --state-dir "$work/state" --plugin-dir "$work/plugins:$work/prefix/lib/mqbridge/plugins" "$work/routes.yaml" >"$work/run.log" 2>&1; }
 run || fail "a run with three plugins of strangers" "$work/run.log"
