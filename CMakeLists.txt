@@ -5,6 +5,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${mqb_version_he
 file(STRINGS "${mqb_version_header}" mqb_version REGEX "^#define MQB_SDK_VERSION ")
 string(REGEX MATCH "[0-9.]+" mqb_version "${mqb_version}")
 project(mqbridge VERSION ${mqb_version} DESCRIPTION "Moves messages between systems; every protocol is a plugin" LANGUAGES C CXX)
+include(sdk/cmake/mqb_toolchain.cmake)
 
 option(MQB_BUILD_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(MQB_BUILD_BENCH "Build the benchmarks" OFF)

@@ -29,6 +29,6 @@ if(MQB_UNITY AND MQB_QUICK_START AND mqb_cores LESS_EQUAL 4 AND mqb_mib_per_core
 endif()
 
 # An unoptimised build otherwise emits a function for each use of std::move and std::forward.
-if(MQB_QUICK_START AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 12)
+if(MQB_QUICK_START AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-ffold-simple-inlines>)
 endif()

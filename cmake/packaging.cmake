@@ -7,6 +7,9 @@ set(CPACK_PACKAGE_CONTACT "The mqbridge maintainers")
 set(CPACK_STRIP_FILES ON)
 set(CPACK_RESOURCE_FILE_LICENSE "${PROJECT_SOURCE_DIR}/LICENSE")
 set(CPACK_VERBATIM_VARIABLES ON)
+set(CPACK_PRE_BUILD_SCRIPTS "${CMAKE_CURRENT_LIST_DIR}/package_runtime.cmake")
+set(CPACK_MQB_COMPILER "${CMAKE_CXX_COMPILER}")
+set(CPACK_MQB_RUNTIME_DIR "${MQB_INSTALL_PKGLIBDIR}/runtime")
 
 # The bindings have their own package formats.
 get_cmake_property(CPACK_COMPONENTS_ALL COMPONENTS)
@@ -29,12 +32,13 @@ endforeach()
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME mqbridge-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "The plugin SDK, and the static libraries and headers for embedding routes in an application.")
+# Debian's compiler and CMake are too old, so the package names neither.
 set(boost "${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}")
-string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "mqbridge (= ${PROJECT_VERSION})" "cmake (>= 3.25)" make
+string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "mqbridge (= ${PROJECT_VERSION})" make
     libboost${boost}-dev libboost-json${boost}-dev libre2-dev libsimdjson-dev libsqlite3-dev libssl-dev
     libyaml-cpp-dev)
 # The libraries are for the SDK's optional components.
-string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS g++
+string(JOIN ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS
     libboost-url${boost}-dev libbrotli-dev libcurl4-openssl-dev liblz4-dev libzstd-dev zlib1g-dev)
 
 foreach(name IN LISTS mqb_all_plugins)

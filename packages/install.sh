@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the Debian packages that a command of ./dev needs. Sourced by ./dev, which defines `die`.
+# Checks the toolchain, and installs the Debian packages that a command of ./dev needs. Sourced by ./dev, which defines `die`.
 
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/mqbridge
 
@@ -9,6 +9,28 @@ manifest_field() { sed -n "s/^$2: //p" "plugins/$1/manifest"; }
 all_plugins() {
   local manifest
   for manifest in plugins/*/manifest; do basename "${manifest%/manifest}"; done
+}
+
+# require_version NAME MINIMUM COMMAND…: the first version number that the command prints must be at least MINIMUM.
+require_version() {
+  local found problem
+  found=$("${@:3}" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | sed -n 1p) || true
+  if [[ -n $found ]] && printf '%s\n' "$2" "$found" | sort --check=quiet --version-sort; then return; fi
+  problem="'$3' is version $found"
+  [[ -n $found ]] || problem="'$3' is missing"
+  die "this needs $1 $2 or later, but $problem. Put a newer one first in the PATH; see 'The toolchain' in docs/installing.md."
+}
+
+require_toolchain() {
+  local compiler
+  read -ra compiler <<<"${CXX:-c++}"
+  if [[ $("${compiler[@]}" --version 2>/dev/null) == *clang* ]]; then
+    require_version Clang 22 "${compiler[@]}" -dumpversion
+  else
+    require_version GCC 16 "${compiler[@]}" -dumpfullversion
+  fi
+  require_version CMake 4.4 cmake --version
+  require_version Python 3.15 python3 --version
 }
 
 # wanted_packages NAME…: prints one requirement a line. A NAME is a list in packages/ or a plugin. With the list `test`, plugins add
@@ -85,16 +107,13 @@ apt_install() {
   done
 }
 
-# Without apt, the user installs the packages. CMake reports a missing library, so only the tools that it needs are checked here.
+# Without apt, the user installs the packages, and CMake reports a missing library.
 require_equivalents() {
-  local tool advice missing=()
+  local advice
   advice="Install the equivalents of these Debian packages with your package manager, and run the command again:
 $(wanted_packages "$@" | sed 's/|.*//' | xargs | fold -sw 120 | sed 's/^/  /')
 Or run it in a Debian 12 or 13 container. MQB_PLUGINS=\"file nats\" ./dev install needs only the libraries of those plugins."
-  for tool in "${CXX:-c++}" cmake ninja python3; do
-    command -v "${tool%% *}" >/dev/null || missing+=("$tool")
-  done
-  ((${#missing[@]} == 0)) || die "this system has no apt, and lacks: ${missing[*]}. $advice"
+  command -v ninja >/dev/null || die "this system has no apt, and lacks ninja. $advice"
   echo "dev: this system has no apt, so nothing is installed, and the build stops if a library is missing. $advice" >&2
 }
 
@@ -117,6 +136,7 @@ install_debian_packages() {
 # install_packages NAME…: installs what wanted_packages names and the system lacks, and builds the plugins' static libraries.
 install_packages() {
   local name library
+  if [[ " $* " == *" run "* ]]; then require_toolchain; fi
   if command -v apt-get >/dev/null && command -v dpkg-query >/dev/null; then
     install_debian_packages "$@"
   else
@@ -146,7 +166,7 @@ install_python_linters() {
 # TypeScript and ESLint, in the versions of the Node package's lock file.
 install_node_tools() {
   local package=bindings/node
-  command -v npm >/dev/null || install_packages node
+  require_version Node.js 26 node --version
   if ! cmp -s $package/package-lock.json $package/node_modules/installed.json; then
     echo "dev: installing the Node tools into $package/node_modules" >&2
     (cd $package && npm ci --silent --no-audit --no-fund) || die "npm could not install the tools of $package."

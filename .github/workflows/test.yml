@@ -52,9 +52,15 @@ jobs:
         with:
           fetch-depth: 0 # the linters and the compatibility tests read earlier releases
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2 # for the test servers that Debian lacks
+      - uses: mamba-org/setup-micromamba@v2 # for the toolchain, and the test servers that Debian lacks
         with:
           init-shell: none
+      - run: ./dev toolchain
+      - uses: dtolnay/rust-toolchain@master
+        if: matrix.job == 'rust'
+        with:
+          toolchain: "1.100"
+          components: clippy, rustfmt
       # The workspace belongs to the runner's user, and the host trusts no plugin below another user's directory.
       - run: ./dev copy-to /source
       - run: ./dev ci ${{ matrix.job }}
@@ -62,9 +68,23 @@ jobs:
       - run: ./dev ci release
         if: inputs.release && matrix.job == 'all'
         working-directory: /source
+      - uses: actions/setup-go@v6
+        if: inputs.release && matrix.job == 'all'
+        with:
+          go-version-file: plugins/bento/go.mod
+          cache: false
       - run: ./dev plugin bento
         if: inputs.release && matrix.job == 'all'
         working-directory: /source
+      - uses: actions/setup-java@v5
+        if: inputs.release && matrix.job == 'all'
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: stCarolas/setup-maven@v5
+        if: inputs.release && matrix.job == 'all'
+        with:
+          maven-version: 3.10.3
       - run: ./dev plugin debezium
         if: inputs.release && matrix.job == 'all'
         working-directory: /source

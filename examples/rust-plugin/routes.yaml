@@ -1,4 +1,3 @@
-edition: 2
 routes:
   put:
     input: {file: {path: Cargo.toml, format: lines, resume: false}}

@@ -8,6 +8,7 @@ import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 
+import compiler
 import downloads
 import elf
 from common import ReleaseError, copy_file, files_under, run
@@ -46,8 +47,6 @@ def find_libraries(binaries: Iterable[Path]) -> dict[str, Path]:
                     raise ReleaseError(f"{library.parent / pattern} is missing. Add its package to packages/release.txt.")
                 origins |= {str(module.relative_to(library.parent)): module for module in modules}
                 pending += modules
-    for name, package in downloads.GCC_LIBRARIES.items():
-        origins[name] = downloads.gcc_package(package) / "lib" / name
     return origins
 
 
@@ -111,7 +110,7 @@ def remove_installed(origins: dict[str, Path], tree: Path) -> dict[str, Path]:
 def add_libraries(build: Path, tree: Path, is_embedded: bool) -> dict[str, Path]:
     """Returns the origin of each added library, by its original name. An embedded tree is loaded into another program."""
     directory = tree / LIBRARIES
-    origins = find_libraries(binaries_under(tree))
+    origins = find_libraries(binaries_under(tree)) | compiler.libraries(build)
     if is_embedded:
         del origins[UNWINDER]
     for name, origin in origins.items():

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import quote
 
-import downloads
+import compiler
 import manifests
 from common import CACHE, ROOT, ReleaseError, copy_file, files_under, run
 
@@ -41,16 +41,15 @@ def installed_packages() -> dict[str, str]:
     return {paragraph.split()[1]: paragraph for paragraph in paragraphs if " ok installed\n" in paragraph}
 
 
-def shared_libraries(origins: Mapping[str, Path]) -> set[Library]:
+def shared_libraries(build: Path, origins: Mapping[str, Path]) -> set[Library]:
     # dpkg knows some files under /lib and others under /usr/lib.
-    patterns = ["*" + str(path.resolve()).removeprefix("/usr") for name, path in origins.items() if name not in downloads.GCC_LIBRARIES]
+    patterns = ["*" + str(path.resolve()).removeprefix("/usr") for name, path in origins.items() if name not in compiler.LIBRARIES]
     packages = re.findall(r"^([^ :]+):", run("dpkg-query", "--search", *patterns), re.M)
     libraries = {debian_library(installed_packages()[package], "shared") for package in packages}
-    source = f"https://ftp.gnu.org/gnu/gcc/gcc-{downloads.GCC_VERSION}/"
-    for name in downloads.GCC_LIBRARIES.keys() & origins.keys():
-        package = downloads.GCC_LIBRARIES[name]
-        licenses = files_under(downloads.gcc_package(package) / "share/licenses")
-        libraries.add(Library(package, downloads.GCC_VERSION, "shared", source, tuple(licenses)))
+    version = compiler.version(build)
+    source = f"https://ftp.gnu.org/gnu/gcc/gcc-{version}/"
+    for name in compiler.LIBRARIES.keys() & origins.keys():
+        libraries.add(Library(compiler.LIBRARIES[name], version, "shared", source, (compiler.LICENSE,)))
     return libraries
 
 
@@ -71,8 +70,8 @@ def recipe_library(plugin: str, name: str, linkage: str) -> Library:
     return Library(name, version, linkage, f"plugins/{plugin}/{name}.sh", tuple(files_under(prefix / "licenses")))
 
 
-def libraries_of(plugins: Sequence[str], origins: Mapping[str, Path]) -> set[Library]:
-    libraries = shared_libraries(origins)
+def libraries_of(build: Path, plugins: Sequence[str], origins: Mapping[str, Path]) -> set[Library]:
+    libraries = shared_libraries(build, origins)
     shared_sources = {library.source for library in libraries}
     libraries |= {library for library in development_packages(plugins) if library.source not in shared_sources}
     for plugin in plugins:

@@ -32,4 +32,4 @@ def stage(build: Path, destination: Path, plugins: Sequence[str], modules: Mappi
     for plugin in plugins:
         library = destination / PLUGINS / f"libmqb_{plugin}.so"
         run(build / "tools/mqb_plugin_index", library, library.with_suffix(".json"))
-    notices.add(destination, notices.libraries_of(plugins, origins))
+    notices.add(destination, notices.libraries_of(build, plugins, origins))

@@ -14,7 +14,7 @@ import tree
 from common import MACHINE, ROOT, files_under
 
 SOURCE = ROOT / "bindings/python"
-PYTHON_TAG = "cp311-abi3"  # Py_LIMITED_API in bindings/python/object.hpp
+PYTHON_TAG = "cp315-abi3"  # Py_LIMITED_API in bindings/python/object.hpp
 
 
 def write_metadata(directory: Path, version: str, tag: str) -> None:
@@ -24,7 +24,7 @@ def write_metadata(directory: Path, version: str, tag: str) -> None:
         f"Name: {project['name']}",
         f"Version: {version}",
         f"Summary: {project['description']}",
-        f"License: {project['license']['text']}; bundled libraries: see mqbridge/share/doc/mqbridge",
+        f"License: {project['license']}; bundled libraries: see mqbridge/share/doc/mqbridge",
         f"Requires-Python: {project['requires-python']}",
         "Description-Content-Type: text/markdown",
     ]

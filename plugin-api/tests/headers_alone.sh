@@ -14,8 +14,8 @@ compile() { # HEADER COMPILER LANGUAGE FLAGS…
 }
 
 for header in "$@"; do
-  for year in c11 c17; do compile "$header" "$cc" c "-std=$year"; done
-  for year in c++11 c++14 c++17 c++20; do compile "$header" "$cxx" c++ "-std=$year"; done
+  for year in c11 c17 c23; do compile "$header" "$cc" c "-std=$year"; done
+  for year in c++11 c++14 c++17 c++20 c++23; do compile "$header" "$cxx" c++ "-std=$year"; done
   # What a careful author's own flags would say about the inline functions.
   compile "$header" "$cc" c -std=c11 -Wconversion -Wsign-conversion -Wcast-qual -Wcast-align -Wshadow -Wundef -Wstrict-prototypes
   compile "$header" "$cxx" c++ -std=c++23 -Wconversion -Wsign-conversion -Wcast-qual -Wshadow -Wundef

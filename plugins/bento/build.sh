@@ -6,7 +6,7 @@ cd "$(dirname "$0")"
 # shellcheck source=plugins/bento/environment.sh
 . ./environment.sh
 if ! go list -m >/dev/null; then
-  echo "The bento plugin needs Go $(sed -n 's/^go //p' go.mod) or later in the PATH, from go.dev or conda-forge." >&2
+  echo "The bento plugin needs Go $(sed -n 's/^go //p' go.mod) or later in the PATH." >&2
   exit 1
 fi
 mkdir -p "$target/bento"

@@ -21,7 +21,7 @@ for library in lib/*.jar; do
 done
 cat "$here/NOTICES.txt" "$here/../../LICENSE" >NOTICES.txt
 
-javac -J-XX:TieredStopAtLevel=1 --release 17 -proc:none -Xlint:all,-path -Werror -cp 'lib/*' -d "$scratch/classes" "$here"/src/*.java
+javac -J-XX:TieredStopAtLevel=1 --release 25 -proc:none -Xlint:all,-path -Werror -cp 'lib/*' -d "$scratch/classes" "$here"/src/*.java
 printf 'org.slf4j.simpleLogger.%s\n' defaultLogLevel=warn showThreadName=false showShortLogName=true >"$scratch/classes/simplelogger.properties"
 {
   printf '%s\n' 'Main-Class: mqbridge.debezium.Runner' 'Add-Opens: java.base/java.io' 'Class-Path: '

@@ -27,6 +27,13 @@ macro(mqb_plugin_needs name found what)
     endif()
 endmacro()
 
+# CMake would scan each C++23 source for modules, which takes time, and with Clang needs a further tool. A project can still ask for it.
+function(mqb_skip_module_scan_ target)
+    if(NOT DEFINED CMAKE_CXX_SCAN_FOR_MODULES)
+        set_target_properties(${target} PROPERTIES CXX_SCAN_FOR_MODULES OFF)
+    endif()
+endfunction()
+
 function(mqb_add_plugin name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "NO_INSTALL;STRICT;ARCHIVE" "CONFORMANCE;SURFACE" "SOURCES;LIBS;OFFERS")
     if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES OR NOT name MATCHES "^[a-z][a-z0-9_]*$")
@@ -40,6 +47,7 @@ function(mqb_add_plugin name)
 
     add_library(${target} MODULE ${arg_SOURCES})
     target_link_libraries(${target} PRIVATE mqb::sdk ${arg_LIBS})
+    mqb_skip_module_scan_(${target})
     if(arg_STRICT)
         target_compile_definitions(${target} PRIVATE MQB_SDK_STRICT)
     endif()

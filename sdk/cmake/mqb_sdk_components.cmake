@@ -10,6 +10,7 @@ function(mqb_component_library_ name)
     add_library(mqb_${name} STATIC EXCLUDE_FROM_ALL ${sources})
     add_library(mqb::${name} ALIAS mqb_${name})
     target_compile_features(mqb_${name} PUBLIC cxx_std_23)
+    mqb_skip_module_scan_(mqb_${name})
     target_link_libraries(mqb_${name} PUBLIC mqb::support)
     set_target_properties(mqb_${name} PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON
         UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)

@@ -6,7 +6,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=system.sh
 . tests/bare/system.sh
-create_system cmake,ninja-build,python3,tzdata,qemu-user-static
+create_system ninja-build,tzdata,qemu-user-static
+add_toolchain gcc-arm64 python
 
 # The modification times are preserved, so that a system in MQB_BARE_KEEP rebuilds only what has changed.
 mkdir -p "$system/source"
@@ -17,12 +18,15 @@ inside /source "export CI=1 CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LE
 . packages/install.sh
 dpkg --add-architecture arm64
 apt-get update -qq
-packages=(g++-aarch64-linux-gnu)
+packages=()
 for requirement in $(wanted_packages run file | grep -e '-dev$'); do
   name=$(available_choice "$requirement")
   packages+=("$(available_choice "$name:arm64" || echo "$name")") # some header-only libraries have no architecture
 done
 apt-get install -yqq --no-install-recommends "${packages[@]}" >/dev/null
+for name in libstdc++.so.6 libgcc_s.so.1; do # Debian's are too old
+  cp --remove-destination "$(aarch64-linux-gnu-g++ -print-file-name="$name")" /lib/aarch64-linux-gnu/
+done
 cmake --preset quick -DMQB_QUICK_START=OFF -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CROSSCOMPILING_EMULATOR=qemu-aarch64-static \
   -DCMAKE_C_COMPILER=aarch64-linux-gnu-gcc -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ >/dev/null
 cmake --build --preset quick

@@ -36,7 +36,7 @@ class Arm64(bridge.Case):
             writer = csv.DictWriter(source, rows[0])
             writer.writeheader()
             writer.writerows(rows)
-        self.write("routes.yaml", "r: {input: {file: {path: in.csv, format: csv}}, output: {file: {path: out, format: raw}}}")
+        self.write("routes.yaml", "routes: {r: {input: {file: {path: in.csv}}, output: {file: {path: out, format: lines}}}}")
         done = self.bridge("run", "routes.yaml", "--drain", "--strict")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(records_in(self.folder / "out"), rows)
@@ -44,7 +44,7 @@ class Arm64(bridge.Case):
     def test_a_trap_is_reported_as_a_crash(self):
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
         self.write("in", "a\n")
-        self.write("routes.yaml", "r: {input: {file: {path: in, format: raw, mode: subscribe}}, output: {file: {path: out}}}")
+        self.write("routes.yaml", "routes: {r: {input: {file: {path: in, format: lines}}, output: {file: {path: out, format: lines}}}}")
         running = self.start("run", "routes.yaml")
         self.until(lambda: running.wait_a_moment() and (self.folder / "out").exists())
         running.process.send_signal(signal.SIGTRAP)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # packages.sh [DIRECTORY]: installs the packages of ./dev package in a bare Debian without a compiler, moves CSV rows through a real broker
-# as the service's user, then adds mqbridge-dev and a compiler and runs the starter plugin. system.sh lists the requirements.
+# as the service's user, then adds mqbridge-dev and the toolchain and runs the starter plugin. system.sh lists the requirements.
 set -euo pipefail
 packages=$(realpath "${1-$(dirname "${BASH_SOURCE[0]}")/../../build/packages}")
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -12,9 +12,11 @@ cp "$packages"/*.deb "$packages"/*.tar.gz "$system/packages/"
 cp -r examples/brokers/nats "$system/routes"
 port=$(. tests/support/common.sh && free_port)
 
-inside / "PORT=$port; $(
+# shellcheck disable=SC2016 # the system's shell expands this
+define_install='install() { apt-get install -yqq --no-install-recommends "$@" >/tmp/apt.log 2>&1 || { cat /tmp/apt.log && exit 1; }; }'
+
+inside / "PORT=$port; $define_install; $(
   cat <<'EOT'
-install() { apt-get install -yqq --no-install-recommends "$@" >/tmp/apt.log 2>&1 || { cat /tmp/apt.log && exit 1; }; }
 apt-get update -qq
 install /packages/mqbridge_*.deb
 if ldconfig -p | grep -E 'rdkafka|libnats|rabbitmq|mosquitto|mongoc|libzmq'; then echo "the base package needs a broker client" && exit 1; fi
@@ -40,8 +42,13 @@ echo "packages: 100000 rows went through NATS and back, in order"
 
 mkdir /opt/tarball && tar -xzf /packages/*.tar.gz -C /opt/tarball --strip-components=1
 /opt/tarball/bin/mqbridge plugins --all | grep -c '^/opt/tarball/lib/mqbridge/plugins/'
+EOT
+)"
 
-install /packages/mqbridge-dev_*.deb g++
+add_toolchain gcc python
+inside / "$define_install; $(
+  cat <<'EOT'
+install /packages/mqbridge-dev_*.deb
 cd /root
 for name in dropped installed; do
   mqbridge new plugin $name

@@ -36,13 +36,14 @@ test "$(stat -c %a:%G $variables)" = 640:mqbridge
 install -d -o mqbridge /home/data
 touch /tmp/in
 cat >/etc/mqbridge/routes.yaml <<'EOT'
-send:
-  input: {file: {path: /tmp/in, format: raw, mode: group_subscribe, group_id: g}}
-  output: {http: {url: "http://127.0.0.1:80/"}}
-receive:
-  isolate: true
-  input: {http: {url: "127.0.0.1:80"}}
-  output: {file: {path: "${TARGET}", format: raw}}
+routes:
+  send:
+    input: {file: {path: /tmp/in, format: lines}}
+    output: {http: {url: "http://127.0.0.1:80/"}}
+  receive:
+    isolate: true
+    input: {http: {url: "127.0.0.1:80"}}
+    output: {file: {path: "${TARGET}", format: lines}}
 EOT
 mkdir -p /run/systemd/system/mqbridge.service.d
 printf '[Service]\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n' >/run/systemd/system/mqbridge.service.d/port.conf
@@ -109,7 +110,7 @@ has_changed MainPID "$host"
 delivers_to /home/data/fourth
 
 echo "an invalid route file is an error without a restart"
-echo 'broken: {input: {kafka: {}}}' >/etc/mqbridge/routes.yaml
+echo 'routes: {broken: {input: {kafka: {}}, output: {null: {}}}}' >/etc/mqbridge/routes.yaml
 systemctl restart mqbridge 2>/dev/null || true
 has_property ActiveState failed
 eventually has_logged err mqbridge-plugin-kafka

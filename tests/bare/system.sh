@@ -27,6 +27,9 @@ create_system() { # PACKAGE,…
   [[ -z $proxy ]] || echo "$proxy" >"$system/etc/apt/apt.conf.d/90proxy"
 }
 
+# add_toolchain PART…: the parts are those of packages/toolchain.sh, which needs micromamba.
+add_toolchain() { packages/toolchain.sh "$system" "$@"; }
+
 # inside DIRECTORY COMMAND_LINE: processes that the command leaves behind end with its namespace.
 inside() {
   # shellcheck disable=SC2016

@@ -12,7 +12,7 @@ target=$MQB_BROKER_CACHE/azurite
 cd "$here/../.."
 # shellcheck source=packages/install.sh
 . packages/install.sh
-command -v npm >/dev/null || install_packages node
+require_version Node.js 26 node --version
 [ "$(cat "$target/done" 2>/dev/null)" != "$server ${client[*]}" ] || exit 0
 echo "dev: installing Azurite into $target"
 rm -rf "$target"

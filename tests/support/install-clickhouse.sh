@@ -13,7 +13,7 @@ target=$MQB_BROKER_CACHE/clickhouse
 cd "$here/../.."
 # shellcheck source=packages/install.sh
 . packages/install.sh
-command -v npm >/dev/null || install_packages node
+require_version Node.js 26 node --version
 echo "dev: installing ClickHouse into $target"
 packages/download.sh ClickHouse "$sha256" "$target.tgz" "npm:@chdb/lib-linux-x64-gnu@$version"
 mkdir -p "$target"

@@ -1,4 +1,5 @@
-"""What a packager relies on: one version, the checked range of simdjson, the directory for plugins, and the edit of Arrow's binary."""
+"""What a packager relies on: one version, the checked range of simdjson, the directory for plugins, the bundled libstdc++, and
+the edit of Arrow's binary."""
 
 import json
 import pathlib
@@ -49,6 +50,26 @@ class Packaging(bridge.Case):
     def test_the_directory_for_plugins_must_be_below_the_prefix(self):
         for directory in ("/usr/lib64/mqbridge", "../mqbridge", ""):
             self.assert_configuration_fails(f"-DMQB_INSTALL_PKGLIBDIR={directory}", "Use a plain path below the prefix")
+
+    def test_a_packaged_program_loads_the_libstdcxx_of_its_compiler_from_the_package(self):
+        self.write("main.cpp", "#include <string>\nint main(int, char** words) { return std::string(words[0]).empty(); }\n")
+        self.write("CMakeLists.txt", f"""
+            cmake_minimum_required(VERSION 4.4)
+            project(mqbridge LANGUAGES CXX)
+            add_executable(mqbridge main.cpp)
+            install(TARGETS mqbridge COMPONENT runtime)
+            set(CPACK_PACKAGE_FILE_NAME package)
+            set(CPACK_PRE_BUILD_SCRIPTS [[{TREE}/cmake/package_runtime.cmake]])
+            set(CPACK_MQB_COMPILER "${{CMAKE_CXX_COMPILER}}")
+            set(CPACK_MQB_RUNTIME_DIR lib/mqbridge/runtime)
+            include(CPack)
+        """)
+        script = """cmake -B build && cmake --build build && cpack --config build/CPackConfig.cmake -G TGZ && tar -xf package.tar.gz &&
+            package/bin/mqbridge && ldd package/bin/mqbridge >&2"""
+        status, listing = self.call("sh", "-c", script)
+        self.assertEqual(status, 0, listing)
+        for name in ("libstdc++.so.6", "libgcc_s.so.1"):
+            self.assertIn(f"/package/bin/../lib/mqbridge/runtime/{name}", listing)
 
     def test_the_recipe_of_arrow_fails_unless_it_turns_the_thread_of_jemalloc_off(self):
         script = """set -e; die() { echo "$*" >&2; exit 1; }; uname() { echo "$machine"; }; machine=$1; . "$0"

@@ -30,7 +30,7 @@ impl Text {
     }
 
     pub unsafe fn bytes(&self) -> &[u8] {
-        std::slice::from_raw_parts(self.data, self.size)
+        unsafe { std::slice::from_raw_parts(self.data, self.size) }
     }
 }
 
@@ -49,7 +49,7 @@ impl Buffer {
 
     /// None for a tombstone.
     pub unsafe fn to_vec(&self) -> Option<Vec<u8>> {
-        (!self.data.is_null()).then(|| std::slice::from_raw_parts(self.data, self.size).to_vec())
+        (!self.data.is_null()).then(|| unsafe { std::slice::from_raw_parts(self.data, self.size) }.to_vec())
     }
 }
 

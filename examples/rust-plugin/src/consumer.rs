@@ -1,9 +1,8 @@
 //! The input. A message leaves the queue for good only when it is acknowledged.
 
 use crate::abi::{self, Buffer, List};
-use crate::{lock, Queue, Stored};
+use crate::{Queue, Stored, lock};
 use std::ffi::c_void;
-use std::mem::size_of;
 
 /// The host knows an instance by the address of its first field.
 #[repr(C)]
@@ -64,8 +63,8 @@ fn view_of(message: &Stored) -> abi::Message {
 }
 
 unsafe extern "C" fn receive(this: *mut Consumer, call: *mut abi::Receive) -> abi::Status {
-    let call = &mut *call;
-    let messages = (*this).take(call.max_messages as usize, call.max_bytes);
+    let (this, call) = unsafe { (&*this, &mut *call) };
+    let messages = this.take(call.max_messages as usize, call.max_bytes);
     if messages.is_empty() {
         call.messages = List::of(&mut []);
         call.batch = std::ptr::null_mut();
@@ -80,18 +79,19 @@ unsafe extern "C" fn receive(this: *mut Consumer, call: *mut abi::Receive) -> ab
 
 /// Only ACK is declared, so every entry is one.
 unsafe extern "C" fn settle(_this: *mut Consumer, call: *mut abi::Settle) -> abi::Status {
-    let call = &*call;
-    let batch = &mut *call.batch.cast::<Batch>();
+    let call = unsafe { &*call };
+    let batch = unsafe { &mut *call.batch.cast::<Batch>() };
     for (entry, outcome) in call.entries.pointers().zip(call.outcomes.pointers()) {
-        batch.is_acknowledged[(*entry).index as usize] = true;
-        (*outcome).result = abi::SETTLE_OK;
+        let (entry, outcome) = unsafe { (&*entry, &mut *outcome) };
+        batch.is_acknowledged[entry.index as usize] = true;
+        outcome.result = abi::SETTLE_OK;
     }
     abi::OK
 }
 
 unsafe extern "C" fn free_batch(this: *mut Consumer, batch: *mut c_void) {
-    let batch = Box::from_raw(batch.cast::<Batch>());
-    let mut queue = lock(&(*this).queue);
+    let (this, batch) = unsafe { (&*this, Box::from_raw(batch.cast::<Batch>())) };
+    let mut queue = lock(&this.queue);
     for (message, is_acknowledged) in batch.messages.into_iter().zip(batch.is_acknowledged).rev() {
         if !is_acknowledged {
             queue.push_front(message);

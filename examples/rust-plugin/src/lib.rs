@@ -1,4 +1,6 @@
 //! `shelf`: queues in the memory of the host. An input and an output with the same options share a queue.
+//!
+//! Each `unsafe` block reads a pointer from the host, which the ABI keeps valid for the call.
 
 mod abi;
 mod consumer;
@@ -6,7 +8,6 @@ mod publisher;
 
 use abi::Text;
 use std::collections::VecDeque;
-use std::mem::size_of;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// A copy of a message. The metadata block is carried as it is.
@@ -38,12 +39,12 @@ fn queue_for(options: &[u8]) -> Queue {
 unsafe extern "C" fn cancel<T>(_instance: *mut T, _operation: u64) {}
 
 unsafe extern "C" fn free<T>(instance: *mut T) {
-    drop(Box::from_raw(instance));
+    drop(unsafe { Box::from_raw(instance) });
 }
 
 unsafe extern "C" fn promises(question: *mut abi::Promise) -> abi::Status {
-    let answer = &mut *(*question).promises;
-    if (*question).side == abi::CONSUMER {
+    let (side, answer) = unsafe { ((*question).side, &mut *(*question).promises) };
+    if side == abi::CONSUMER {
         answer.flags = abi::ACKNOWLEDGES | abi::NEEDS_POLLING;
         answer.dispositions = 1 << abi::ACK;
     } else {
@@ -53,8 +54,8 @@ unsafe extern "C" fn promises(question: *mut abi::Promise) -> abi::Status {
 }
 
 unsafe extern "C" fn create(call: *mut abi::Create) -> abi::Status {
-    let call = &mut *call;
-    let queue = queue_for(call.config.bytes());
+    let call = unsafe { &mut *call };
+    let queue = queue_for(unsafe { call.config.bytes() });
     call.made = match call.side {
         abi::CONSUMER => Box::into_raw(consumer::Consumer::new(queue)).cast(),
         _ => Box::into_raw(publisher::Publisher::new(queue)).cast(),
@@ -93,7 +94,7 @@ static PLUGIN: abi::Plugin = abi::Plugin {
     table: None,
 };
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn mqb_plugin_v1() -> &'static abi::Plugin {
     &PLUGIN
 }

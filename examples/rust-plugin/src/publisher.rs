@@ -1,7 +1,6 @@
 //! The output. It copies each message, because the host lends it only for the call.
 
-use crate::{abi, lock, Queue, Stored};
-use std::mem::size_of;
+use crate::{Queue, Stored, abi, lock};
 
 const CAPACITY: usize = 100_000;
 
@@ -28,15 +27,16 @@ impl Publisher {
 }
 
 unsafe extern "C" fn send(this: *mut Publisher, call: *mut abi::Send) -> abi::Status {
-    let call = &*call;
-    let mut queue = lock(&(*this).queue);
+    let (this, call) = unsafe { (&*this, &*call) };
+    let mut queue = lock(&this.queue);
     for (message, outcome) in call.messages.pointers().zip(call.outcomes.pointers()) {
         if queue.len() >= CAPACITY {
             return abi::RETRY; // the remaining outcomes stay UNSENT
         }
-        let message = &*message;
-        queue.push_back(Stored { id: message.id, payload: message.payload.to_vec(), metadata: message.metadata.to_vec() });
-        (*outcome).result = abi::DONE;
+        let (message, outcome) = unsafe { (&*message, &mut *outcome) };
+        let (payload, metadata) = unsafe { (message.payload.to_vec(), message.metadata.to_vec()) };
+        queue.push_back(Stored { id: message.id, payload, metadata });
+        outcome.result = abi::DONE;
     }
     abi::OK
 }
