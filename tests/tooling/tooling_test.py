@@ -1,5 +1,6 @@
-"""Bad input to ./dev and to CMake, the plugins' manifests, and which files the linters treat as new."""
+"""Bad input to ./dev and to CMake, the plugins' manifests, and the project's own linters."""
 
+import hashlib
 import importlib.util
 import json
 import os
@@ -31,6 +32,12 @@ class Tooling(bridge.Case):
             target = self.folder / source.relative_to(TREE)
             target.parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(source, target)
+
+    def fake_toolchain(self, **versions):
+        """Returns a PATH whose tools only print their versions."""
+        for name, text in ({"c++": "16.1.0", "cmake": "cmake version 4.10.0", "python3": "Python 3.15.0"} | versions).items():
+            self.write(name, f"#!/bin/sh\necho '{text}'\n").chmod(0o755)
+        return f"{self.folder}:/usr/bin:/bin"
 
     def assert_one_error(self, done, text):
         self.assertEqual((done.returncode, done.stdout, done.stderr.count("dev: ")), (1, "", 1), done.stderr)
@@ -116,8 +123,45 @@ class Tooling(bridge.Case):
         self.copy_dev()
         self.write("packages/run.txt", "bash\nmqbridge-not-a-package\n")
         self.write("sudo", "#!/bin/sh\nexit 1\n").chmod(0o755)
-        done = self.call("./dev", "run", user=65534 if os.geteuid() == 0 else None, PATH=f"{self.folder}:/usr/bin:/bin")
+        done = self.call("./dev", "run", user=65534 if os.geteuid() == 0 else None, PATH=self.fake_toolchain(), CXX="")
         self.assert_one_error(done, "apt-get install --no-install-recommends mqbridge-not-a-package\n")
+
+    def test_dev_refuses_an_old_toolchain_before_it_installs_or_builds(self):
+        self.copy_dev()
+        for versions, error in (
+            ({"c++": "12.2.0"}, "needs GCC 16 or later, but 'c++' is version 12.2.0"),
+            ({"c++": "clang version 14.0.6"}, "needs Clang 22 or later, but 'c++' is version 14.0.6"),
+            ({"cmake": "cmake version 3.25.1"}, "needs CMake 4.4 or later, but 'cmake' is version 3.25.1"),
+            ({"python3": "Python 3.9.2"}, "needs Python 3.15 or later, but 'python3' is version 3.9.2"),
+        ):
+            with self.subTest(error):
+                self.assert_one_error(self.call("./dev", "run", PATH=self.fake_toolchain(**versions), CXX=""), error)
+        self.assert_one_error(self.call("./dev", "run", PATH=self.fake_toolchain(), CXX="g++-none"), "'g++-none' is missing")
+        self.assertFalse((self.folder / "build").exists())
+
+    def test_cmake_refuses_an_old_compiler(self):
+        for name, version, is_refused in (("GNU", "15.2.0", True), ("Clang", "14.0.6", True), ("GNU", "16.1.0", False)):
+            compiler = [f"-DCMAKE_CXX_COMPILER_ID={name}", f"-DCMAKE_CXX_COMPILER_VERSION={version}"]
+            done = self.call("cmake", *compiler, "-P", TREE / "sdk/cmake/mqb_toolchain.cmake")
+            self.assertEqual((done.returncode != 0, "needs GCC 16 or Clang 22" in done.stderr), (is_refused, is_refused), done.stderr)
+
+    def test_a_long_expression_of_a_surface_is_refused_unless_it_is_listed(self):
+        shutil.copy(TREE / ".ci/lint_surfaces.py", self.folder)
+
+        def lint(component, exempt=""):
+            self.write("long-rules.txt", exempt)
+            self.write("surface.json", json.dumps({"a": component}))
+            done = self.call("./lint_surfaces.py", "surface.json")
+            self.assertEqual((done.returncode, done.stderr), (int(bool(done.stdout)), ""))
+            return done.stdout
+
+        long = "x" * 121
+        self.assertEqual(lint({"rules": [{"when": long[1:], "error": long}]}), "")
+        for component in ({"terms": {"t": long}}, *({"rules": [{key: long}]} for key in ("when", "expression", "position"))):
+            self.assertIn("surface.json: an expression has 121 characters", lint(component))
+        listed = f"surface.json {hashlib.sha256(long.encode()).hexdigest()[:12]}\n"
+        self.assertEqual(lint({"rules": [{"when": long}]}, listed), "")
+        self.assertRegex(lint({"rules": [{"when": long + "x"}]}, listed), "(?s)has 122 characters.*remove that line")
 
     def test_only_files_added_after_the_release_are_linted_even_if_old_ones_move_and_change(self):
         spec = importlib.util.spec_from_file_location("lint_new", TREE / ".ci/lint_new.py")
