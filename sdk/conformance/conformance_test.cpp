@@ -220,6 +220,15 @@ TEST_CASE("a smallest configuration has what the schema requires, for the side t
     CHECK(publisher.contains("only"));
 }
 
+TEST_CASE("a plugin gets durations in milliseconds and lists joined, as from a host") {
+    const auto schema = boost::json::parse(R"({"type":"object","properties":{
+        "lease":{"type":"string","x-mqb-duration":1000,"default":"2m"},"timeout":{"type":"string","x-mqb-duration":1},
+        "url":{"type":"string","x-mqb-comma-list":true}}})");
+    boost::json::value config = boost::json::parse(R"({"timeout":"5s","url":["a:1","b:2"]})");
+    fill_defaults(schema.as_object(), config.as_object(), "consumer");
+    CHECK(config == boost::json::parse(R"({"timeout":5000,"url":"a:1,b:2","lease":120000})"));
+}
+
 TEST_CASE("a default of a wrong type and an unknown required name are faults of a schema") {
     const auto bad = boost::json::parse(R"({"type":"object","required":["b"],"properties":{"a":{"type":"integer","default":"x"}}})");
     CHECK(inspect_schema(bad).faults.size() == 2);

@@ -1,6 +1,8 @@
 // Schema, second part: configurations made from it.
 #include "schema.hpp"
 
+#include <mqb/sdk/option.hpp>
+
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -30,6 +32,25 @@ json::value size_of(const json::value& v) {
     const auto known = units.find(unit);
     return known == units.end() ? v : json::value(static_cast<std::uint64_t>(n * known->second));
 }
+json::value milliseconds_of(const json::value& v) {
+    const auto count = v.is_string() ? sdk::detail::quantity_of(v.get_string(), sdk::detail::time_units) : std::nullopt;
+    return count ? json::value(*count) : v;
+}
+json::value joined_list(const json::value& v) {
+    if (!v.is_array()) return v;
+    std::string text;
+    for (const json::value& item : v.get_array()) {
+        if (!text.empty()) text += ',';
+        text += item.is_string() ? std::string(item.get_string()) : json::serialize(item);
+    }
+    return json::value(text);
+}
+// The form in which a host passes the value of this property.
+json::value as_passed(const json::object& property, const json::value& v) {
+    if (property.contains("x-mqb-size")) return size_of(v);
+    if (property.contains("x-mqb-duration")) return milliseconds_of(v);
+    return property.contains("x-mqb-comma-list") ? joined_list(v) : v;
+}
 // A value that stands under another name of the property is written under the first.
 void take_alias(const json::object& property, std::string_view name, json::object& config) {
     const json::value* aliases = property.if_contains("x-mqb-aliases");
@@ -45,13 +66,14 @@ json::value value_for(const json::object& s, std::string_view side) {
     const json::value* t = s.if_contains("x-mqb-template");
     if (t && *t != "path" && *t != "optional") return 0;  // the number of a template of the fake host
     if (s.contains("x-mqb-endpoint")) return nullptr;     // where the kit lends one
-    if (const json::value* d = s.if_contains("default")) return s.contains("x-mqb-size") ? size_of(*d) : *d;
+    if (const json::value* d = s.if_contains("default")) return as_passed(s, *d);
     if (const json::value* c = s.if_contains("const")) return *c;
     if (const json::value* e = s.if_contains("enum"); e && e->is_array() && !e->get_array().empty()) return e->get_array()[0];
     if (const json::value* e = s.if_contains("examples"); e && e->is_array() && !e->get_array().empty()) return e->get_array()[0];
     t = s.if_contains("type");
     if (t && t->is_array() && !t->get_array().empty()) t = &t->get_array()[0];
     const std::string_view type = t && t->is_string() ? std::string_view(t->get_string()) : "string";
+    if (const json::value* step = s.if_contains("x-mqb-duration")) return s.contains("minimum") ? s.at("minimum") : *step;
     if (type == "integer" || type == "number") {
         const json::value* m = s.if_contains("minimum");
         return m ? *m : json::value(1);
@@ -76,7 +98,7 @@ void fill_defaults(const json::object& schema, json::object& config, std::string
         }
         take_alias(s, name, config);
         json::value* there = config.if_contains(name);
-        if (there && s.contains("x-mqb-size")) *there = size_of(*there);
+        if (there) *there = as_passed(s, *there);
         if (there && there->is_object())
             fill_defaults(s, there->get_object(), side);
         else if (!there && s.contains("default"))

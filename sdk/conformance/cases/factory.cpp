@@ -1,7 +1,6 @@
 // Cases of one factory: schema, promises, create.
 #include "../catalog.hpp"
 #include "../lent.hpp"
-#include "../replaced_names.hpp"
 #include "../schema.hpp"
 
 #include <boost/json/parse.hpp>
@@ -83,14 +82,6 @@ void fits_together(const subject& s, std::uint32_t side, const mqb_promises& p) 
     if ((p.dispositions & MQB_BIT(MQB_REPLY)) && p.settle_unit == MQB_UNIT_PREFIX && !(p.dispositions & MQB_BIT(MQB_REPLY_MORE)))
         fail(rules::promised, "a PREFIX consumer that declares REPLY must also declare REPLY_MORE");
 }
-void warn_of_replaced_names(const json::object& properties) {
-    for (const replaced_name& name : replaced_names) {
-        if (!properties.contains(name.option) || properties.contains(name.common)) continue;
-        const std::string better = std::string(name.common) + (name.option.ends_with("_ms") ? "_ms" : "");
-        warn("the common vocabulary replaces the property \"" + std::string(name.option) + "\"; a new plugin should offer \"" + better +
-             "\" instead");
-    }
-}
 }  // namespace
 
 void schema(stage& s) {
@@ -104,7 +95,6 @@ void schema(stage& s) {
     for (const auto& [key, value] : v.get_object().contains("properties") ? v.at("properties").get_object() : json::object())
         if (value.is_object() && !value.get_object().contains("description"))
             warn("property \"" + std::string(key) + "\" has no description");
-    if (v.get_object().contains("properties")) warn_of_replaced_names(v.at("properties").get_object());
 }
 
 void promises_pure(stage& s) {
