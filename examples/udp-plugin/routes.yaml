@@ -1,4 +1,3 @@
-edition: 2
 routes:
   collect:
     input: {udp: {address: "127.0.0.1:9514"}}

@@ -1,5 +1,4 @@
 # Prints the messages of the queue, which removes them.
-edition: 2
 routes:
   print:
     exit_on_empty: true

@@ -1,5 +1,4 @@
 # Prints the lines of in.txt that have not been read yet. Delete in.txt.position to read them again.
-edition: 2
 routes:
   print:
     exit_on_empty: true

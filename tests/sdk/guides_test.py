@@ -151,7 +151,7 @@ class Examples(bridge.Case):
 
         route = {"input": {"inbox": {"path": "jobs"}}, "steps": [{"filter": "n >= 0"}], "output": {"stdout": {}},
                  "batch_size": 7, "on_error": "stop"}
-        self.write("routes.json", json.dumps({"edition": 2, "routes": {"jobs": route}}))
+        self.write("routes.json", json.dumps({"routes": {"jobs": route}}))
         command = ["run", "routes.json", "--drain", "--plugin", "build/libmqb_inbox.so"]
         payloads = [json.dumps({"n": number}) for number in range(500)]
         for number, payload in enumerate(payloads):

@@ -145,7 +145,7 @@ class NetworkTemplate(installed_sdk.Case):
             ({"url": f"tls://127.0.0.1:{self.port}"}, "IP address mismatch"),
         ]:
             route = {"input": {"demo": trusted | {"queue": "q"} | change}, "output": {"stdout": {}}}
-            self.write("routes.json", json.dumps({"edition": 2, "routes": {"r": route}}))
+            self.write("routes.json", json.dumps({"routes": {"r": route}}))
             done = self.bridge("run", "routes.json", "--plugin", self.library)
             self.assertNotEqual(done.returncode, 0)
             self.assertIn(error, done.stderr)
