@@ -33,7 +33,7 @@ def main(settings):
     database = settings["name"] + ".db"
     query("PRAGMA journal_mode = WAL")
     query("CREATE TABLE numbers (number INTEGER)")
-    with mqbridge.Publisher.from_config({"sqlx": {"url": f"sqlite://{database}", "table": "numbers", "columns": "auto"}}) as publisher:
+    with mqbridge.Publisher.from_config({"sqlx": {"url": f"sqlite://{database}", "table": "numbers"}}) as publisher:
         for number in (1, 2, 3):
             publisher.send_json({"number": number})
             assert query("SELECT count(*) FROM numbers") == [(number,)]

@@ -46,7 +46,7 @@ class Routes(unittest.TestCase):
         self.postgres.sql(f"CREATE TABLE {self.name} (square integer)")
         nats = {"url": self.nats.url("localhost"), "username": "ada", "password": servers.PASSWORD, "tls": self.tls("nats-")}
         url = self.postgres.url("localhost", user="ada:" + urllib.parse.quote(servers.PASSWORD))
-        output = {"sqlx": {"url": url, "table": self.name, "columns": "auto", "tls": self.tls("")}}
+        output = {"sqlx": {"url": url, "table": self.name, "tls": self.tls("")}}
         settings = {
             "name": self.name,
             "postgres": url + "?sslcert=client.pem&sslkey=client.key",
@@ -86,7 +86,7 @@ class Contents(unittest.TestCase):
         (APP / "in.csv").write_text("name\nAda\n")
         for program in ("mqbridge", "python -m mqbridge", "npx --offline mqbridge"):
             with self.subTest(program):
-                inside(f"rm -f out.jsonl; {program} copy in.csv out.jsonl --drain")
+                inside(f"rm -f out.jsonl; {program} transfer in.csv out.jsonl --drain")
                 self.assertEqual((APP / "out.jsonl").read_text(), '{"name":"Ada"}\n')
                 listing = inside(f"{program} plugins --all")
                 for plugin in ("amqp", "amqp1", "kafka", "mongodb", "mqtt", "nats", "redis_streams", "sqlx"):
@@ -94,7 +94,7 @@ class Contents(unittest.TestCase):
 
     def test_a_plugin_on_the_search_path_replaces_that_of_the_package(self):
         inside(f"mkdir -p own; cp {PYTHON_PACKAGE}/lib/mqbridge/plugins/libmqb_timer.* own")
-        script = 'import mqbridge; mqbridge.Consumer.from_str("timer: {interval_ms: 10}"); print(open("/proc/self/maps").read())'
+        script = 'import mqbridge; mqbridge.Consumer.from_str("timer: {interval: 10ms}"); print(open("/proc/self/maps").read())'
         mappings = inside(f"MQB_PLUGIN_PATH=/app/own python -c '{script}'")
         files = set(re.findall(r"\S*libmqb_timer.so", mappings))
         self.assertEqual(files, {"/app/own/libmqb_timer.so", "/memfd:libmqb_timer.so"})  # the second is the host's copy in memory

@@ -76,7 +76,6 @@ class Pod(unittest.TestCase):
         os.chown(self.data, USER, USER)
         (self.data / "in.log").touch()
         values = {
-            "settings": {"edition": 2},
             "routes": {"lines": ROUTE},
             "volumes": [{"name": "data", "hostPath": {"path": str(self.data)}}],
             "volumeMounts": [{"name": "data", "mountPath": "/data"}],

@@ -31,12 +31,12 @@ RELEASED = ROOT / "tests/old-plugins/v1"
 
 
 def file(name, **options):
-    return {"file": {"path": f"/work/{name}", "format": "raw"} | options}
+    return {"file": {"path": f"/work/{name}", "format": "lines"} | options}
 
 
 def from_lines(system, lines):
     (system.work / "in").write_text("".join(f"{line}\n" for line in lines))
-    return file("in")
+    return file("in", resume=False)
 
 
 @contextlib.contextmanager
@@ -147,7 +147,7 @@ class Release(unittest.TestCase):
         for system in self.systems:
             postgres.sql(f"CREATE TABLE {system} (id int, name text)")
             with system_file(system, CA_FILES["Debian"], (kafka.folder / "ca.pem").read_text()):
-                self.drain(system, kafka.input("orders", group_id=str(system), **login), postgres.table(str(system), columns="auto"))
+                self.drain(system, kafka.input("orders", group=str(system), **login), postgres.table(str(system)))
             self.assertEqual(postgres.sql(f"SELECT id, name FROM {system} ORDER BY id"), rows)
         self.assert_uses_system_certificates(kafka.output("orders", **login), kafka.folder / "ca.pem")
 
@@ -182,7 +182,7 @@ class Release(unittest.TestCase):
         self.assert_uses_system_certificates({"http": {"url": url}}, self.scratch / "ca.pem")
         server.paths = []
         with system_file(self.glibc, CA_FILES["SUSE"], (self.scratch / "ca.pem").read_text()):
-            self.drain(self.glibc, from_lines(self.glibc, ["a"]), {"http": {"url": url}, "middlewares": [{"otel": {"endpoint": url}}]})
+            self.drain(self.glibc, from_lines(self.glibc, ["a"]), {"http": {"url": url}, "steps": [{"otel": {"url": url}}]})
         self.assertEqual(server.paths, ["/", "/v1/traces"])
 
     def test_kafka_logs_in_with_kerberos(self):
@@ -251,11 +251,11 @@ class Release(unittest.TestCase):
             self.assertIn("14:05:00+02:00", self.succeed(system, "eval", 'd("2026-03-29T12:05:00Z").tz("Europe/Berlin")', "{}"))
             self.assertIn("ÄЖ", self.succeed(system, "eval", 'upper("äж")', "{}"))
             (system.work / "in").write_text("日本語\n", encoding="shift_jis")
-            self.assertEqual(self.received(system, file("in", encoding="shift_jis")), ["日本語"])
+            self.assertEqual(self.received(system, file("in", resume=False, encoding="shift_jis")), ["日本語"])
 
     def test_the_image_runs_its_default_command_unprivileged(self):
         self.assertEqual(run(*self.image.enter(), "id"), "uid=999(mqbridge) gid=999(mqbridge) groups=999(mqbridge)\n")
-        self.image.routes(r={"input": from_lines(self.image, ["a"]), "output": {"file": {"path": "out", "format": "raw"}}})
+        self.image.routes(r={"input": from_lines(self.image, ["a"]), "output": {"file": {"path": "out", "format": "lines"}}})
         copy_file(self.image.work / "routes.json", self.image.path("/etc/mqbridge/routes.yaml"))
         command = " ".join([*self.image.config["Entrypoint"], *self.image.config["Cmd"], "--drain && cat /var/lib/mqbridge/out"])
         self.assertEqual(run(*self.image.enter(), "sh", "-c", command), "a\n")
@@ -289,8 +289,8 @@ class Release(unittest.TestCase):
         rows = self.scratch / "rows.jsonl"
         rows.write_text('{"id":18446744073709551615}\n')
         source = self.glibc.add(rows)
-        self.succeed(self.glibc, "copy", source, f"{source}.parquet")
-        self.succeed(self.glibc, "copy", f"{source}.parquet", f"{source}.back.jsonl")
+        self.succeed(self.glibc, "transfer", source, f"{source}.parquet", "--drain")
+        self.succeed(self.glibc, "transfer", f"{source}.parquet", f"{source}.back.jsonl", "--drain")
         self.assertEqual(self.glibc.path(f"{source}.back.jsonl").read_text(), rows.read_text())
         self.assertEqual(len(list(self.glibc.prefix.rglob("libarrow*"))), 1)
         self.assertTrue((self.glibc.prefix / "share/doc/mqbridge/licenses/arrow/NOTICE.txt").is_file())

@@ -5,12 +5,12 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Above 1, the chart sets `replicas`. State that the pods cannot share is then an error in edition 2, and a warning in edition 1.
+# Above 1, the chart sets `replicas`. State that the pods cannot share is then an error.
 replicaCount: 1
 
 # The `routes` key of a route file. A change is reloaded without restarting the pods.
 routes: {}
-# Other top-level keys of a route file, such as `edition: 2`, `endpoints` and `log`.
+# Other top-level keys of a route file, such as `endpoints` and `log`.
 settings: {}
 
 # Sets group.instance.id on the Kafka input of each route that has a group and is not exclusive.
@@ -41,15 +41,15 @@ state:
   size: 5Gi
   storageClassName: ""  # the cluster's default
 
-# Must exceed the longest shutdown_timeout_ms.
+# Must exceed the longest shutdown_timeout.
 terminationGracePeriodSeconds: 30
 
 env: []
 envFrom: []
 volumes: []
 volumeMounts: []
-# With `edition: 2` or `memory_limit: auto` in `settings`, the routes share 80% of limits.memory. Without a limit, a blocked route can take
-# over 100Mi. For a hundred routes, start with: {requests: {cpu: 100m, memory: 640Mi}, limits: {memory: 640Mi}}
+# The routes share 80% of limits.memory. Without a limit, a blocked route can take over 100Mi.
+# For a hundred routes, start with: {requests: {cpu: 100m, memory: 640Mi}, limits: {memory: 640Mi}}
 resources:
   requests: {cpu: 100m, memory: 128Mi}
 nodeSelector: {}

@@ -19,16 +19,15 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 
 {{/* The settings that a reload cannot change. */}}
 {{- define "mqbridge.fixedSettings" -}}
-{{ pick .Values.settings "admin" "log" "log_level" "logger" "state_dir" "state" | toYaml }}
+{{ pick .Values.settings "admin" "log" "state_dir" "state" | toYaml }}
 {{- end }}
 
 {{- define "mqbridge.routeFile" -}}
 {{- $routes := deepCopy (.Values.routes | default nil | required "set `routes` to at least one route") }}
-{{- $isEdition2 := eq (toString .Values.settings.edition) "2" }}
 {{- range $name, $route := $routes }}
   {{- $kafka := dig "input" "kafka" dict $route }}
   {{- $options := $kafka.consumer_options | default dict }}
-  {{- $hasDefaultGroup := and $isEdition2 $kafka (not (pick $kafka "group" "group_id" "resume")) }}
+  {{- $hasDefaultGroup := and $kafka (not (pick $kafka "group" "group_id" "resume")) }}
   {{- $hasGroup := or $kafka.group $kafka.group_id (eq (toString $kafka.resume) "true") $hasDefaultGroup }}
   {{- if and $.Values.stableKafkaInstanceIds $hasGroup (not $route.exclusive) (not (contains "group.instance.id" (toJson $options))) }}
     {{- $id := printf "${POD_NAME}.%s" (regexReplaceAll "[^A-Za-z0-9._-]" $name "_") }}
@@ -45,12 +44,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 {{- if and (include "mqbridge.hasExclusiveRoute" .) (not .Values.settings.coordinator) }}
   {{- $_ := set $file "coordinator" (dict "lease_seconds" .Values.leaseSeconds "kubernetes" (dict "prefix" (printf "%s-" (include "mqbridge.name" .)))) }}
-  {{- if $isEdition2 }}
-    {{- $_ := set $file.coordinator "balance" true }}
-  {{- end }}
+  {{- $_ := set $file.coordinator "balance" true }}
 {{- end }}
 {{- if or (kindIs "map" .Values.settings.replicas) (and (gt (int .Values.replicaCount) 1) (not .Values.settings.replicas)) }}
-  {{- $_ := set $file "replicas" (dict "count" (max 1 .Values.replicaCount) "on_conflict" (ternary "fail" "warn" $isEdition2)) }}
+  {{- $_ := set $file "replicas" (dict "count" (max 1 .Values.replicaCount) "on_conflict" "fail") }}
 {{- end }}
 {{- if or .Values.state.urlSecret (dig "state" "url" "" .Values.settings) }}
   {{- $_ := set $file "state" (dict "url" "${STATE_URL}" "deployment" (printf "%s.%s" .Release.Namespace .Release.Name)) }}
