@@ -18,12 +18,12 @@ def route(number: int) -> dict[str, object]:
     name = f"r{number}"
     inputs = [
         {"file": {"path": f"in-{name}.jsonl", "format": "jsonl"}},
-        {"kafka": {"url": "localhost:9092", "topic": f"in-{name}", "group_id": name}},
+        {"kafka": {"url": "localhost:9092", "topic": f"in-{name}", "group": name}},
         {"nats": {"url": "nats://localhost", "stream": name, "subject": f"{name}.new"}},
     ]
     outputs = [
         {"kafka": {"url": "localhost:9092", "topic": f"out-{name}"}},
-        {"sqlx": {"url": "postgres://localhost/shop", "table": name, "columns": "auto", "key": "id"}},
+        {"sqlx": {"url": "postgres://localhost/shop", "table": name, "key": "id"}},
         {"file": {"path": f"out-{name}.jsonl", "format": "jsonl"}},
     ]
     steps = [{"filter": "total > 100"}, {"transform": "{id: id, total: total}"}] if number % 2 else []
@@ -45,11 +45,10 @@ def main() -> None:
     baseline, build = (pathlib.Path(argument) for argument in sys.argv[1:])
     routes = {f"r{number}": route(number) for number in range(ROUTES)}
     with tempfile.TemporaryDirectory() as directory:
-        first, second = pathlib.Path(directory, "first.json"), pathlib.Path(directory, "second.json")
-        first.write_text(json.dumps({"routes": routes}))
-        second.write_text(json.dumps({"edition": 2, "routes": routes}))
-        cases = {"baseline": (baseline, first), "edition 1": (build, first), "edition 2": (build, second)}
-        runs = [{name: check_seconds(*case) for name, case in cases.items()} for _ in range(RUNS)]
+        file = pathlib.Path(directory, "routes.json")
+        file.write_text(json.dumps({"routes": routes}))
+        cases = {"baseline": baseline, "build": build}
+        runs = [{name: check_seconds(case, file) for name, case in cases.items()} for _ in range(RUNS)]
     best = {name: min(run[name] for run in runs) for name in cases}
     for name, seconds in best.items():
         print(f"{name}: {seconds:.3f} s, ratio {seconds / best['baseline']:.2f}")

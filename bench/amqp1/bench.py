@@ -31,7 +31,7 @@ measuring = importlib.import_module("measuring")
 MESSAGES = int(os.environ.get("MQB_BENCH_MESSAGES", "50000"))
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
 LINE_SIZE = 201
-BENTO_WINDOW = 1000  # messages in flight, as with the default prefetch_count of mqbridge
+BENTO_WINDOW = 1000  # messages in flight, as with the default max_in_flight of mqbridge
 OURS, BENTO = "mqbridge", "Bento"
 WORKS = ("File to queue", "Queue to queue", "Queue to file")
 SOURCE, TARGET = pathlib.Path("in"), pathlib.Path("out")
@@ -106,9 +106,10 @@ class Bench:
         config: dict[str, object]
         if program == OURS:
             login = {"url": server.url(), "username": server.username, "password": server.password}
+            file = {"path": str(SOURCE), "format": "lines", "resume": False}
             config = {
-                "input": {"amqp1": login | {"queue": source}} if source else {"file": {"path": str(SOURCE), "format": "raw"}},
-                "output": {"amqp1": login | {"queue": target}} if target else {"file": {"path": str(TARGET), "format": "raw"}},
+                "input": {"amqp1": login | {"queue": source}} if source else {"file": file},
+                "output": {"amqp1": login | {"queue": target}} if target else {"file": {"path": str(TARGET), "format": "lines"}},
             }
             arguments = ["run", "--drain", "--state-dir", uuid.uuid4().hex]
         else:

@@ -48,25 +48,23 @@ def drain(mqbridge: str, routes: dict[str, Config]) -> tuple[float, float]:
 
 def exchange(mqbridge: str, rabbit: str, kafka: str, name: str, store: str | None) -> tuple[float, float]:
     queue: Config = {"amqp": {"url": rabbit, "queue": name}}
-    drain(mqbridge, {"load": {"input": {"file": {"path": "requests", "format": "text"}}, "output": queue}})
+    drain(mqbridge, {"load": {"input": {"file": {"path": "requests", "format": "envelope_text", "resume": False}}, "output": queue}})
     to = "${metadata:mqb.src.association_to}" if store else "${metadata:reply_to}"
     service: Config = {"kafka": {"url": kafka, "topic": name, "partitions": 4}}
     requester: Config = {"amqp": {"url": rabbit, "routing_key": to}}
     if store:
-        service["middlewares"] = [{"association": {"store": store, "reply_queue": name}}]
-        requester["middlewares"] = [{"association_reply": {"store": store}}]
+        service["steps"] = [{"association": {"store": store, "reply_queue": name}}]
+        requester["steps"] = [{"association_reply": {"store": store}}]
     there = drain(mqbridge, {"requests": {"input": queue, "output": service}})
-    back = drain(mqbridge, {"replies": {"input": {"kafka": {"url": kafka, "topic": name, "group_id": name}}, "output": requester}})
+    back = drain(mqbridge, {"replies": {"input": {"kafka": {"url": kafka, "topic": name, "group": name}}, "output": requester}})
     collect_replies(mqbridge, rabbit, MESSAGES // REQUESTERS)
     return there[0] + back[0], max(there[1], back[1])
 
 
 def collect_replies(mqbridge: str, rabbit: str, expected: int) -> None:
     names = [f"requester{number}" for number in range(REQUESTERS)]
-    drain(
-        mqbridge,
-        {name: {"input": {"amqp": {"url": rabbit, "queue": name}}, "output": {"file": {"path": name, "format": "raw"}}} for name in names},
-    )
+    queues = {name: {"amqp": {"url": rabbit, "queue": name, "create": True}} for name in names}
+    drain(mqbridge, {name: {"input": queue, "output": {"file": {"path": name, "format": "lines"}}} for name, queue in queues.items()})
     for name in names:
         if [line.split()[0] for line in pathlib.Path(name).read_text().splitlines()] != [name] * expected:
             sys.exit(f"{name} did not get its {expected} replies")

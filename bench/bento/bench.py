@@ -23,7 +23,10 @@ WITHOUT_CLOUD = ["bash", "-c", '. "$0" && exec "$@"', str(pathlib.Path(__file__)
 INPUT = {"file": {"paths": ["in"], "scanner": {"lines": {}}, "auto_replay_nacks": False}}
 OUTPUT = {"file": {"path": "out", "codec": "lines"}}
 MAPPING = {"mapping": "root = this\nroot.twice = this.n * 2"}
-NATIVE: dict[str, object] = {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"file": {"path": "out", "format": "raw"}}}
+NATIVE: dict[str, object] = {
+    "input": {"file": {"path": "in", "format": "lines", "resume": False}},
+    "output": {"file": {"path": "out", "format": "lines"}},
+}
 WORKS: dict[str, object] = {"input": {"bento": INPUT}, "steps": [{"bento": MAPPING}], "output": {"bento": OUTPUT}}
 
 
@@ -59,9 +62,10 @@ def main() -> None:
                 "pipeline": {"processors": [MAPPING] * (place == "steps")},
                 "output": OUTPUT,
             }
+            routes = {"routes": {"r": NATIVE | {place: component}}}
             rounds = []
             for _ in range(ROUNDS):
-                rate, peak = measure(folder, [MQBRIDGE, "run", "--drain", "--state-dir", "state"], {"r": NATIVE | {place: component}})
+                rate, peak = measure(folder, [MQBRIDGE, "run", "--drain", "--state-dir", "state"], routes)
                 rounds.append((rate, peak, measure(folder, [BENTO, "-c"], alone)[0]))
             ours, memory, theirs = (statistics.median(column) for column in zip(*rounds, strict=True))
             print(f"{place:6} plugin {ours:7.0f} /s, Bento {theirs:7.0f} /s, {ours / theirs:4.0%}; host {memory:.0f} MiB", flush=True)

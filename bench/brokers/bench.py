@@ -53,7 +53,7 @@ class Bench:
         subprocess.run([sys.executable, TOP / "bench/floors/gen_lines.py", str(self.count), self.lines], check=True, stdout=subprocess.DEVNULL)
 
     def routes(self, source, target):
-        (self.server.folder / "routes.json").write_text(json.dumps({"r": {"input": source, "output": target}}))
+        (self.server.folder / "routes.json").write_text(json.dumps({"routes": {"r": {"input": source, "output": target or {"null": {}}}}}))
         return self.server.folder / "routes.json"
 
     def drain(self, source, target):
@@ -63,7 +63,7 @@ class Bench:
         return result
 
     def write(self, name, **fields):
-        return self.drain({"file": {"path": str(self.lines), "format": "raw"}}, self.server.output(name, **fields))
+        return self.drain({"file": {"path": str(self.lines), "format": "lines", "resume": False}}, self.server.output(name, **fields))
 
     def loop(self, work, name="-"):
         return measure(BIN / "floor_loop", work, self.server.url(), name, self.count)
@@ -101,7 +101,7 @@ class Bench:
 
     def mongodb(self):
         self.compare("file -> mongodb", mqbridge=lambda: self.write(next(NAMES)), floor=lambda: self.loop("insert", next(NAMES)),
-                     host_alone=lambda: self.drain({"file": {"path": str(self.lines), "format": "raw"}}, None))
+                     host_alone=lambda: self.drain({"file": {"path": str(self.lines), "format": "lines", "resume": False}}, None))
 
     def ibmmq(self):
         full = []
@@ -119,7 +119,7 @@ class Bench:
                 return reading.result()[0], reading.result()[1] + written[1], max(reading.result()[2], written[2])
 
         def pull():
-            return measure(BIN / "mqbridge", "copy", f"zmq://127.0.0.1:{self.server.port}?bind=true&format=raw", "null:", "--limit", self.count, MQB_STATE_DIR=f"{self.server.folder}/puller")
+            return measure(BIN / "mqbridge", "transfer", f"zmq://127.0.0.1:{self.server.port}?bind=true&format=raw", "null:", "--limit", self.count, MQB_STATE_DIR=f"{self.server.folder}/puller")
 
         self.compare("push -> pull, two processes", mqbridge=lambda: pair(pull, lambda: self.write("-", format="raw")),
                      floor=lambda: pair(lambda: self.loop("pull"), lambda: self.loop("push")))
@@ -189,11 +189,11 @@ class Bench:
             return library and (lambda: measure(BIN / "floor_h_kafka", work, server.url(), topic, target(), self.count, LD_LIBRARY_PATH=library))
 
         def ours(target):
-            return lambda: self.drain(server.input(topic, group_id=next(NAMES)), target())
+            return lambda: self.drain(server.input(topic, group=next(NAMES)), target())
 
         into_kafka, into_file = self.peers_of_kafka(topic) if PEERS else ({}, {})
         self.compare("kafka -> kafka", mqbridge=ours(lambda: server.output(self.empty())), floor=floor("k2k", self.empty), **into_kafka)
-        self.compare("kafka -> file", mqbridge=ours(lambda: {"file": {"path": self.fresh_file(), "format": "raw", "fsync": "off"}}), floor=floor("k2f", self.fresh_file), **into_file)
+        self.compare("kafka -> file", mqbridge=ours(lambda: {"file": {"path": self.fresh_file(), "format": "lines", "fsync": "off"}}), floor=floor("k2f", self.fresh_file), **into_file)
 
 
 if __name__ == "__main__":

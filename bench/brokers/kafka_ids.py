@@ -28,9 +28,10 @@ def main() -> None:
     count = int(sys.argv[3])
     with tempfile.TemporaryDirectory() as scratch:
         folder = pathlib.Path(scratch)
-        source = {"file": {"path": "in", "format": "raw"}, "middlewares": [{"unique_id": {"id": "$${payload:id}"}}]}
+        source = {"file": {"path": "in", "format": "lines", "resume": False}, "steps": [{"unique_id": {"id": "$${payload:id}"}}]}
         target = {"kafka": {"url": sys.argv[2], "topic": folder.name}}
-        (folder / "route.json").write_text(json.dumps({"ids": {"input": source, "output": target, "require": ["exactly_once"]}}))
+        route = {"input": source, "output": target, "require": ["exactly_once"]}
+        (folder / "route.json").write_text(json.dumps({"routes": {"ids": route}}))
         run("write", folder, range(count), "first")
         run("restart", folder, range(0, count, 1000), "first")
         run("rebuild", folder, range(0, count, 1000), "second")

@@ -30,9 +30,9 @@ def rate(folder: str) -> float:
 
 def main() -> None:
     step = {"command": {"run": [sys.executable, str(pathlib.Path(__file__).resolve().with_name("echo.py"))], "protocol": 1}}
-    route = {"input": {"file": {"path": "in", "format": "raw"}}, "steps": [step], "output": {"null": {}}}
+    route = {"input": {"file": {"path": "in", "format": "lines", "resume": False}}, "steps": [step], "output": {"null": {}}}
     with tempfile.TemporaryDirectory() as folder:
-        pathlib.Path(folder, "routes.json").write_text(json.dumps({"r": route}))
+        pathlib.Path(folder, "routes.json").write_text(json.dumps({"routes": {"r": route}}))
         with pathlib.Path(folder, "in").open("w") as lines:
             lines.writelines(f"{number:0200}\n" for number in range(MESSAGES))
         rates = [rate(folder) for _ in range(ROUNDS)]

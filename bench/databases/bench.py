@@ -40,6 +40,9 @@ class Work:
     stored: Callable[[], int] | None = None  # counts what an output has written
     baseline: list[str] | None = None
     in_mq_bridge: bool = True
+    # Appended to the source, where the defaults of the two programs differ.
+    own_options: str = ""
+    mq_bridge_options: str = ""
 
 
 @dataclasses.dataclass
@@ -86,9 +89,10 @@ def postgres_works(port: int, mqbridge: str) -> dict[str, Work]:
     definition = "(id BIGINT PRIMARY KEY, name TEXT, amount FLOAT8, note TEXT)"
     sql(f"CREATE TABLE source {definition}; CREATE TABLE target {definition}; CREATE PUBLICATION p FOR TABLE source")
     sql("SELECT pg_create_logical_replication_slot('base', 'pgoutput')")
-    output_of(mqbridge, "copy", SOURCE, f"{url}?table=source&columns=auto&bulk_copy=true", "--drain")
+    output_of(mqbridge, "transfer", SOURCE, f"{url}?table=source&columns=auto&bulk_copy=true", "--drain")
     sql("VACUUM ANALYZE source", "\\copy source TO 'in.tsv'")
     bento: Config = {"driver": "postgres", "dsn": f"{url}?sslmode=disable", "columns": COLUMNS}
+    capture = f"{url.replace('postgres:', 'postgres-cdc:')}?publication=p&slot_name=s"
     mapping = "root = [" + ", ".join(f"this.{name}" for name in COLUMNS) + "]"
     return {
         "pg-out": Work(
@@ -100,7 +104,7 @@ def postgres_works(port: int, mqbridge: str) -> dict[str, Work]:
             ["psql", url, "-c", "\\copy target FROM 'in.tsv'"],
         ),
         "pg-in": Work(f"{url}?table=source&cursor_column=id", TARGET, {"sql_select": bento | {"table": "source"}}),
-        "cdc": Work(f"{url.replace('postgres:', 'postgres-cdc:')}?publication=p&slot_name=s", TARGET, None, renew_slot),
+        "cdc": Work(capture, TARGET, None, renew_slot, own_options="&start=latest"),
     }
 
 
@@ -110,9 +114,9 @@ def redis_works(port: int, mqbridge: str) -> dict[str, Work]:
     def redis(*words: str) -> str:
         return output_of("redis-cli", "-p", str(port), *words)
 
-    output_of(mqbridge, "copy", SOURCE, f"{url}?stream=source", "--drain")
+    output_of(mqbridge, "transfer", SOURCE, f"{url}?stream=source", "--drain")
     lists = f"redis-list://127.0.0.1:{port}?list="
-    output_of(mqbridge, "copy", SOURCE, lists + "elements", "--drain")
+    output_of(mqbridge, "transfer", SOURCE, lists + "elements", "--drain")
     bento: Config = {"url": url, "body_key": "payload"}
     reader = {"streams": ["source"], "consumer_group": "g", "client_id": "c", "limit": 1024, "start_from_oldest": True}
     return {
@@ -124,10 +128,11 @@ def redis_works(port: int, mqbridge: str) -> dict[str, Work]:
             lambda: int(redis("XLEN", "target")),
         ),
         "redis-in": Work(
-            f"{url}?stream=source&group=g&read_from_start=true",
+            f"{url}?stream=source&group=g",
             TARGET,
             {"redis_streams": bento | reader},
             lambda: redis("XGROUP", "DESTROY", "source", "g"),
+            mq_bridge_options="&read_from_start=true",
         ),
         "redis-list-out": Work(
             SOURCE,
@@ -163,11 +168,11 @@ def s3_works(port: int, mqbridge: str) -> dict[str, Work]:
         "PUT",
         f"{endpoint}/bucket",
     )
-    output_of(mqbridge, "copy", SOURCE, "s3://bucket/source?format=raw", "--drain")
+    output_of(mqbridge, "transfer", SOURCE, "s3://bucket/source?format=raw", "--drain")
 
     def stored() -> int:
         pathlib.Path("out").write_text("")
-        output_of(mqbridge, "copy", "s3://bucket/target?format=raw", TARGET, "--drain")
+        output_of(mqbridge, "transfer", "s3://bucket/target?format=raw", TARGET, "--drain")
         return pathlib.Path("out").read_bytes().count(b"\n")
 
     bento: Config = {"bucket": "bucket", "endpoint": endpoint, "force_path_style_urls": True, "region": "us-east-1"}
@@ -185,11 +190,12 @@ def s3_works(port: int, mqbridge: str) -> dict[str, Work]:
 
 
 def commands_for(work: Work, mqbridge: str) -> dict[str, list[str]]:
-    """mqbridge and mq-bridge get the same URIs."""
-    copy, peers = ["copy", work.source, work.target, "--drain"], os.environ.get("MQB_BENCH_PEERS")
-    commands = {"mqbridge": [mqbridge, *copy]} | ({"psql": work.baseline} if work.baseline else {})
+    peers = os.environ.get("MQB_BENCH_PEERS")
+    commands = {"mqbridge": [mqbridge, "transfer", work.source + work.own_options, work.target, "--drain"]}
+    if work.baseline:
+        commands["psql"] = work.baseline
     if peers and work.in_mq_bridge:
-        commands["mq-bridge"] = [f"{peers}/mq-bridge-app", *copy]
+        commands["mq-bridge"] = [f"{peers}/mq-bridge-app", "copy", work.source + work.mq_bridge_options, work.target, "--drain"]
     if peers and work.bento:
         reads = {"input": work.bento, "output": {"file": {"path": "out", "codec": "lines"}}}
         writes = {"input": {"file": {"paths": ["in"]}}, "output": work.bento}

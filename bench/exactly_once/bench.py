@@ -111,7 +111,8 @@ class Benchmark:
         return [self.program, "run", str(path), "--log-level", "error", "--state-dir", str(self.folder / name)]
 
     def write_backlog(self, name: str) -> None:
-        route = {"input": {"file": {"path": str(self.folder / "backlog"), "format": "lines", "resume": False}}, "output": self.source.output(name)}
+        backlog = {"file": {"path": str(self.folder / "backlog"), "format": "lines", "resume": False}}
+        route = {"input": backlog, "output": self.source.output(name)}
         subprocess.run([*self.command(name, route), "--drain"], check=True, capture_output=True)
 
     def wait(self, name: str, minimum: int, process: subprocess.Popen[bytes]) -> int:

@@ -104,15 +104,15 @@ def bento_command() -> list[str]:
 
 def compare_parquet(count: int) -> None:
     totals = write_orders(count)
-    copy = ["copy", "--drain", "file://orders?format=raw"]
+    source = ["--drain", "file://orders?format=raw"]
     directory = f"local-store://{os.getcwd()}/out?format=parquet&compression=zstd"
     commands = {
-        measuring.OURS: SETTING.mqbridge(*copy, directory),
-        f"{measuring.OURS}, one file": SETTING.mqbridge(*copy, "file://out/orders.parquet?format=parquet&compression=zstd"),
+        measuring.OURS: SETTING.mqbridge("transfer", *source, directory),
+        f"{measuring.OURS}, one file": SETTING.mqbridge("transfer", *source, "file://out/orders.parquet?format=parquet&compression=zstd"),
     }
     if PEERS:
-        commands["mq-bridge"] = SETTING.mq_bridge(*copy, directory)
-        commands[f"mq-bridge, batches of {PEER_BATCH:,}"] = SETTING.mq_bridge(*copy, directory, "--batch-size", str(PEER_BATCH))
+        commands["mq-bridge"] = SETTING.mq_bridge("copy", *source, directory)
+        commands[f"mq-bridge, batches of {PEER_BATCH:,}"] = SETTING.mq_bridge("copy", *source, directory, "--batch-size", str(PEER_BATCH))
     if PEERS and count == MESSAGES:  # the slower peer takes minutes for the large file
         commands["Bento"] = bento_command()
     rounds = compare("JSON Lines to Parquet", commands, count, functools.partial(has_totals, totals))
@@ -127,7 +127,7 @@ def compare_text() -> None:
         ("CSV to JSON Lines", "table?format=csv", "raw", MESSAGES),
         ("JSON Lines to CSV", "orders?format=raw", "csv", MESSAGES + 1),
     ):
-        copy = ["copy", "--drain", f"file://{source}", f"file://out/text?format={target}"]
+        copy = ["transfer", "--drain", f"file://{source}", f"file://out/text?format={target}"]
         compare(title, {name: [str(program), *copy] for name, program in BUILDS.items()}, MESSAGES, functools.partial(has_lines, lines))
 
 

@@ -13,8 +13,11 @@ LINES, ROUNDS = 3_000_000, 7
 
 
 def seconds_of(mqbridge: str, folder: pathlib.Path, is_isolated: bool) -> float:
-    ends = {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"file": {"path": "out", "format": "raw", "fsync": "off"}}}
-    (folder / "routes.json").write_text(json.dumps({"r": ends | {"isolate": is_isolated}}))
+    ends = {
+        "input": {"file": {"path": "in", "format": "lines", "resume": False}},
+        "output": {"file": {"path": "out", "format": "lines", "fsync": "off"}},
+    }
+    (folder / "routes.json").write_text(json.dumps({"routes": {"r": ends | {"isolate": is_isolated}}}))
     began = time.monotonic()
     subprocess.run([mqbridge, "run", "routes.json", "--drain", "--state-dir", "state"], cwd=folder, check=True, capture_output=True)
     seconds = time.monotonic() - began

@@ -64,9 +64,8 @@ def measure_rate(folder: pathlib.Path) -> None:
     with servers.Rabbit("") as rabbit, servers.Kafka("") as kafka:
 
         def hop(has_journal: bool) -> tuple[float, float]:
-            drain(
-                folder / "fill", {"input": {"file": {"path": str(folder / "orders")}}, "output": rabbit.output("orders")}, MESSAGES, False
-            )
+            orders = {"file": {"path": str(folder / "orders"), "format": "envelope", "resume": False}}
+            drain(folder / "fill", {"input": orders, "output": rabbit.output("orders")}, MESSAGES, False)
             route = {"input": rabbit.input("orders"), "output": kafka.output("orders")}
             return drain(folder / ("on" if has_journal else "off"), route, MESSAGES, has_journal)
 
@@ -89,7 +88,8 @@ def measure_search(folder: pathlib.Path) -> None:
     with (folder / "keys").open("w") as lines:
         lines.writelines(f'{{"order":"order-{number}"}}\n' for number in range(ENTRIES))
     state = folder / "search"
-    wall, _ = drain(state, {"input": {"file": {"path": str(folder / "keys"), "format": "raw"}}, "output": {"null": {}}}, ENTRIES, True)
+    keys = {"file": {"path": str(folder / "keys"), "format": "lines", "resume": False}}
+    wall, _ = drain(state, {"input": keys, "output": {"null": {}}}, ENTRIES, True)
     print(f"file to null, {ENTRIES / wall:.0f} /s: {contents(state)}")
     seconds, found = [], 0
     for number in range(0, ENTRIES, ENTRIES // 20):

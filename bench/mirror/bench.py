@@ -74,7 +74,7 @@ class Benchmark:
     def start_mqbridge(self, stack: contextlib.ExitStack, program: str) -> int:
         route = mirroring.route(self.source, self.target, "orders", "mirror", prefix="m.")
         route["input"]["kafka"]["consumer_options"] = [[name, str(SESSION_MS)] for name in ("session.timeout.ms", "max.poll.interval.ms")]
-        (self.source.folder / "routes.json").write_text(json.dumps({"r": route}))
+        (self.source.folder / "routes.json").write_text(json.dumps({"routes": {"r": route}}))
         command = [program, "run", "routes.json", "--log-level", "error", "--state-dir", "state"]
         process = stack.enter_context(subprocess.Popen(command, cwd=self.source.folder, stdout=subprocess.DEVNULL))
         stack.callback(process.kill)

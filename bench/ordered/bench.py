@@ -46,7 +46,7 @@ class Run:
 
 
 WORKS = {
-    "kafka": Work("servers.Kafka", 1_000_000, output_options={"partition_key": KEY}),
+    "kafka": Work("servers.Kafka", 1_000_000, output_options={"key": KEY}),
     "nats": Work("servers.Nats", 100_000),
     "nats-pipelined": Work("servers.Nats", 100_000, output_options={"pipeline_ordered": True}),
     "amqp": Work("servers.Rabbit", 10_000),
@@ -66,8 +66,9 @@ ROUTES: dict[str, Config] = {
 
 def drain(program: pathlib.Path, server: Server, work: Work, route_options: Config) -> Run:
     name = "q" + uuid.uuid4().hex
-    ends: Config = {"input": {"file": {"path": "lines", "format": "raw"}}, "output": server.output(name, **work.output_options)}
-    (server.folder / "routes.json").write_text(json.dumps({"r": ends | route_options}))
+    source = {"file": {"path": "lines", "format": "lines", "resume": False}}
+    ends: Config = {"input": source, "output": server.output(name, **work.output_options)}
+    (server.folder / "routes.json").write_text(json.dumps({"routes": {"r": ends | route_options}}))
     # This creates the destination, which is not part of the measurement.
     subprocess.run([program, "check", "--connect", "routes.json"], cwd=server.folder, check=True, stdout=subprocess.DEVNULL)
     command = [str(program), "run", "--drain", "--log-level", "error", "--state-dir", name, "--summary", "summary", "routes.json"]

@@ -60,9 +60,9 @@ def measure_rate(work: Work, command: list[str], cores: list[int], count: int) -
 
 
 def compare(work: Work, program: str, bento: str | None, cores: list[int]) -> None:
-    source = {"file": {"path": "in", "format": "raw"}, "steps": [{work.step: work.options}]}
-    route = {"input": source, "output": {"file": {"path": "out", "format": "raw"}}}
-    pathlib.Path("routes.json").write_text(json.dumps({"steps": route}))
+    source = {"file": {"path": "in", "format": "lines", "resume": False}, "steps": [{work.step: work.options}]}
+    route = {"input": source, "output": {"file": {"path": "out", "format": "lines"}}}
+    pathlib.Path("routes.json").write_text(json.dumps({"routes": {"r": route}}))
     ours = [program, "run", "routes.json", "--drain", "--state-dir", "state"]
     runs = {"two cores": (ours, cores, MESSAGES), "one core": (ours, cores[:1], MESSAGES)}
     if bento:

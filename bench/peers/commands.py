@@ -1,4 +1,4 @@
-"""The same route as a command of each program. mqbridge keeps the defaults of edition 2, and the peers are tuned where that helps them."""
+"""The same route as a command of each program. mqbridge keeps its defaults, and the peers are tuned where that helps them."""
 
 import dataclasses
 import json
@@ -41,7 +41,7 @@ class Route:
             return setting.bento({"input": self.bento_input(), "output": self.bento_output()})
         if program == "mq-bridge":
             return setting.mq_bridge(*(self.tuned_kafka_copy() if self.kind == "kafka" else self.copy({}, {})))
-        return setting.mqbridge(*(self.exactly_once() if program == EXACTLY_ONCE else self.edition_2_copy()), build=program)
+        return setting.mqbridge(*(self.exactly_once() if program == EXACTLY_ONCE else self.transfer()), build=program)
 
     def url(self, queue: Queue) -> str:
         return {
@@ -71,13 +71,13 @@ class Route:
             writer["tls"] = CLIENT_TLS
         return reader, writer
 
-    def edition_2_copy(self) -> list[str]:
+    def transfer(self) -> list[str]:
         """The inputs have a group, so that they acknowledge as those of the peers do."""
         reader, writer = self.options()
         if self.kind in ("kafka", "nats", "mqtt"):
             reader["group"] = reader.pop("group_id", None) or reader.pop("client_id", None) or self.target.name
         reader.pop("read_from_start", None)
-        return ["copy", "--edition", "2", self.endpoint(self.source, reader, "lines"), self.endpoint(self.target, writer, "lines")]
+        return ["transfer", self.endpoint(self.source, reader, "lines"), self.endpoint(self.target, writer, "lines")]
 
     def copy(self, input_tuning: Config, output_tuning: Config) -> list[str]:
         reader, writer = self.options()
@@ -97,7 +97,7 @@ class Route:
             "input": {"kafka": {"url": self.address, "topic": self.source.name, "group": self.target.name}},
             "output": {"kafka": {"url": self.address, "topic": self.target.name}},
         }
-        pathlib.Path("routes.json").write_text(json.dumps({"edition": 2, "routes": {"r": {"require": ["exactly_once"], **ends}}}))
+        pathlib.Path("routes.json").write_text(json.dumps({"routes": {"r": {"require": ["exactly_once"], **ends}}}))
         return ["run", "routes.json", "--drain"]
 
     def bento_client(self) -> Config:

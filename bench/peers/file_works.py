@@ -1,4 +1,4 @@
-"""Conversions between files, with `copy` and its defaults. Bento reads batches and writes each as one block.
+"""Conversions between files, with the defaults of `transfer` and of mq-bridge's `copy`. Bento reads batches and writes each as one block.
 
 An input repeats one block of different records, so that it is quick to generate and every field of the output can be compared.
 """
@@ -34,6 +34,7 @@ class Work:
     expected: list[Config]  # the output of a block
     header: bytes = b""
     options: tuple[str, ...] = ()
+    own_options: str = ""  # appended to the source for mqbridge alone
     floor: str = ""  # the baseline program, if there is one
 
     def write_input(self, path: pathlib.Path, blocks: int) -> None:
@@ -85,12 +86,12 @@ def runs(setting: Setting, work: Work) -> dict[str, Callable[[], Figures]]:
     blocks, bento_blocks = setting.scaled(BLOCKS), setting.scaled(BENTO_BLOCKS)
     work.write_input(pathlib.Path("in"), blocks)
     work.write_input(pathlib.Path("bento-in"), bento_blocks)
-    copy = ["copy", work.source, "file://out?format=raw", "--drain", *work.options]
+    rest = ["file://out?format=raw", "--drain", *work.options]
     output = {"file": {"path": "out", "codec": "lines"}, "processors": [{"archive": {"format": "lines"}}]}
-    commands = {name: setting.mqbridge(*copy, build=name) for name in (OURS, EARLIER)}
+    commands = {name: setting.mqbridge("transfer", work.source + work.own_options, *rest, build=name) for name in (OURS, EARLIER)}
     if work.floor:
         commands[BARE] = [str(setting.programs / work.floor), "in", "out"]
-    commands["mq-bridge"] = setting.mq_bridge(*copy)
+    commands["mq-bridge"] = setting.mq_bridge("copy", work.source, *rest)
     commands["Bento"] = setting.bento(work.bento | {"output": output})
     return {
         name: functools.partial(measure, work, command, bento_blocks if name == "Bento" else blocks) for name, command in commands.items()
@@ -120,6 +121,7 @@ def typed_csv() -> Work:
     return dataclasses.replace(
         plain,
         source=f"{plain.source}|transform?schema_file=schema.json",
+        own_options="&validate=false",  # the peers only convert
         bento=plain.bento | {"pipeline": {"processors": [{"mapping": MAPPING}]}},
         expected=[row | {name: json.loads(str(row[name])) for name in SCHEMA["properties"]} for row in plain.expected],
         floor="",

@@ -26,7 +26,7 @@ class Bench(broker_works.Bench):
         endpoints = self.endpoints(source.name, target.name)
         if program == "mq-bridge":
             return self.setting.mq_bridge("copy", *endpoints)
-        return self.setting.mqbridge("copy", "--edition", "2", *endpoints, build=program)
+        return self.setting.mqbridge("transfer", *endpoints, build=program)
 
     def bare_command(self, source: Queue, target: Queue, count: int, size: int) -> list[str]:
         return [str(self.setting.programs / "bench_relay"), self.kind, str(self.ports.plain), source.name, target.name]
@@ -59,7 +59,7 @@ class Bench(broker_works.Bench):
             route_file.write_text(json.dumps({"routes": {"r": {"input": {"memory": reader}, "output": {"memory": writer}}}}))
             return self.setting.mq_bridge("--config", route_file.name, "--no-ui", "--no-metrics")
         route = {"require": ["at_most_once"], "input": {"memory": reader}, "output": {"memory": writer | {"ack": False}}}
-        route_file.write_text(json.dumps({"edition": 2, "routes": {"r": route}}))
+        route_file.write_text(json.dumps({"routes": {"r": route}}))
         return self.setting.mqbridge("run", route_file.name, build=program)
 
     def bento_route(self, source: str, target: str) -> Config:

@@ -27,7 +27,10 @@ def measure(package: str, handler: str) -> float:
     """Messages per second, until the output has all of them."""
     out = pathlib.Path("out")
     out.write_text("")
-    config = {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"file": {"path": "out", "format": "raw"}}}
+    source: dict[str, object] = {"path": "in", "format": "raw"}
+    if package == "mqbridge":
+        source["resume"] = False  # as in mq-bridge
+    config = {"input": {"file": source}, "output": {"file": {"path": "out", "format": "raw"}}}
     route = importlib.import_module(package).Route.from_config({"routes": {"r": config}}, "r").with_handler(HANDLERS[handler])
     began, lines = time.monotonic(), 0
     with route, out.open("rb") as written:
@@ -43,7 +46,7 @@ def measure(package: str, handler: str) -> float:
 
 
 def print_memory() -> None:
-    config = {"input": {"static": {"body": "x" * 200, "raw": True}}, "output": {"null": {}}}
+    config = {"input": {"static": {"body": "x" * 200}}, "output": {"null": {}}}
     with importlib.import_module("mqbridge").Route.from_config(config).with_handler(HANDLERS["returns a new payload"]) as route:
         for count in (LONG_RUN // 10, LONG_RUN // 2, LONG_RUN):
             while route.status()["delivered"] < count:

@@ -22,8 +22,8 @@ PAIRS = 5
 
 def rate(url: str, settings: dict[str, object]) -> float:
     """Rows per second, over the whole process."""
-    source = {"url": url, "table": "orders", "cursor_column": "id", "cursor_id": "c", "checkpoint_store": "embedded://positions"}
-    route = {"input": {"sqlx": source}, "output": {"file": {"path": "out", "format": "raw"}}}
+    source = {"url": url, "table": "orders", "cursor_column": "id", "group": "c", "checkpoint_store": "embedded://positions"}
+    route = {"input": {"sqlx": source}, "output": {"file": {"path": "out", "format": "lines"}}}
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, "routes.json").write_text(json.dumps(settings | {"routes": {"r": route}}))
         command = [str(PROGRAM), "run", "routes.json", "--drain", "--state-dir", "state", "--summary", "-"]

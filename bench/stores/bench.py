@@ -17,7 +17,7 @@ import time
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 import side_by_side  # noqa: E402
 
-ONCE = {"deduplication": {"store": "store", "ttl_seconds": 3600, "key": "${payload:id}"}}
+ONCE = {"deduplication": {"store": "store", "ttl": "1h", "key": "${payload:id}"}}
 SUMS = {"aggregate": {"store": "store", "key": "${payload:id}", "into": "all", "fields": {"n": "count", "sum": "sum(amount)"}}}
 
 
@@ -35,14 +35,15 @@ def main():
     count, chance = int(sys.argv[4]) if len(sys.argv) > 4 else 1_000_000, random.Random(1)
     with tempfile.TemporaryDirectory() as scratch:
         os.chdir(scratch)
-        for title, middleware, loop, numbers in (
+        for title, step, loop, numbers in (
                 ("deduplication, new ids that rise", ONCE, "put", range(count)),
                 ("deduplication, new ids at random", ONCE, "put", [chance.getrandbits(64) for _ in range(count // 4)]),
                 ("aggregate, 1,000 keys", SUMS, "update", [chance.randrange(1000) for _ in range(count)]),
                 ("aggregate, 100,000 keys", SUMS, "update", [chance.randrange(100_000) for _ in range(count // 4)])):
             pathlib.Path("keys").write_text("".join(f"{n:016x}\n" for n in numbers))
             pathlib.Path("in").write_text("".join(f'{{"id":"{n:016x}","amount":12.5}}\n' for n in numbers))
-            route = json.dumps({"r": {"input": {"file": {"path": "in", "format": "raw"}, "middlewares": [middleware]}}})
+            source = {"file": {"path": "in", "format": "lines", "resume": False}, "steps": [step]}
+            route = json.dumps({"routes": {"r": {"input": source, "output": {"null": {}}}}})
             command = side_by_side.route_command(mqbridge, plugins, scratch, route) + ["--summary", "summary"]
             rounds = [(seconds_of(command), seconds_of([floor, "store/floor", loop])) for _ in range(side_by_side.ROUNDS)]
             if json.loads(pathlib.Path("summary").read_text())["routes"]["r"]["delivered"] != len(numbers):

@@ -68,11 +68,11 @@ TASKS = [
 
 def route_file(task: Task) -> str:
     route = {
-        "input": {"file": {"path": str(SOURCE), "format": "raw"}},
+        "input": {"file": {"path": str(SOURCE), "format": "lines", "resume": False}},
         "steps": [task.step],
-        "output": {"file": {"path": str(TARGET), "format": "raw"}},
+        "output": {"file": {"path": str(TARGET), "format": "lines"}},
     }
-    pathlib.Path("routes.json").write_text(json.dumps({"task": route}))
+    pathlib.Path("routes.json").write_text(json.dumps({"routes": {"task": route}}))
     return "routes.json"
 
 
