@@ -10,9 +10,9 @@ import bridge
 from dead_letters import Letters
 
 ROUTES = """
-first: {input: {file: {path: in.txt, format: raw}}, output: {file: {path: first.txt, format: raw}}}
-second: {input: {file: {path: in.txt, format: raw}}, output: {file: {path: second.txt, format: raw}}}
-missing: {input: {file: {path: none.txt, format: raw}}, output: {file: {path: third.txt, format: raw}}, reconnect_interval_ms: 60000}
+first: {input: {file: {path: in.txt, format: lines}}, output: {file: {path: first.txt, format: lines}}}
+second: {input: {file: {path: in.txt, format: lines}}, output: {file: {path: second.txt, format: lines}}}
+missing: {input: {file: {path: none.txt, format: lines}}, output: {file: {path: third.txt, format: lines}}, reconnect_interval: 1m}
 """
 COUNTERS = ["received"] + bridge.COUNTERS
 
@@ -21,7 +21,7 @@ class Admin(bridge.Case):
     def setUp(self):
         super().setUp()
         self.write("in.txt", "1\n2\n3\n")
-        self.write("routes.yaml", ROUTES)
+        self.write_routes(ROUTES)
         self.running = self.begin()
 
     def begin(self):
@@ -211,9 +211,9 @@ class Socket(Admin):
         self.stop()
 
     def test_a_client_that_takes_no_answer_holds_nobody(self):
-        names = "\n".join("%s: {enabled: true, input: {memory: {topic: t%d}}, output: null}" % ("n" * 200 + str(i), i) for i in range(800))
+        names = "\n".join("%s: {enabled: true, input: {memory: {topic: t%d}}, output: {null: {}}}" % ("n" * 200 + str(i), i) for i in range(800))
         self.stop()
-        self.write("routes.yaml", ROUTES + names)
+        self.write_routes(ROUTES + names)
         running = self.start("run", "routes.yaml", "--log-level", "error")
         self.until(lambda: self.bridge("status").returncode == 0)
         slow = [socket.socket(socket.AF_UNIX) for _ in range(10)]
@@ -239,7 +239,7 @@ class States(Letters):
     def test_the_cause_says_why_messages_come_back_until_they_are_through(self):
         self.lines([b"one"])
         self.answers([{"answer": "again", "text": "no room", "not_before_ms": 2000}])
-        self.write("routes.yaml", self.route(drain=False))
+        self.write_routes(self.route(drain=False))
         running = self.start("run", "routes.yaml")
         self.until_state(lambda now: (now["state"], now["cause"]) == ("running", "output: no room"))
         self.until_state(lambda now: (now["cause"], now["delivered"]) == (None, 1))
@@ -251,8 +251,8 @@ class States(Letters):
         dead.parent.mkdir()
         self.lines([b"one"])
         self.answers([{"answer": "refused"}, {"answer": "refused"}, {"answer": "unsent", "status": "disconnected"}] + [{"answer": "refused"}] * 9)
-        output = "{middlewares: [{dlq: {endpoint: {file: {path: sub/dead.txt, format: raw}}}}], scripted: {script: orders.json, log: orders.log}}"
-        self.write("routes.yaml", self.route(more="  reconnect_interval_ms: 200\n", output=output, drain=False))
+        output = "{steps: [{dlq: {endpoint: {file: {path: sub/dead.txt, format: lines}}}}], scripted: {script: orders.json, log: orders.log}}"
+        self.write_routes(self.route(more="  reconnect_interval: 200ms\n", output=output, drain=False))
         running = self.start("run", "routes.yaml")
         self.until(lambda: dead.exists() and dead.read_bytes() == b"one\n")
         shutil.rmtree(dead.parent)

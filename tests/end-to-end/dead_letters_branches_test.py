@@ -10,8 +10,8 @@ from dead_letters import Letters
 ORDERS = ['{"n":1}', '{"n":2}']
 
 
-def branch(name, *steps):
-    return {"file": {"path": name, "format": "raw"}, "steps": list(steps)}
+def branch(name, *steps, **options):
+    return {"file": {"path": name, "format": "lines"} | options, "steps": list(steps)}
 
 
 def requiring(field):
@@ -27,14 +27,11 @@ def fanout(*branches):
 
 
 class Branches(Letters):
-    edition = 2
-    source = {"file": {"path": "in", "format": "raw"}}
+    source = {"file": {"path": "in", "format": "lines"}}
 
     def configure(self, output, name="orders", **options):
         routes = {name: {"input": self.source, "output": output} | options}
-        document = {"edition": 2, "routes": routes} if self.edition == 2 else {"routes": routes}
-        text = json.dumps(document)
-        self.write("routes.yaml", text.replace('"raw"', '"lines"') if self.edition == 2 else text)
+        self.write("routes.yaml", json.dumps({"routes": routes}))
 
     def fail_all(self, output, lines=ORDERS, **options):
         self.write("in", "".join(line + "\n" for line in lines))
@@ -81,13 +78,11 @@ class Branches(Letters):
         self.assert_files(a=ORDERS, b=ORDERS)
 
     def test_messages_with_one_id_are_told_apart(self):
-        self.edition = 1
-        self.source = {"file": {"path": "in", "format": "text"}}
-        options = {"dead_letters": {"replay_to": "failed_branches"}}
+        self.source = {"file": {"path": "in", "format": "envelope_text"}}
         payloads = ['{"n":1}', '{"x":1}']
         lines = [json.dumps({"message_id": 7, "payload": payload}) for payload in payloads]
         self.fail_all(fanout(branch("a"), broken("b")), lines, steps=[requiring("n")])
-        self.replay(fanout(branch("a"), branch("b")), **options)
+        self.replay(fanout(branch("a"), branch("b")))
         self.assert_files(a=payloads, b=payloads)
 
     def test_an_edited_message_goes_to_all_branches_with_a_warning(self):
@@ -105,14 +100,32 @@ class Branches(Letters):
         self.assertIn("goes to all branches", self.replay(fanout(branch("a"), branch("b"))).stderr)
         self.assert_files(a=sorted(ORDERS * 2), b=ORDERS)
 
-    def test_edition_1_repeats_all_branches_and_upgrade_keeps_that(self):
-        self.edition = 1
+    def test_all_branches_get_it_again_on_request(self):
         self.fail_all(fanout(branch("a"), broken("b")))
-        self.replay(fanout(branch("a"), broken("b")), left=2)
-        result = self.bridge("upgrade", "--write", "routes.yaml")
-        self.assertIn("all_branches", (self.folder / "routes.yaml").read_text(), result.stderr)
-        self.dlq("replay", "routes.yaml", code=1)
-        self.assert_files(a=sorted(ORDERS * 3))
+        self.replay(fanout(branch("a"), branch("b")), dead_letters={"replay_to": "all_branches"})
+        self.assert_files(a=sorted(ORDERS * 2), b=ORDERS)
+
+    def test_a_branch_is_skipped_although_its_options_and_steps_have_changed(self):
+        self.fail_all(fanout(branch("a"), broken("b")))
+        self.replay(fanout(branch("a", requiring("n"), max_message_bytes=1000), branch("b")))
+        self.assert_files(a=ORDERS, b=ORDERS)
+
+    def test_branches_with_one_address_are_told_apart_by_their_steps(self):
+        self.fail_all(fanout(branch("a", requiring("n")), broken("a")))
+        self.replay(fanout(branch("a", requiring("n")), branch("a")))
+        self.assert_files(a=sorted(ORDERS * 2))
+
+    def test_a_letter_whose_receipts_match_no_branch_needs_force(self):
+        self.fail_all(fanout(branch("a"), broken("b")))
+        self.assertIn("--force", self.replay(fanout(branch("./a"), branch("b")), left=2).stdout)
+        self.assert_files(a=ORDERS, b=[])
+        self.dlq("replay", "routes.yaml", "--force")
+        self.assert_files(a=sorted(ORDERS * 2), b=ORDERS)
+
+    def test_a_branch_that_is_not_recognised_beside_one_that_is_gets_it_with_a_warning(self):
+        self.fail_all(fanout(branch("a"), branch("b"), broken("c")))
+        self.assertIn("no longer recognised", self.replay(fanout(branch("a"), branch("./b"), branch("c"))).stderr)
+        self.assert_files(a=ORDERS, b=sorted(ORDERS * 2), c=ORDERS)
 
 
 if __name__ == "__main__":

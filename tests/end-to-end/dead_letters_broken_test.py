@@ -15,9 +15,9 @@ class Broken(Letters):
         (self.folder / "in.csv").write_bytes(CSV)
 
     def route_of(self, more=""):
-        self.write("routes.yaml", f"orders:\n  exit_on_empty: true\n{more}"
-                                  "  input: {file: {path: in.csv, format: csv, mode: group_subscribe, group_id: g, max_record_bytes: 40}}\n"
-                                  "  output: {file: {path: out.txt, format: raw}}\n")
+        self.write_routes(f"orders:\n  exit_on_empty: true\n{more}"
+                          "  input: {file: {path: in.csv, format: csv, group: g, position_in_state_dir: false, max_message_bytes: 40}}\n"
+                          "  output: {file: {path: out.txt, format: lines}}\n")
 
     def output(self):
         return (self.folder / "out.txt").read_bytes() if (self.folder / "out.txt").exists() else b""
@@ -34,7 +34,7 @@ class Broken(Letters):
             self.assertIn(f"at byte {at}", letter["error"])
             self.assertEqual(letter["source"]["mqb.src.file_record"], str(number))
             self.assertTrue(letter["source"]["mqb.src.file_path"].endswith("in.csv"))
-        self.assertIn("more than max_record_bytes (40); only its first 40 bytes are kept", long["error"])
+        self.assertIn("more than max_message_bytes (40); only its first 40 bytes are kept", long["error"])
         self.assertIn("ends inside a quoted field", cut["error"])
         self.assertEqual(self.payloads(), [LONG[:40], OPEN])
         self.assertNotIn("mqb.error", str(self.dlq("show", str(cut["id"]))["metadata"]))
@@ -52,7 +52,7 @@ class Broken(Letters):
             running = self.run_to_end(code=1)
             ledger = running.ledgers()["orders"]
             self.assert_exact(ledger)
-            self.assertIn("more than max_record_bytes (40)", ledger["cause"])
+            self.assertIn("more than max_message_bytes (40)", ledger["cause"])
             # Nothing behind it is sent, and it is not passed.
             self.assertNotIn(b'"3"', self.output())
             self.assertLessEqual(int((self.folder / "in.csv.g.offset").read_bytes()), CSV.index(LONG))

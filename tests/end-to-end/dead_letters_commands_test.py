@@ -1,4 +1,4 @@
-"""The `dlq` commands: a replay through the input's middlewares, their arguments, and the log of dead letters and replays."""
+"""The `dlq` commands: a replay through the route's steps, their arguments, and the log of dead letters and replays."""
 
 import json
 import re
@@ -16,11 +16,12 @@ TINY = ", max_message_bytes: 1"
 
 
 class Route(Letters):
-    def configure(self, middlewares="", output="", source="format: raw", more=""):
-        self.write(
+    def configure(self, steps="", output="", source="format: lines", more=""):
+        """The input keeps no position, because the tests replace its file."""
+        self.write_routes(
+            f"r:\n{more}  input: {{file: {{path: in, resume: false, {source}}}}}\n  steps: [{steps}]\n"
+            f"  output: {{file: {{path: out, format: lines{output}}}}}\n",
             "r.yaml",
-            f"r:\n{more}  input: {{file: {{path: in, {source}}}, middlewares: [{middlewares}]}}\n"
-            f"  output: {{file: {{path: out, format: raw{output}}}}}\n",
         )
 
     def drain(self, text, code=0):
@@ -55,7 +56,7 @@ class Replay(Route):
         with closing(sqlite3.connect(self.folder / "state/letters.db")) as store, store:
             store.execute("UPDATE letters SET source = json_remove(source, '$.unreadable'), error = coalesce(?, error)", (error,))
 
-    def test_an_invalid_message_stays_until_the_input_middlewares_accept_it(self):
+    def test_an_invalid_message_stays_until_the_steps_accept_it(self):
         self.configure(STRICT)
         self.drain(CARD)
         self.assertEqual(self.replay(code=1), "r: 0 of 1 replayed, 1 left: see mqbridge dlq list\n")
@@ -72,14 +73,14 @@ class Replay(Route):
         self.replay()
         self.assertEqual(self.output(), '{"id":7}\n')
 
-    def test_unchanged_bypasses_the_input_middlewares(self):
+    def test_unchanged_bypasses_the_steps(self):
         self.configure(STRICT)
         self.drain(CARD)
         self.replay("--unchanged", "--force", code=2)
         self.replay("--unchanged")
         self.assertEqual(self.output(), CARD)
 
-    def test_a_running_host_applies_the_middlewares_and_the_options(self):
+    def test_a_running_host_applies_the_steps_and_the_options(self):
         self.configure(STRICT)
         self.drain(CARD * 2)
         self.configure(LENIENT)
@@ -90,7 +91,7 @@ class Replay(Route):
         self.stop(running)
 
     def test_unparsable_records_stay_untouched_and_the_others_are_replayed(self):
-        source = "format: raw, max_record_bytes: 5"
+        source = "format: lines, max_message_bytes: 5"
         self.configure(output=TINY, source=source)
         self.drain("too long\nalso too long\nok\n")
         unreadable = self.dlq("list", "--endpoint", "input")
@@ -125,9 +126,9 @@ class Replay(Route):
 
     def test_an_aggregate_that_the_message_never_reached_counts_it_in_the_table_of_the_route(self):
         for transform in (LENIENT, STRICT):
-            self.configure(f"{COUNTING}, {transform}")
+            self.configure(f"{transform}, {COUNTING}")
             self.drain(CARD)
-        self.configure(f"{COUNTING}, {LENIENT}")
+        self.configure(f"{LENIENT}, {COUNTING}")
         running = self.host()
         self.replay()
         self.stop(running)
@@ -135,16 +136,16 @@ class Replay(Route):
 
     def test_a_single_writer_aggregate_needs_the_host_stopped(self):
         counting = COUNTING.replace("store:", "consistency: single_writer, store:")
-        self.configure(f"{counting}, {STRICT}")
+        self.configure(f"{STRICT}, {counting}")
         self.drain(CARD)
-        self.configure(f"{counting}, {LENIENT}")
+        self.configure(f"{LENIENT}, {counting}")
         running = self.host()
         self.assertIn("stop the host", self.replay(code=1))
         self.stop(running)
         self.replay()
 
     def test_deduplication_passes_a_dead_letter_once(self):
-        unique = 'deduplication: {store: seen, key: "${payload:id}", ttl_seconds: 600}'
+        unique = 'deduplication: {store: seen, key: "${payload:id}", ttl: 10m}'
         self.configure(unique, TINY)
         self.drain(CARD * 2)
         self.configure(unique)
@@ -158,7 +159,8 @@ class Replay(Route):
             with self.subTest(options):
                 self.configure(output=TINY)
                 self.drain(CARD)
-                self.write("r.yaml", f"r: {{input: {{file: {{path: in, format: raw}}}}, output: {{file: {{{options}}}}}}}\n")
+                source = "{file: {path: in, format: lines, resume: false}}"
+                self.write_routes(f"r: {{input: {source}, output: {{file: {{{options}}}}}}}\n", "r.yaml")
                 running = self.start("run", "r.yaml")
                 self.until(lambda: re.search(r" running +\S+ +1 +1 ", self.bridge("status").stdout))
                 self.assertIn("stop the host and replay with the route file", self.replay(code=1))
@@ -184,10 +186,10 @@ class Log(Route):
         self.assertEqual(done.returncode, code, done.stderr)
         return [json.loads(line) for line in done.stderr.splitlines()]
 
-    def test_the_summary_of_run_and_copy_is_json(self):
+    def test_the_summary_of_run_and_transfer_is_json(self):
         self.configure()
         self.write("in", "a\n")
-        for command in (["run", "r.yaml"], ["copy", "file:in?format=raw", "-"], ["copy", "file:in?format=raw", "null:"]):
+        for command in (["run", "r.yaml"], ["transfer", "file:in?format=lines", "-"], ["transfer", "file:in?format=lines", "null:"]):
             with self.subTest(command):
                 (line,) = (
                     line
@@ -198,7 +200,7 @@ class Log(Route):
 
     def test_errors_before_the_start_are_json(self):
         self.configure('filter: "amount >"')
-        for command, text in ((["run", "r.yaml"], "amount >"), (["copy", "fiel:in", "null:"], "fiel")):
+        for command, text in ((["run", "r.yaml"], "amount >"), (["transfer", "fiel:in", "null:"], "fiel")):
             with self.subTest(command):
                 (line,) = self.json_lines(*command, "--log-format", "json", code=2)
                 self.assertEqual(line["level"], "error")
@@ -233,7 +235,7 @@ class Arguments(Route):
 
     def test_status_takes_route_names(self):
         self.configure()
-        self.write("r.yaml", (self.folder / "r.yaml").read_text() + "other: {input: {memory: {topic: t}}, output: null}\n")
+        self.write("r.yaml", (self.folder / "r.yaml").read_text() + "  other: {input: {memory: {topic: t}}, output: {null: {}}}\n")
         running = self.host()
         for words in (["other"], ["--route", "other"], ["other", "r.yaml"]):
             self.assertEqual(list(json.loads(self.bridge("status", *words, "--json").stdout)["routes"]), ["other"])

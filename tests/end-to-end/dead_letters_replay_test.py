@@ -12,7 +12,7 @@ class WithoutHost(Letters):
         super().setUp()
         self.lines([b"one", b"two", b"three", b"four"])
         self.answers([{}, REFUSED, REFUSED, {}])
-        self.write("routes.yaml", self.route())
+        self.write_routes(self.route())
         self.run_to_end()
         self.assertEqual(self.payloads(), [b"two", b"three"])
         (self.folder / "orders.log").unlink()
@@ -51,7 +51,7 @@ class WithoutHost(Letters):
         self.assertIn("--since", self.dlq("replay", "--since", "yesterday", "routes.yaml", code=2))
 
     def test_a_route_that_the_file_does_not_have(self):
-        self.write("routes.yaml", self.route("order"))
+        self.write_routes(self.route("order"))
         replayed, = self.dlq("replay", "routes.yaml", code=1)
         self.assertEqual((replayed["replayed"], replayed["left"]), (0, 2))
         self.assertEqual(replayed["cause"], 'no such route in the file (did you mean "order"?)')
@@ -66,7 +66,7 @@ class BesideAHost(Letters):
         """Within the ten seconds that whoever asks waits for a first word."""
         self.lines([b"one"])
         self.answers([REFUSED])
-        self.write("routes.yaml", self.route(drain=False))
+        self.write_routes(self.route(drain=False))
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.count() == 1)
         running.process.send_signal(signal.SIGSTOP)
@@ -89,7 +89,7 @@ class BesideAHost(Letters):
     def test_the_host_replays(self):
         self.lines([b"one", b"two", b"three"])
         self.answers([{}, REFUSED, REFUSED])
-        self.write("routes.yaml", self.route(drain=False))
+        self.write_routes(self.route(drain=False))
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.count() == 2)
         door = self.folder / "state/admin.sock"
@@ -114,7 +114,7 @@ class BesideAHost(Letters):
     def test_letters_of_a_route_that_the_host_does_not_run_stay(self):
         self.lines([b"one"])
         self.answers([REFUSED])
-        self.write("routes.yaml", self.route())
+        self.write_routes(self.route())
         self.run_to_end()
         self.write("other.yaml", self.route("invoices", drain=False))
         self.lines([], "invoices")
@@ -130,9 +130,9 @@ class BesideAHost(Letters):
         rows = [b"row %d" % i for i in range(400)]
         self.lines(rows)
         self.answers([REFUSED] * len(rows))
-        self.write("routes.yaml", self.route())
+        self.write_routes(self.route())
         self.run_to_end()
-        self.write("routes.yaml", self.route(output="{file: {path: out.txt, format: raw}}", drain=False))
+        self.write_routes(self.route(output="{file: {path: out.txt, format: lines}}", drain=False))
         self.lines([b"new %d" % i for i in range(400)])
         running = self.start("run", "routes.yaml")
         out = self.folder / "out.txt"
@@ -151,7 +151,7 @@ class BesideAHost(Letters):
     def test_a_replay_ends_with_its_command(self):
         self.lines([b"one"])
         self.answers([REFUSED])
-        self.write("routes.yaml", self.route(more="  shutdown_timeout_ms: 1000\n", drain=False))
+        self.write_routes(self.route(more="  shutdown_timeout: 1s\n", drain=False))
         running = self.start("run", "routes.yaml")
         self.until(lambda: self.count() == 1)
         self.answers([{"answer": "never"}])

@@ -11,7 +11,7 @@ class Store(Letters):
         row = b"two \xff\x00 \xf0\x9f\x92\xbe"
         self.lines([b"one", row, b"three"])
         self.answers([{}, REFUSED])
-        self.write("routes.yaml", self.route())
+        self.write_routes(self.route())
         ledger = self.run_to_end().ledgers()["orders"]
         self.assert_exact(ledger)
         self.assertEqual((ledger["received"], ledger["delivered"], ledger["dead_lettered"]), (3, 2, 1))
@@ -38,7 +38,7 @@ class Store(Letters):
             self.assertNotIn("\x1b", shown)
 
     def test_strict(self):
-        self.write("routes.yaml", self.route())
+        self.write_routes(self.route())
         self.lines([b"one", b"two"])
         self.answers([])
         self.run_to_end("--strict", code=0)
@@ -49,8 +49,8 @@ class Store(Letters):
     def test_what_a_dlq_takes_counts_and_is_not_in_the_store(self):
         self.lines([b"one", b"two"])
         self.answers([{}, REFUSED])
-        output = "{middlewares: [{dlq: {endpoint: {file: {path: dead.txt, format: raw}}}}], scripted: {script: orders.json, log: orders.log}}"
-        self.write("routes.yaml", self.route(output=output))
+        output = "{steps: [{dlq: {endpoint: {file: {path: dead.txt, format: lines}}}}], scripted: {script: orders.json, log: orders.log}}"
+        self.write_routes(self.route(output=output))
         ledger = self.run_to_end("--strict", code=3).ledgers()["orders"]
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (1, 1))
         self.assertEqual((self.folder / "dead.txt").read_bytes(), b"two\n")
@@ -58,8 +58,8 @@ class Store(Letters):
 
     def test_each_class(self):
         again = {"answer": "again", "text": "busy"}
-        retry = "{middlewares: [{retry: {max_attempts: 3, initial_interval_ms: 1}}], scripted: {script: retried.json, log: retried.log}}"
-        self.write("routes.yaml", self.route() + self.route("retried", output=retry) + self.route("often", more="  max_deliveries: 2\n"))
+        retry = "{steps: [{retry: {max_attempts: 3, initial_interval: 1ms}}], scripted: {script: retried.json, log: retried.log}}"
+        self.write_routes(self.route() + self.route("retried", output=retry) + self.route("often", more="  max_deliveries: 2\n"))
         for name, answers in (("orders", [REFUSED]), ("retried", [again] * 3), ("often", [again] * 2)):
             self.lines([b"row of " + name.encode()], name)
             self.answers(answers, name)
@@ -75,7 +75,7 @@ class Store(Letters):
     def test_the_times_are_those_of_the_first_and_of_the_last_failure(self):
         self.lines([b"one"])
         self.answers([{"answer": "again", "text": "busy"}, {"answer": "again", "text": "busy"}])
-        self.write("routes.yaml", self.route(more="  max_deliveries: 2\n"))
+        self.write_routes(self.route(more="  max_deliveries: 2\n"))
         self.run_to_end()
         letter, = self.dlq("list")
         self.assertEqual(letter["attempts"], 2)
@@ -85,7 +85,7 @@ class Store(Letters):
         self.lines([b"%04d" % n + b"x" * 1000 for n in range(512)])
         self.answers([REFUSED] * 512)
         more = "  dead_letters: {max_bytes: 300k, stop_after: 0}\n"
-        self.write("routes.yaml", self.route(more=more).replace("batch_size: 4", "batch_size: 512"))
+        self.write_routes(self.route(more=more).replace("batch_size: 4", "batch_size: 512"))
         running = self.run_to_end(code=1)
         ledger = running.ledgers()["orders"]
         self.assert_exact(ledger)
@@ -96,7 +96,7 @@ class Store(Letters):
     def test_purge(self):
         self.lines([b"a", b"b", b"c"])
         self.answers([REFUSED, {"answer": "refused", "text": "another"}, REFUSED])
-        self.write("routes.yaml", self.route())
+        self.write_routes(self.route())
         self.run_to_end()
         refused = self.bridge("dlq", "purge")
         self.assertEqual((refused.returncode, refused.stdout), (2, ""))
@@ -109,7 +109,7 @@ class Store(Letters):
     def test_the_bound_pauses_the_route_and_fails_a_drain(self):
         self.lines([b"a", b"b", b"c", b"d"])
         self.answers([REFUSED] * 4)
-        self.write("routes.yaml", self.route(more="  dead_letters: {stop_after: 2}\n"))
+        self.write_routes(self.route(more="  dead_letters: {stop_after: 2}\n"))
         running = self.run_to_end(code=1)
         ledger = running.ledgers()["orders"]
         self.assert_exact(ledger)
@@ -121,7 +121,7 @@ class Store(Letters):
 class Secrets(Letters):
     SECRET = "hunter2-correct-horse"
 
-    def test_C107_no_secret_anywhere(self):
+    def test_no_secret_anywhere(self):
         self.write("password", self.SECRET)
         encoded = base64.b64encode(self.SECRET.encode()).decode()
         self.lines([b"one"])
@@ -131,11 +131,11 @@ class Secrets(Letters):
         for name in ("passed", "kept"):  # to where others read them
             self.lines([b"three"], name)
             self.answers([{"answer": "refused", "text": f"not {self.SECRET}"}], name)
-        passed = "{middlewares: [{dlq: {endpoint: {file: {path: passed.dead}}}}], scripted: {script: passed.json, log: passed.log}}"
-        self.write("routes.yaml", self.route(more='  description: "${file:password}"\n', drain=False)
+        passed = "{steps: [{dlq: {endpoint: {file: {path: passed.dead, format: envelope}}}}], scripted: {script: passed.json, log: passed.log}}"
+        self.write_routes(self.route(more='  description: "${file:password}"\n', drain=False)
                    + self.route("lost", more="  on_error: stop\n", drain=False)
                    + self.route("passed", output=passed)
-                   + self.route("kept", more="  dead_letters: {endpoint: {file: {path: kept.dead}}}\n"))
+                   + self.route("kept", more="  dead_letters: {endpoint: {file: {path: kept.dead, format: envelope}}}\n"))
         running = self.start("run", "routes.yaml", "--log-level", "debug")
         for line in ("is wrong", "lost: failed", "passed: completed", "kept: completed"):
             self.assertTrue(running.wait_for(line), running.text)

@@ -10,10 +10,10 @@ class Guard(bridge.Case):
         super().setUp()
         self.write("in.txt", "a\n")
 
-    def define(self, *names, path="routes.json", edition=2, **options):
-        source = {"file": {"path": "in.txt", "format": "raw"} | options}
-        routes = {name: {"input": source, "output": {"file": {"path": f"{name}.txt", "format": "raw"}}} for name in names}
-        return self.write(path, json.dumps({"edition": edition, "routes": routes}))
+    def define(self, *names, path="routes.json", **options):
+        source = {"file": {"path": "in.txt", "format": "lines"} | options}
+        routes = {name: {"input": source, "output": {"file": {"path": f"{name}.txt", "format": "lines"}}} for name in names}
+        return self.write(path, json.dumps({"routes": routes}))
 
     def drain(self, path, code=0):
         done = self.bridge("run", path, "--drain")
@@ -35,10 +35,6 @@ class Guard(bridge.Case):
         for names, path in ((["a"], "1.json"), (["a", "b"], "1.json"), (["c"], "2.json"), (["a"], "1.json"), (["a", "d"], "1.json")):
             self.assertNotIn("warning", self.drain(self.define(*names, path=path)))
         self.drain(self.define("renamed", path="2.json"), code=2)
-
-    def test_the_edition_does_not_move_a_position_silently(self):
-        self.drain(self.define("r", edition=1, resume=True, group="g"))
-        self.assertIn("mqbridge upgrade", self.drain(self.define("r", resume=True, group="g"), code=2))
 
     def test_a_reload_is_checked_and_recorded(self):
         running = self.start("run", self.define("a"))

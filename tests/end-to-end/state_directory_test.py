@@ -8,7 +8,7 @@ import unittest
 import bridge
 
 ROUTES = """
-flow: {input: {file: {path: in.txt, format: raw}}, output: {file: {path: out.txt, format: raw}}}
+flow: {input: {file: {path: in.txt, format: lines}}, output: {file: {path: out.txt, format: lines}}}
 """
 DRAIN = ROUTES.replace("flow: {", "flow: {exit_on_empty: true, ")
 
@@ -17,7 +17,7 @@ class State(bridge.Case):
     def setUp(self):
         super().setUp()
         self.write("in.txt", "1\n2\n")
-        self.write("routes.yaml", DRAIN)
+        self.write_routes(DRAIN)
         self.state = self.folder / "state"
 
     def refused(self, pattern, *options):
@@ -42,10 +42,10 @@ class State(bridge.Case):
             self.assertEqual(stat.S_IMODE((self.state / name).stat().st_mode) & 0o022, 0, name)
 
     def test_two_hosts(self):
-        self.write("routes.yaml", ROUTES)
+        self.write_routes(ROUTES)
         first = self.start("run", "routes.yaml")
         self.until(lambda: (self.folder / "out.txt").exists())
-        self.write("routes.yaml", DRAIN.replace("out.txt", "other.txt"))
+        self.write_routes(DRAIN.replace("out.txt", "other.txt"))
         done = self.bridge("run", "routes.yaml")
         self.assertEqual(done.returncode, 2)
         self.assertRegex(done.stderr, rf"is in use by another mqbridge \(process {first.process.pid}\): stop that process, .* --state-dir")
@@ -74,7 +74,7 @@ class State(bridge.Case):
     @unittest.skipUnless(os.geteuid() == 0, "needs root, to start a host of another user")
     def test_root_asks_the_host_of_another_user(self):
         """It is answered, leaves nothing of its own behind, and cannot run there."""
-        self.write("routes.yaml", ROUTES)
+        self.write_routes(ROUTES)
         (self.folder / "plugins").mkdir()
         shutil.copy(bridge.PLUGINS / "libmqb_file.so", self.folder / "plugins")
         shutil.copy(bridge.BINARY, self.folder / "binary")

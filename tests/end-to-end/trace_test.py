@@ -11,12 +11,12 @@ import uuid
 
 import bridge
 
-OUTPUT = {"file": {"path": "out", "format": "raw"}}
+OUTPUT = {"file": {"path": "out", "format": "lines"}}
 
 
 class Case(bridge.Case):
     def routes(self, journal=None, **keys):
-        route = {"input": {"file": {"path": "in", "format": "raw"}}, "output": OUTPUT, "trace_key": "n"} | keys
+        route = {"input": {"file": {"path": "in", "format": "lines"}}, "output": OUTPUT, "trace_key": "n"} | keys
         settings = {} if journal is False else {"journal": journal or {}}
         return self.write("routes.json", json.dumps(settings | {"routes": {"r": route}}))
 
@@ -120,7 +120,8 @@ class Outcomes(Case):
             self.assertEqual(checked.returncode, 2)
             self.assertIn(text, checked.stderr)
         self.feed({})
-        bare = {name: {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"null": {}}} for name in ("journal", "otel")}
+        route_of_mq_bridge = {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"null": {}}}
+        bare = dict.fromkeys(("journal", "otel"), route_of_mq_bridge)
         self.assertEqual(self.bridge("run", "--drain", self.write("bare.json", json.dumps(bare))).returncode, 0)
         self.assertIn("has no journal", self.bridge("trace", 1).stderr)
 

@@ -13,7 +13,7 @@ class Lease(failover.Case):
     def test_a_route_that_runs_on_another_host_is_not_changed(self):
         self.coordinator_port = self.start_etcd()
         self.until(lambda: operations.responds(self.coordinator_port, "/health"))
-        holder = self.add_host("a", route(file(self.write("in", "x\n"), mode="group_subscribe", group_id="g"), {"null": {}}))
+        holder = self.add_host("a", route(file(self.write("in", "x\n"), group="g"), {"null": {}}))
         self.holder_among([holder])
         command = ("checkpoint", "reset", "r", "a.json", "--state-dir", "b.state")
         done = self.bridge(*command)

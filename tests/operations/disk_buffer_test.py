@@ -94,7 +94,7 @@ class Buffer(Case):
         running = self.fill(5)
         self.wait_for_status(running, delivered=5)
         self.stop(running)
-        without_buffer = self.write("routes.json", json.dumps({"r": route(self.append([]), file("out"))}))
+        without_buffer = self.write("routes.json", json.dumps({"routes": {"r": route(self.append([]), file("out"))}}))
 
         def log():
             done = self.bridge("run", without_buffer, "--drain", "--state-dir", running.state)
@@ -166,7 +166,7 @@ class Buffer(Case):
         self.wait_for_status(running, "r_buffer", discarded=5)
 
     def test_messages_expire_while_a_branch_behind_the_buffer_retries_them(self):
-        retrying = self.refusing_destination() | {"steps": [{"retry": {"max_attempts": 10_000, "max_interval_ms": 200}}]}
+        retrying = self.refusing_destination() | {"steps": [{"retry": {"max_attempts": 10_000, "max_interval": "200ms"}}]}
         running = self.host(r=route(self.append(readings(5)), buffered({"fanout": [file("out"), retrying]}, max_age="2s")))
         self.wait_for_status(running, "r_buffer", delivered=5, counts={"buffer_expired": 5})
         self.assertEqual(self.lines(), readings(5))
@@ -217,7 +217,7 @@ class Buffer(Case):
             (buffered(file("a"), when_full="drop_oldest"), {"require": ["at_least_once"]}, "requires at_least_once"),
         ):
             with self.subTest(text):
-                done = self.bridge("check", self.write("check.json", json.dumps({"r": route(self.append([]), target, **more)})))
+                done = self.bridge("check", self.write("check.json", json.dumps({"routes": {"r": route(self.append([]), target, **more)}})))
                 self.assertEqual(done.returncode, 2, done.stderr)
                 self.assertIn(text, done.stderr)
 

@@ -60,12 +60,12 @@ class Diskless(deployment.Case):
         def amqp(kind):
             return self.rabbit.output(self.queue(kind, group))
 
-        events = file("events", mode="group_subscribe", group_id=f"g{group}", position_in_state_dir=True)
+        events = file("events", group=f"g{group}")
         window = {"size": f"{WINDOW_SECONDS}s", "time": "at", "id": "${payload:n}", "partitions": 1, "idle_timeout": "0s"}
         window |= {"fields": {"n": "min(n)", "count": "count"}, "store": "windows"}
         queue_window = window | {"allowed_lateness": f"{LATENESS}s"}
         rows = {"url": self.postgres.url(), "table": "source_rows", "cursor_column": "n", "single_writer": True}
-        rows |= {"cursor_id": f"c{group}", "checkpoint_store": "embedded://cursors"}
+        rows |= {"group": f"c{group}", "checkpoint_store": "embedded://cursors"}
         index = {"store": f"sqlite://index.db?table=index{group}"}
         service = amqp("service") | {"steps": [{"association": index | {"reply_queue": self.queue("replies", group)}}]}
         requester = {"amqp": {"url": self.rabbit.url(), "routing_key": "${metadata:mqb.src.association_to}"}}

@@ -38,7 +38,7 @@ class Fleet(deployment.Case):
         rows = []
 
         def add_host(host):
-            sources = {name: self.postgres.table(self.name, cursor_column="id", cursor_id=name) for name in names}
+            sources = {name: self.postgres.table(self.name, cursor_column="id", group=name) for name in names}
             return self.add_host(host, {name: route(sources[name], file(f"{name}.{host}"), exclusive=True) for name in names})
 
         def has_shares_under_load(expected):
@@ -126,7 +126,7 @@ class Fleet(deployment.Case):
     def test_a_killed_host_gets_its_share_back(self):
         self.use_etcd()
         self.postgres.sql(f"CREATE TABLE {self.name} (id bigint PRIMARY KEY)")
-        sources = {name: self.postgres.table(self.name, cursor_column="id", cursor_id=name) for name in "rs"}
+        sources = {name: self.postgres.table(self.name, cursor_column="id", group=name) for name in "rs"}
         definitions = {name: route(source, {"null": {}}, exclusive=True) for name, source in sources.items()}
         hosts = [self.add_host(name, definitions) for name in "ab"]
         self.until(lambda: shares(hosts) == [1, 1])

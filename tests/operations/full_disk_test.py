@@ -8,7 +8,7 @@ import subprocess
 
 import bridge
 import operations
-from operations import copying, with_middlewares
+from operations import copying, with_steps
 from routes import file, route
 
 CLONE_NEWNS = 0x20000
@@ -22,7 +22,7 @@ class FullDisk(operations.Case):
         self.disk = self.folder / "state"
         subprocess.run(["mount", "--mkdir", "-t", "tmpfs", "-o", "size=8m,mode=700", "tmpfs", self.disk], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", self.disk], check=True)
-        rejecting = with_middlewares({"null": {}}, {"transform": {"expression": "amount + 1"}})
+        rejecting = with_steps({"null": {}}, {"transform": {"expression": "amount + 1"}})
         self.definitions = {"r": copying(), "bad": route(self.append(["not JSON"], "bad"), rejecting)}
 
     def fill(self):
@@ -58,7 +58,7 @@ class FullDisk(operations.Case):
 
     def test_dead_letters_on_a_tmpfs_warn_only_if_delivery_is_required(self):
         self.append(["x"])
-        source = file("in", mode="group_subscribe", group_id="g")
+        source = file("in", group="g")
         for options in ({}, {"require": ["at_least_once"]}):
             self.configure({"r": route(source, file("out"), **options)})
             done = self.bridge("run", "routes.json", "--drain", "--state-dir", "state")

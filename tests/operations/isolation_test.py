@@ -9,7 +9,7 @@ import signal
 
 import bridge
 import operations
-from operations import copying, with_middlewares
+from operations import copying, with_steps
 from routes import file, route
 
 resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
@@ -17,8 +17,7 @@ os.environ["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":handle_segv=
 
 
 def unstable(limits=None, keys=None, **output):
-    source = file("in", mode="group_subscribe", group_id="g")
-    return route(source, {"unstable": {"path": "out", **output}}, isolate=True, isolation=limits or {}, **(keys or {}))
+    return route(file("in"), {"unstable": {"path": "out", **output}}, isolate=True, isolation=limits or {}, **(keys or {}))
 
 
 def has_ended(pid):
@@ -54,7 +53,7 @@ class Isolation(operations.Case):
     def test_fifty_faults_lose_nothing_and_do_not_touch_a_neighbour(self):
         count = 200_000
         self.put([], "other")
-        running = self.serve({"r": unstable({"hang_timeout_ms": 300}, fail_after=3900, failures=50), "next": copying("other", "other.out")})
+        running = self.serve({"r": unstable({"hang_timeout": "300ms"}, fail_after=3900, failures=50), "next": copying("other", "other.out")})
         self.wait_for_route("next", state="running")
         since = self.route_status("next")["since"]
         self.put(range(count))
@@ -90,24 +89,24 @@ class Isolation(operations.Case):
     def test_a_common_payload_is_not_blamed_for_unrelated_crashes(self):
         self.put(["ON"] * 500)
         # On a busy disk, saving the file position can exceed a short timeout and cause another restart.
-        running = self.drain(unstable({"hang_timeout_ms": 5000}, {"batch_size": 1}, fail_after=20, failures=8))
+        running = self.drain(unstable({"hang_timeout": "5s"}, {"batch_size": 1}, fail_after=20, failures=8))
         self.assertEqual((running.ledgers()["r"]["counts"]["restarts"], self.letters()), (8, []), running.text)
         self.assertGreaterEqual(len(self.written()), 500)
 
     def test_adjacent_crashing_messages_do_not_fail_a_drain(self):
         self.put(["a", "segfault", "abort", "exit", "b"])
-        self.drain(unstable(keys={"reconnect_interval_ms": 50}))
+        self.drain(unstable(keys={"reconnect_interval": "50ms"}))
         self.assertEqual((set(self.written()), len({one["error"] for one in self.letters()})), ({"a", "b"}, 3))
 
     def test_each_limit_ends_the_process_and_says_why(self):
         for word, limits, cause in (
             ("leak", {"max_memory_bytes": "150 MiB"}, "exceeded max_memory_bytes (157286400 bytes); it runs file, unstable"),
-            ("freeze", {"hang_timeout_ms": 100}, "has not responded within hang_timeout_ms"),
-            ("stall", {"stall_timeout_ms": 200}, "no message has reached the output unstable within stall_timeout_ms"),
+            ("freeze", {"hang_timeout": "100ms"}, "has not responded within hang_timeout"),
+            ("stall", {"stall_timeout": "200ms"}, "no message has reached the output unstable within stall_timeout"),
         ):
             with self.subTest(word):
                 self.write("in", word + "\n")
-                running = self.serve({"r": unstable(limits, {"shutdown_timeout_ms": 100})}, "--state-dir", word + ".state")
+                running = self.serve({"r": unstable(limits, {"shutdown_timeout": "100ms"})}, "--state-dir", word + ".state")
                 self.assertTrue(running.wait_for("crashed: .*" + re.escape(cause)))
                 self.assertTrue(has_ended(self.child_of(running)))
                 self.child_of(running, 2)
@@ -116,15 +115,15 @@ class Isolation(operations.Case):
 
     def test_a_drain_that_makes_no_progress_fails(self):
         self.put(["abort"])
-        source = file("in", mode="group_subscribe", group_id="g")
+        source = file("in", group="g")
         dead_letters = {"endpoint": {"unstable": {"path": "dead"}}}
-        definition = route(source, {"unstable": {"path": "out"}}, isolate=True, reconnect_interval_ms=50, dead_letters=dead_letters)
+        definition = route(source, {"unstable": {"path": "out"}}, isolate=True, reconnect_interval="50ms", dead_letters=dead_letters)
         self.assertRegex(self.drain(definition, code=1).text, "failed: SIGABRT in plugin unstable.send")
 
     def test_stores_handlers_and_ordering_keys_work_in_the_child(self):
         self.put(f"publish {n % 500}" for n in range(1000))
-        source = with_middlewares(
-            file("in"), {"deduplication": {"key": "${message:payload}", "ttl_seconds": 60, "store": "sqlite://seen.db"}}
+        source = with_steps(
+            file("in"), {"deduplication": {"key": "${message:payload}", "ttl": "1m", "store": "sqlite://seen.db"}}
         )
         keys = {"isolate": True, "concurrency": 2, "order_by": "${message:payload}", "handler": {"name": "errand"}}
         ledger = self.drain(route(source, file("out"), **keys)).ledgers()["r"]
@@ -144,8 +143,8 @@ class Isolation(operations.Case):
         self.wait_for_route(state="paused", delivered=2, counts={"restarts": 1})
         self.assertEqual(self.bridge("resume", "r").returncode, 0)
         self.until(lambda: self.written()[-1] == "c")
-        ticking = with_middlewares({"null": {}}, {"limiter": {"messages_per_second": 200}})
-        self.configure({"r": route({"static": {"body": "tick", "raw": True}}, ticking, batch_size=5, isolate=True)})
+        ticking = with_steps({"null": {}}, {"limiter": {"messages_per_second": 200}})
+        self.configure({"r": route({"static": {"body": "tick"}}, ticking, batch_size=5, isolate=True)})
         self.reload()
         self.assertTrue(has_ended(self.child_of(running, 2)))
         self.assertRegex(self.bridge("tap", "r", "--limit", "2").stdout, r"\A(.*tick\n){2}\Z")
@@ -161,7 +160,7 @@ class Isolation(operations.Case):
         self.until(lambda: has_ended(child))
 
     def test_check_refuses_what_cannot_cross(self):
-        jar = with_middlewares(file("out"), {"cookie_jar": {"shared_scope": "shop"}})
+        jar = with_steps(file("out"), {"cookie_jar": {"shared_scope": "shop"}})
         for definition, code, text in (
             (
                 route(file("in"), {"fanout": [{"memory": {"topic": "t"}}]}, isolate=True),
@@ -170,7 +169,7 @@ class Isolation(operations.Case):
             ),
             (route(file("in"), jar, isolate=True), 2, "r.isolate: a cookie_jar with shared_scope"),
             (route(file("in"), {"memory": {"url": "ipc://orders"}}, isolate=True), 0, ""),
-            (copying() | {"isolation": {"hang_timeout_ms": 5}}, 0, "r.isolation: has no effect without isolate: true"),
+            (copying() | {"isolation": {"hang_timeout": "5ms"}}, 0, "r.isolation: has no effect without isolate: true"),
         ):
             self.configure({"r": definition})
             done = self.bridge("check", "routes.json")

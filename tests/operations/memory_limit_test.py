@@ -6,15 +6,14 @@ from unittest import mock
 
 import bridge
 import operations
-from operations import copying, with_middlewares
+from operations import copying, with_steps
 from routes import file, route
 
 KIB = 1 << 10
 MIB = 1 << 20
-HOUR_MS = 3_600_000
 SMALLEST = "34MiB"  # for one route, which gets 256 KiB
 NULL = {"null": {}}
-JOIN = {"weak_join": {"group_by": "key", "expected_count": 2, "timeout_ms": HOUR_MS}}
+JOIN = {"weak_join": {"group_by": "key", "expected_count": 2, "timeout": "1h"}}
 
 
 def idle(count, **options):
@@ -22,7 +21,7 @@ def idle(count, **options):
 
 
 def blocked(**options):
-    return route(file("in"), with_middlewares(NULL, {"delay": {"delay_ms": HOUR_MS}}), **options)
+    return route(file("in"), with_steps(NULL, {"delay": {"delay": "1h"}}), **options)
 
 
 def large_lines(count):
@@ -56,22 +55,21 @@ class Shares(operations.Case):
         self.assertEqual(self.explain("68MiB", definitions)[1], "")
 
     def test_a_join_keeps_its_limit(self):
-        shares, warnings = self.explain(SMALLEST, {"r": route(with_middlewares(file("in"), JOIN), NULL)})
+        shares, warnings = self.explain(SMALLEST, {"r": route(with_steps(file("in"), JOIN), NULL)})
         self.assertGreaterEqual(shares["r"], 64 * MIB)
         self.assertIn('lower max_in_flight_bytes of the route "r"', warnings)
 
-    def test_the_default_follows_the_container_if_all_files_are_edition_2(self):
+    def test_the_default_follows_the_container(self):
         def limit(*files):
             return json.loads(self.bridge("explain", "--json", "new.yaml", *files).stdout).get("memory_limit")
 
-        self.write("new.yaml", "edition: 2\nroutes: {r: {input: {memory: {topic: t}}, output: {null: {}}}}")
+        self.write("new.yaml", "routes: {r: {input: {memory: {topic: t}}, output: {null: {}}}}")
         self.assertIsNone(limit())
         self.assertIn("has no effect here", self.explain("auto", idle(1))[1])
         self.enterContext(mock.patch.dict(os.environ, MQB_CONTAINER_MEMORY="100MiB"))
         self.assertEqual(limit(), 80 * MIB)
-        self.assertIsNone(limit(self.write("old.yaml", "routes: {}")))
-        self.assertEqual(limit(self.write("old.yaml", "memory_limit: auto")), 80 * MIB)
-        self.assertIsNone(limit(self.write("off.yaml", "edition: 2\nmemory_limit: none")))
+        self.assertEqual(limit(self.write("auto.yaml", "memory_limit: auto")), 80 * MIB)
+        self.assertIsNone(limit(self.write("off.yaml", "memory_limit: none")))
         self.assertIn("container's memory, so raise that to 165MiB", self.explain("auto", idle(50))[1])
 
     def test_invalid_values_are_refused(self):
@@ -98,14 +96,14 @@ class SmallShare(operations.Case):
 
     def test_an_output_does_not_wait_for_more_than_the_share(self):
         lines = large_lines(60)
-        buffer = {"buffer": {"max_messages": 1000, "max_delay_ms": HOUR_MS}}
-        self.drain(self.append(lines), with_middlewares(file("out"), buffer), send_window=1000)
+        buffer = {"buffer": {"max_messages": 1000, "every": "1h"}}
+        self.drain(self.append(lines), with_steps(file("out"), buffer), send_window=1000)
         self.assertTrue(self.lines() == lines)
 
-    def test_copy_takes_the_limit_from_the_environment(self):
+    def test_transfer_takes_the_limit_from_the_environment(self):
         os.environ["MQB__MEMORY_LIMIT"] = "1MiB"
         self.write("in.jsonl", "{}\n")
-        self.assertIn("raise it to 34MiB", self.bridge("copy", "in.jsonl", "out.jsonl").stderr)
+        self.assertIn("raise it to 34MiB", self.bridge("transfer", "in.jsonl", "out.jsonl").stderr)
         self.assertEqual(self.lines("out.jsonl"), ["{}"])
 
 

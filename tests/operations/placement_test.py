@@ -9,7 +9,7 @@ import deployment
 import operations
 from routes import file, route
 
-SOURCE = file("in", mode="group_subscribe", group_id="g", position_in_state_dir=True)
+SOURCE = file("in", group="g")
 COPY = route(SOURCE, file("out"))
 
 
@@ -55,7 +55,7 @@ class Placement(deployment.Case):
             f"CREATE TRIGGER delay BEFORE INSERT ON mqb_state FOR EACH ROW WHEN ({is_upload}) EXECUTE FUNCTION delay()",
         )
         self.append(["old"])
-        host = self.add_host("a", {"r": route({"file": SOURCE["file"] | {"read_from_tail": True}}, file("out"))})
+        host = self.add_host("a", {"r": route({"file": SOURCE["file"] | {"start": "latest"}}, file("out"))})
         self.until(lambda: host.status().get("state") == "running")
         self.destroy(host)
         self.assertIn("files/r", self.stored())
@@ -100,7 +100,7 @@ class Placement(deployment.Case):
         self.until(lambda: host.status().get("state") == "running")
 
     def test_a_stamped_batch_waits_until_its_incarnation_is_saved(self) -> None:
-        target = {"sqlx": {"url": "sqlite://out.db?mode=rwc", "table": "t", "auto_create_table": True}}
+        target = {"sqlx": {"url": "sqlite://out.db?mode=rwc", "table": "t", "create": True}}
         host = self.add_host("a", {"r": route(SOURCE, target, require=["exactly_once"])})
         self.until(lambda: host.status().get("state") == "running")
         self.wait_until_saved()
@@ -114,7 +114,7 @@ class Placement(deployment.Case):
     def test_a_lost_slot_is_replaced_only_after_the_old_progress_has_left_the_server(self) -> None:
         source = self.enterContext(databases.Postgres())
         source.sql("CREATE TABLE t (id INT PRIMARY KEY)", "CREATE PUBLICATION p FOR TABLE t", "INSERT INTO t VALUES (1)")
-        capture = {"url": source.url(), "publication": "p", "slot_name": "s", "consume": "capture_all", "on_slot_lost": "recreate"}
+        capture = {"url": source.url(), "publication": "p", "slot_name": "s", "on_gap": "recreate"}
         host = self.add_host("a", {"r": route({"postgres_cdc": capture}, file("out"))})
         slots = "SELECT slot_name, active_pid IS NOT NULL FROM pg_replication_slots"
         self.until(lambda: source.sql(slots) == [("s", True)])
@@ -179,7 +179,7 @@ class Placement(deployment.Case):
         self.assertIn('abandons the position "g" of the route "r"', self.drain_on("second"))
 
     def test_check_names_a_checkpoint_that_stays_local(self) -> None:
-        timer = {"interval_ms": 1000, "cursor_id": "c"}
+        timer = {"interval": "1s", "group": "c"}
         for options, is_local in [(timer, False), (timer | {"checkpoint_store": "ticks.json"}, True)]:
             self.configure({"r": route({"timer": options}, file("out"))})
             done = self.bridge("check", "routes.json")

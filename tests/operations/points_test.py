@@ -12,14 +12,14 @@ from routes import file
 
 COUNTS = ("received", "passed", "skipped", "dropped", "failed")
 DOUBLE = {"transform": "{id: id, qty: qty * 2}"}
-UNIQUE = {"deduplication": {"store": "memory://", "key": "${payload:id}", "ttl_seconds": 600}}
-LOOKUP = {"lookup": {"from": {"static": {"body": "1", "raw": True}}, "into": "found"}}
+UNIQUE = {"deduplication": {"store": "memory://", "key": "${payload:id}", "ttl": "10m"}}
+LOOKUP = {"lookup": {"from": {"static": {"body": "1"}}, "into": "found"}}
 ORDERS = [{"id": 1, "qty": 0}, {"id": 2, "qty": 1}, {"id": 3, "qty": "x"}, {"id": 4, "qty": 9}]
 STEPS = [{"filter": "id > 1"}, DOUBLE]
 
 
 def pipeline(steps, output=None, group="g", **options):
-    return {"input": file("in", mode="group_subscribe", group_id=group), "steps": steps, "output": output or file("out")} | options
+    return {"input": file("in", group=group), "steps": steps, "output": output or file("out")} | options
 
 
 class Case(operations.Case):

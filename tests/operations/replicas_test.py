@@ -21,7 +21,7 @@ def reading(source=QUEUE, *steps, **keys):
 
 
 def deduplication(store):
-    return {"deduplication": {"store": store, "key": "${payload:id}", "ttl_seconds": 60}}
+    return {"deduplication": {"store": store, "key": "${payload:id}", "ttl": "1m"}}
 
 
 class Declared(bridge.Case):
@@ -41,8 +41,8 @@ class Declared(bridge.Case):
             reading(QUEUE, STORED_WINDOW),
             reading(QUEUE, {"aggregate": totals}),
             reading(QUEUE, deduplication("memory://")),
-            reading({"sqlx": STATE | {"table": "t", "cursor_column": "id", "cursor_id": "c"}}),
-            reading(file("in", mode="group_subscribe", group_id="g", position_in_state_dir=True)),
+            reading({"sqlx": STATE | {"table": "t", "cursor_column": "id", "group": "c"}}),
+            reading(file("in", group="g")),
             reading({"mqtt": {"url": "mqtt://127.0.0.1:9", "topic": "t"}}),
         ):
             with self.subTest(definition):
@@ -63,7 +63,7 @@ class Declared(bridge.Case):
                 self.assert_check(definition, 0, "")
 
     def test_an_identity_needs_a_variable(self):
-        kafka = {"url": "127.0.0.1:9", "topic": "t", "group_id": "g"}
+        kafka = {"url": "127.0.0.1:9", "topic": "t", "group": "g"}
         for name, code, text in (("a", 2, "on all replicas"), ("${REPLICA:-a}", 0, "")):
             mqtt = {"url": "mqtt://127.0.0.1:9", "client_id": name}
             for definition in (
@@ -77,7 +77,7 @@ class Declared(bridge.Case):
                     self.assert_check(definition, code, text)
 
     def test_replicas_of_a_queue_keep_no_order(self):
-        kafka = {"kafka": {"url": "127.0.0.1:9", "topic": "t", "group_id": "g"}}
+        kafka = {"kafka": {"url": "127.0.0.1:9", "topic": "t", "group": "g"}}
         for order in ({"require": ["ordered"]}, {"order_by": "${payload:k}"}):
             self.assert_check(reading(**order), 0, "no order between replicas")
             self.assertIn("not ordered", self.bridge("check", "routes.json").stdout)
@@ -90,7 +90,7 @@ class Declared(bridge.Case):
 
     def test_a_buffer_may_be_local_but_a_position_may_not(self):
         self.assert_check(reading(output={"disk_buffer": {"path": "buffer", "to": file("out")}}), 0, "")
-        self.assert_check(reading(file("in", mode="group_subscribe", group_id="g")), 2, "on_conflict: warn")
+        self.assert_check(reading(file("in", position_in_state_dir=False)), 2, "on_conflict: warn")
 
     def test_files_need_a_permanent_disk(self):
         replicas = {"count": 1, "on_conflict": "warn", "permanent_paths": [f"{self.folder}/data"]}
@@ -101,8 +101,8 @@ class Declared(bridge.Case):
                 reading(output={"disk_buffer": {"path": path, "to": file("out")}}),
                 reading(output={"sled": {"path": path}}),
                 reading(output={"dir_spool": {"path": path}}),
-                reading(file(path, mode="group_subscribe", group_id="g")),
-                reading({"timer": {"interval": "1s", "cursor_id": "c", "checkpoint_store": f"file://{path}"}}),
+                reading(file(path, position_in_state_dir=False)),
+                reading({"timer": {"interval": "1s", "group": "c", "checkpoint_store": f"file://{path}"}}),
             ):
                 with self.subTest(definition):
                     self.write("routes.json", json.dumps({"replicas": replicas, "state": STATE, "routes": {"r": definition}}))
@@ -118,8 +118,9 @@ class Declared(bridge.Case):
         self.assert_check(reading(), 2, "expected fail or warn", replicas={"count": 2, "on_conflict": "no"})
         self.assert_check(reading(), 2, "unknown key", replicas={"count": 2, "warn": True})
 
-    def test_a_route_can_have_the_name(self):
-        done = self.bridge("check", self.write("routes.json", json.dumps({"replicas": reading()})))
+    def test_a_route_of_mq_bridge_can_have_the_name(self):
+        definition = {"input": {"memory": {"topic": "t"}}, "output": {"null": {}}}
+        done = self.bridge("check", self.write("routes.json", json.dumps({"replicas": definition})))
         self.assertEqual(done.returncode, 0, done.stderr)
 
 
@@ -127,10 +128,10 @@ class Undeclared(routes.Case):
     def result_ids(self, values, is_queued=False, **options):
         self.write("in", "".join(json.dumps({"at": 1_700_000_040, "v": value}) + "\n" for value in values))
         self.write("out", "")
-        source = {"dir_spool": {"path": "spool"}} if is_queued else file("in")
+        source = {"dir_spool": {"path": "spool"}} if is_queued else file("in", resume=False)
         if is_queued:
-            self.drain(file("in"), source)
-        self.drain(source, file("out", format="json"), steps=[{"window": WINDOW | options}])
+            self.drain(file("in", resume=False), source)
+        self.drain(source, file("out", format="envelope_json"), steps=[{"window": WINDOW | options}])
         return [json.loads(line)["message_id"] for line in self.lines()]
 
     def test_equal_results_of_different_events_have_different_ids(self):
@@ -147,12 +148,12 @@ class Undeclared(routes.Case):
         self.assertEqual(self.result_ids([2], store="b", id="${payload:v}", on_drain="keep"), [])
         self.assertEqual(self.result_ids([1], store="b", id="${payload:v}"), [uninterrupted])
 
-    def connections_of_two_outputs(self, **settings):
+    def connections_of_two_outputs(self, options=None, **settings):
         """Sends until the broker has seen two client ids, and returns that of each connection."""
         broker = self.enterContext(servers.Mosquitto("log_dest stderr"))  # unbuffered
         for name in "ab":
             source = {"timer": {"interval": "50ms"}}
-            document = settings | {"routes": {"r": {"input": source, "output": broker.output(self.name), "reconnect_interval": "1s"}}}
+            document = settings | {"routes": {"r": route(source, broker.output(self.name, **options or {}))}}
             self.start("run", self.write(f"{name}.json", json.dumps(document)), "--state-dir", name)
 
         def client_ids():
@@ -161,19 +162,19 @@ class Undeclared(routes.Case):
         self.until(lambda: len(set(client_ids())) > 1)
         return client_ids()
 
-    def test_mqtt_outputs_have_their_own_ids_in_edition_2(self):
-        self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(edition=2))
+    def test_mqtt_outputs_have_their_own_ids(self):
+        self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs())
 
     def test_mqtt_outputs_of_declared_replicas_have_their_own_ids(self):
         self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(replicas=2))
 
-    def test_an_mqtt_output_of_edition_1_gives_up_a_contested_id(self):
-        self.assertEqual(self.connections_of_two_outputs()[0], "mq-bridge-r-out")
+    def test_an_mqtt_output_gives_up_a_contested_id(self):
+        self.assertEqual(self.connections_of_two_outputs({"unique_client_id": False})[0], "mq-bridge-r-out")
 
     def test_a_flapping_link_loses_nothing_if_access_depends_on_the_id(self):
         rules = self.write("acl", "topic read #\npattern write %c/#\n")
         broker = self.enterContext(servers.Mosquitto(f"acl_file {rules}"))
-        for name, options in {"v5": {}, "v3": {"protocol": "v3", "envelope": False}, "qos0": {"qos": 0}}.items():
+        for name, options in {"v5": {}, "v3": {"protocol": "v3"}, "qos0": {"qos": 0}}.items():
             with self.subTest(name):
                 self.assert_delivery_after_cuts(broker, name, options)
 

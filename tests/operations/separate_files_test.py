@@ -130,11 +130,11 @@ class SeparateFiles(operations.Case):
         self.assertIn("has no output", done.stderr)
 
     def test_a_start_keeps_the_version_that_has_a_position(self):
-        definition = {"input": {"file": {"path": "b", "format": "raw", "resume": True}}, "output": copying(target="b1")["output"]}
-        self.team("b", {"b": definition}, edition=2)
+        definition = {"input": {"file": {"path": "b", "format": "lines"}}, "output": copying(target="b1")["output"]}
+        self.team("b", {"b": definition})
         self.append(["x"], "b")
         self.assertEqual(self.bridge(*ARGUMENTS, "--drain").returncode, 0)
-        self.team("b", {"renamed": definition}, edition=2)
+        self.team("b", {"renamed": definition})
         self.append(["y"], "b")
         done = self.bridge(*ARGUMENTS, "--drain")
         self.assertEqual((done.returncode, self.lines("b1")), (1, ["x", "y"]))

@@ -15,7 +15,7 @@ from routes import file
 
 
 def keeping(expression, target="out"):
-    return copying() | {"output": operations.with_middlewares(file(target), {"filter": expression})}
+    return copying() | {"output": operations.with_steps(file(target), {"filter": expression})}
 
 
 class Service(operations.Case):
@@ -71,9 +71,9 @@ class Service(operations.Case):
 
     def test_files_alone_define_a_route_and_the_last_wins(self):
         self.append(["a"])
-        self.write("first", "MQB__ROUTES__R__INPUT__FILE__PATH=in\nMQB__ROUTES__R__INPUT__FILE__FORMAT=raw\n"
+        self.write("first", "MQB__ROUTES__R__INPUT__FILE__PATH=in\nMQB__ROUTES__R__INPUT__FILE__FORMAT=lines\n"
                             "MQB__ROUTES__R__OUTPUT__FILE__PATH=x\n")
-        self.write("second", "MQB__ROUTES__R__OUTPUT__FILE__PATH=out\r\nMQB__ROUTES__R__OUTPUT__FILE__FORMAT=raw")
+        self.write("second", "MQB__ROUTES__R__OUTPUT__FILE__PATH=out\r\nMQB__ROUTES__R__OUTPUT__FILE__FORMAT=lines")
         done = self.bridge("run", "--drain", "--env-file", "first", "--env-file", "second")
         self.assertEqual(self.lines(), ["a"], done.stderr)
 
@@ -155,9 +155,9 @@ class Service(operations.Case):
         header, row = (line for line in (done.stdout + done.stderr).splitlines() if line.startswith(("route ", "grüße ")))
         self.assertEqual(len(header), len(row))
 
-    def test_a_refused_copy_warns_of_uncounted_messages(self):
+    def test_a_refused_transfer_warns_of_uncounted_messages(self):
         self.append(['{"a":1}', "not an object", '{"a":2}'], "in.txt")
-        done = self.bridge("copy", "file:in.txt?format=raw", "out.csv")
+        done = self.bridge("transfer", "file:in.txt?format=lines", "out.csv")
         self.assertIn("may also have stored later messages", done.stderr)
 
     def test_writable_plugins_get_one_warning_whose_command_corrects_them(self):
@@ -196,12 +196,12 @@ class Service(operations.Case):
     def test_a_missing_plugin_names_its_package(self):
         (self.folder / "bin").mkdir()
         program = shutil.copy(bridge.BINARY, self.folder / "bin")  # away from the plugins of the build
-        self.write("routes.yaml", "r: {input: {postgres: {}}, output: {null: {}}}\n")
-        for arguments in (["check", "routes.yaml"], ["describe", "postgres"], ["copy", "postgres://127.0.0.1/db", "null:"]):
+        self.write_routes("r: {input: {postgres: {}}, output: {null: {}}}\n")
+        for arguments in (["check", "routes.yaml"], ["describe", "postgres"], ["transfer", "postgres://127.0.0.1/db", "null:"]):
             done = subprocess.run([program, *arguments], cwd=self.folder, env=bridge.environment() | {"MQB_PLUGIN_PATH": ""},
                                   capture_output=True, text=True, timeout=bridge.PATIENCE, check=False)
             self.assertIn("the plugin sqlx is in the package mqbridge-plugin-sqlx", done.stderr)
-        self.configure({"r": copying() | {"output": operations.with_middlewares(file("out"), {"file": {}})}})
+        self.configure({"r": copying() | {"output": operations.with_steps(file("out"), {"file": {}})}})
         errors = self.bridge("check", "routes.json").stderr
         self.assertIn('no plugin offers the middleware "file"', errors)
         self.assertNotIn("in the package", errors)

@@ -8,7 +8,7 @@ import subprocess
 import bridge
 import deployment
 import operations
-from operations import AUTHORIZED, copying, with_middlewares
+from operations import AUTHORIZED, copying, with_steps
 from routes import file, route
 
 
@@ -125,8 +125,8 @@ class Shared(LifeCycle, deployment.Case):
 
     def test_an_outdated_fence_stops_new_letters_but_any_host_replays(self):
         def exclusive(target):
-            step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl_seconds": 600}}
-            return route(with_middlewares(file("in"), step), file(target), exclusive=True)
+            step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl": "10m"}}
+            return route(with_steps(file("in"), step), file(target), exclusive=True)
 
         self.refuse(long_lines(3), input=file("r"))
         self.use_etcd(lease_seconds=60)
@@ -152,8 +152,8 @@ class Shared(LifeCycle, deployment.Case):
         self.refuse(long_lines(300), input=file("r"))
         self.use_etcd(lease_seconds=60)
         self.append([])
-        step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl_seconds": 600}}
-        source = with_middlewares(file("in"), step)
+        step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl": "10m"}}
+        source = with_steps(file("in"), step)
         self.configure({"r": route(source, file("out"))})
         slow = bridge.Running(self.folder, ["dlq", "replay", "routes.json", "--rate", 1, "--state-dir", "elsewhere"], summary=False)
         self.addCleanup(slow.close)

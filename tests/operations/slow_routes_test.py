@@ -59,7 +59,7 @@ class SlowCalls(operations.Case):
 
     def test_a_drain_with_overlapping_slow_calls_completes(self):
         messages = [f"sleep {400 + number * 137 % 400}" for number in range(40)]
-        output = file("out") | {"middlewares": [{"unstable_step": {}}]}
+        output = file("out") | {"steps": [{"unstable_step": {}}]}
         slow = route(self.append(messages), output, concurrency=4, batch_size=1, shutdown_timeout_ms=3000)
         running = self.host("--drain", r=slow)
         self.assertEqual(running.end(), 0, running.text)

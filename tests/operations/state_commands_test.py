@@ -4,6 +4,7 @@ import contextlib
 import hashlib
 import json
 import pathlib
+import runpy
 import shutil
 import sqlite3
 import struct
@@ -15,7 +16,7 @@ import operations
 from routes import file, route
 
 OLD_DATA = operations.TREE / "tests/old-data"
-SOURCE = file("in", mode="group_subscribe", group_id="g", position_in_state_dir=True)
+SOURCE = file("in", group="g")
 WINDOW = {"size": "1m", "time": "at", "fields": {"n": "count"}, "partitions": 1, "idle_timeout": "0s", "on_drain": "keep"}
 # An event without a time becomes a dead letter.
 COUNTING = route(SOURCE, file("out"), steps=[{"window": WINDOW | {"store": "windows"}}])
@@ -82,10 +83,10 @@ class Directory(Case):
         queue = {"sled": {"path": "queues"}}
         self.configure({"r": route(self.append(["1", "2"]), queue)})
         self.run_once()
-        self.assertIn("group_id is not in the backup", self.state("backup", "--to", "backup").stderr)
+        self.assertIn("group is not in the backup", self.state("backup", "--to", "backup").stderr)
         self.lose("state", "queues")
         self.state("restore", "--from", "backup")
-        self.assertEqual(self.received({"sled": {"path": "queues", "read_from_start": True}}), ["1", "2"])
+        self.assertEqual(self.received({"sled": {"path": "queues", "start": "earliest"}}), ["1", "2"])
 
     def test_a_restore_refuses_damage_a_running_host_and_existing_state(self) -> None:
         self.open_window()
@@ -125,8 +126,7 @@ class Directory(Case):
         self.assert_whole("renamed")
 
     def test_a_rename_that_abandons_a_position_is_refused_or_reported(self) -> None:
-        self.settings = {"edition": 2}
-        source = {"path": "in", "format": "lines", "resume": True}
+        source = {"path": "in", "format": "lines"}
         self.append(["1"])
         self.configure({"r": {"input": {"file": source}, "output": file("out")}})
         self.run_once()
@@ -160,7 +160,7 @@ class Server(Case, deployment.Case):
         self.assertIn(("r", "store", "not_moved"), self.listed(code=1))
         self.state("move", "--to", "server")
         self.run_once()
-        self.write("local.json", json.dumps({"r": COUNTING}))
+        self.write("local.json", json.dumps({"routes": {"r": COUNTING}}))
         self.assertIn("--to directory", self.call("run", "local.json", "--drain", code=2).stderr)
         self.lose("state", "windows")
         self.assert_whole()
@@ -212,7 +212,7 @@ class Server(Case, deployment.Case):
         self.assertIn('"exactly_once_scope: r"', self.state(*RENAME, code=2).stderr)
 
     def test_a_parked_queue_neither_replaces_a_newer_one_nor_is_lost(self) -> None:
-        reader = {"sled": {"path": "queues", "read_from_start": True}}
+        reader = {"sled": {"path": "queues", "start": "earliest"}}
         lines = ["1" * 100_000, "2"]
         self.configure({"r": route(self.append(lines[:1]), {"sled": {"path": "queues"}})})
         self.run_once()
@@ -249,6 +249,10 @@ class Releases(Case, deployment.Case):
         archive = OLD_DATA / f"{release}.tar.gz"
         subprocess.run(["tar", "--extract", "--no-same-owner", "--file", archive, *options], cwd=self.folder, check=True)
 
+    def define(self, **definitions: dict) -> None:
+        """The key `edition` lets a route start although an earlier release has run it."""
+        self.write("routes.json", json.dumps({"edition": 2, "routes": definitions}))
+
     def round_trip(self, routes: str, *stores: str, directory: str = "state") -> None:
         """The disk is lost while the state is on the server."""
         before = content_of(self.folder / directory)
@@ -266,6 +270,7 @@ class Releases(Case, deployment.Case):
 
     def move_fixtures_of(self, release: str) -> None:
         self.extract(release)
+        runpy.run_path(str(OLD_DATA / "write_fixtures.py"))["write_route_files"](self.folder)
         self.assertEqual(len(content_of(self.folder / "state")["letters"]), 3)
         row = {"id": 4, "shop": "a", "amount": 5}
         self.append([json.dumps(row)], "rows")
@@ -283,6 +288,9 @@ class Releases(Case, deployment.Case):
     def test_ee04f1f(self) -> None:
         self.move_fixtures_of("ee04f1f")
 
+    def test_811e4341(self) -> None:
+        self.move_fixtures_of("811e4341-fixtures")
+
     def test_ee04f1f_checkpoints_of_plugins(self) -> None:
         """This fixture has only checkpoint files, so the test arranges them as a state directory."""
         self.configure({"r": route(file("in"), file("out"))})
@@ -299,7 +307,7 @@ class Releases(Case, deployment.Case):
         self.write("saved.json", fixture["files"]["saved.json"])
         with contextlib.closing(sqlite3.connect(self.folder / "data.db")) as database:
             database.executescript("CREATE TABLE t (id INTEGER PRIMARY KEY); INSERT INTO t VALUES (1), (2), (3)")
-        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "cursor_id": "c", "checkpoint_store": "saved.json"}
+        cursor = {"url": "sqlite://data.db", "table": "t", "cursor_column": "id", "group": "c", "checkpoint_store": "saved.json"}
         self.write("routes.json", json.dumps({"routes": {"path": route({"sqlx": cursor}, file("out"))}}))
         (self.folder / "state").mkdir(mode=0o700)
         self.round_trip("routes.json", "saved.json")
@@ -308,7 +316,7 @@ class Releases(Case, deployment.Case):
     def test_02685801_queue(self) -> None:
         self.extract("02685801", "--strip-components=1", "Sqlite.sled_queue")
         queue = {"sled": {"path": "queues", "tree": "é", "delete_after_read": True}}
-        self.write("routes.json", json.dumps({"orders": route(queue, file("out", format="normal"))}))
+        self.define(orders=route(queue, file("out", format="envelope")))
         self.round_trip("routes.json", "queues")
         self.assertEqual([line["payload_base64"] for line in self.output_of("routes.json")], ["AP/+gA=="])
 
@@ -323,9 +331,9 @@ class Releases(Case, deployment.Case):
 
     def test_02685801_store(self) -> None:
         self.extract("02685801", "--strip-components=1", "Sqlite.embedded_store")
-        seen = {"deduplication": {"store": "store", "key": "${payload:id}", "ttl_seconds": 100 * 365 * 86400}}
+        seen = {"deduplication": {"store": "store", "key": "${payload:id}", "ttl": "36500d"}}
         totals = {"aggregate": {"store": "store", "key": "${payload:shop}", "into": "totals", "fields": {"sum": "sum(amount)"}}}
-        self.write("routes.json", json.dumps({"orders": route(operations.with_middlewares(file("in"), totals, seen), file("out"))}))
+        self.define(orders=route(operations.with_steps(file("in", resume=False), seen, totals), file("out")))
         self.round_trip("routes.json", "store")
         self.append([json.dumps({"id": 4, "shop": "Zoë", "amount": 5})])
         self.assertEqual([line["totals"] for line in self.output_of("routes.json")], [{"sum": 35.75}])

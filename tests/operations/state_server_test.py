@@ -8,15 +8,15 @@ import time
 import bridge
 import deployment
 import servers
-from operations import with_middlewares
+from operations import with_steps
 from proxy import Proxy
 from routes import file, route
 
 
 def unique(target="out", **more):
     """Reads the whole file at each start, so that only its store prevents duplicates."""
-    step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl_seconds": 600}}
-    return route(with_middlewares(file("in"), step), file(target), **more)
+    step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl": "10m"}}
+    return route(with_steps(file("in"), step), file(target), **more)
 
 
 class Server(deployment.Case):
@@ -55,7 +55,7 @@ class Server(deployment.Case):
 
     def test_a_cursor_that_defers_its_saves_still_saves_the_last_row(self):
         self.postgres.sql(f"CREATE TABLE {self.name} (id int PRIMARY KEY)", f"INSERT INTO {self.name} SELECT generate_series(1, 5000)")
-        source = self.postgres.table(self.name, cursor_column="id", cursor_id="c", checkpoint_store="embedded://cursors")
+        source = self.postgres.table(self.name, cursor_column="id", group="c", checkpoint_store="embedded://cursors")
         for _ in range(2):
             self.drain_on_new_disk({"r": route(source, file("out"), batch_size=100)})
             self.assertEqual(len(self.lines()), 5000)
@@ -137,8 +137,9 @@ class Server(deployment.Case):
                 done = self.bridge("check", "routes.json")
                 self.assertEqual((done.returncode, text in done.stderr), (2, True), done.stderr)
 
-    def test_a_route_may_still_be_named_state(self):
-        done = self.bridge("check", self.write("bare.json", json.dumps({"state": unique()})))
+    def test_a_route_of_mq_bridge_may_be_named_state(self):
+        definition = {"input": {"memory": {"topic": "t"}}, "output": {"null": {}}}
+        done = self.bridge("check", self.write("bare.json", json.dumps({"state": definition})))
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_a_reload_does_not_make_the_state_local(self):

@@ -257,12 +257,12 @@ class Replacements(Case):
 
     def test_the_routes_that_use_a_format_or_a_store_restart(self):
         counted, sqlite = self.own_copy_of("counted"), self.own_copy_of("sqlite")
-        step = {"deduplication": {"sled_path": "seen", "ttl_seconds": 60}}
+        step = {"deduplication": {"store": "seen", "ttl": "1m"}}
         running = self.serve(
             {
                 "format": route(self.append([], "a"), file("a.out", format="counted")),
                 "isolated": route(self.append([], "b"), file("b.out", format="counted"), isolate=True),
-                "store": route(self.append([], "c") | {"middlewares": [step]}, file("c.out")),
+                "store": route(self.append([], "c") | {"steps": [step]}, file("c.out")),
             }
         )
         self.overwrite(edited(self.plugins / counted, "1.0.0\0", "2.0.0\0"), counted)

@@ -9,10 +9,10 @@ REFUSED = {"answer": "refused", "text": 'there is no column "total"'}
 
 class Letters(bridge.Case):
     def route(self, name="orders", more="", output="", drain=True):
-        """File NAME.txt, raw, to the scripted output of NAME.json, which logs to NAME.log."""
+        """For write_routes: the lines of NAME.txt to the scripted output of NAME.json, which logs to NAME.log."""
         output = output or f"{{scripted: {{script: {name}.json, log: {name}.log}}}}"
         return (f"{name}:\n  exit_on_empty: {str(drain).lower()}\n  batch_size: 4\n{more}"
-                f"  input: {{file: {{path: {name}.txt, format: raw}}}}\n  output: {output}\n")
+                f"  input: {{file: {{path: {name}.txt, format: lines}}}}\n  output: {output}\n")
 
     def answers(self, answers, name="orders"):
         self.write(f"{name}.json", json.dumps(answers))

@@ -107,7 +107,7 @@ class Encryption(dead_letters.Letters):
         self.lines([b"one", b"two"])
         self.answers([dead_letters.REFUSED] * 2)
         output = f"{{steps: [dlq: {{endpoint: {{file: {{path: dead.jsonl, format: lines}}}}}}, encryption: {{key: {KEY}}}], scripted: {{script: orders.json, log: orders.log}}}}"
-        self.write("routes.yaml", self.route(output=output))
+        self.write_routes(self.route(output=output))
         self.run_to_end()
         self.assertEqual((self.folder / "dead.jsonl").read_text().splitlines(), ["one", "two"])
         for line in self.sent():

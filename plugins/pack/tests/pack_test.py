@@ -104,7 +104,7 @@ class Pack(dead_letters.Letters):
     def test_a_refused_pack_leaves_each_message_as_it_was(self):
         self.lines([b"one", b"two"])
         self.answers([dead_letters.REFUSED])
-        self.write("routes.yaml", self.route(output="{steps: [dlq: {endpoint: {file: {path: dead.jsonl, format: lines}}}, pack: {}], scripted: {script: orders.json, log: orders.log}}"))
+        self.write_routes(self.route(output="{steps: [dlq: {endpoint: {file: {path: dead.jsonl, format: lines}}}, pack: {}], scripted: {script: orders.json, log: orders.log}}"))
         ledger = self.run_to_end().ledgers()["orders"]
         self.assertEqual(self.out("dead.jsonl"), ["one", "two"])
         self.assertEqual(ledger["dead_lettered"], 2)
