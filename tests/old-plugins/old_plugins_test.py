@@ -14,13 +14,13 @@ ROWS = [f'{{"n":{line}}}' for line in LINES]
 
 
 def file(path):
-    return {"file": {"path": path, "format": "raw"}}
+    return {"file": {"path": path, "format": "lines"}}
 
 
 class OldPlugins(bridge.Case):
     def assert_copies(self, source, target, lines=ROWS, duplicates=0):
         self.write("in", "".join(f"{line}\n" for line in lines + lines[:duplicates]))
-        self.write("routes.json", json.dumps({"r": {"input": source, "output": target, "batch_size": 64}}))
+        self.write("routes.json", json.dumps({"routes": {"r": {"input": source, "output": target, "batch_size": 64}}}))
         running = self.start("run", "routes.json", "--drain", *(f"--plugin={library}" for library in OLD.glob("*.so")))
         self.assertEqual(running.end(), 0, running.text)
         self.assertNotIn("warning", running.text.lower())
@@ -36,12 +36,12 @@ class OldPlugins(bridge.Case):
         self.assert_copies({"nesting": {"from": file("in")}}, {"nesting": {"to": file("out")}})
 
     def test_a_middleware_on_both_sides_of_old_endpoints(self):
-        passing = {"middlewares": [{"passing": {}}]}
+        passing = {"steps": [{"passing": {}}]}
         self.assert_copies({"nesting": {"from": file("in") | passing}} | passing, {"nesting": {"to": file("out") | passing}} | passing)
 
     def test_a_store_that_calls_a_nested_store(self):
-        once = {"deduplication": {"store": {"mortal": {"real": {"old": {}}}}, "key": "${payload:n}", "ttl_seconds": 600}}
-        self.assert_copies(file("in") | {"middlewares": [once]}, file("out"), duplicates=300)
+        once = {"deduplication": {"store": {"mortal": {"real": {"old": {}}}}, "key": "${payload:n}", "ttl": "10m"}}
+        self.assert_copies(file("in") | {"steps": [once]}, file("out"), duplicates=300)
 
     def test_the_template_of_4fd0147c_as_input_and_output(self):
         self.assert_copies({"starter": {"path": "in"}}, {"starter": {"path": "out"}})
@@ -63,6 +63,49 @@ class OldPlugins(bridge.Case):
         environment = bridge.environment() | {"MQB_PLUGIN_PATH": ""}
         listed = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=bridge.PATIENCE, check=True)
         self.assertIn("the library of an old vendor", listed.stdout)
+
+
+class ReleasedSurface(bridge.Case):
+    """The plugin declares its options under other names than those of the manual, and has rules for both editions of its release."""
+
+    def setUp(self):
+        super().setUp()
+        self.write("in", "a\n")
+
+    def call(self, *arguments, code=0):
+        done = self.bridge(*arguments, "--plugin", OLD / "libmqb_surfaced.so")
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def define(self, name="r", source=None, **output):
+        ends = {"input": {"surfaced": {"path": "in"} | (source or {})}, "output": {"surfaced": {"path": "out"} | output}}
+        return self.write("routes.json", json.dumps({"routes": {name: ends}}))
+
+    def test_it_receives_its_own_names_and_units(self):
+        routes = self.define(source={"group": "g"}, request_timeout="5s", linger="2m", tags=["x", "y"], case="upper", prefix="n:")
+        self.assertIn("received 5000 ms, 120 s and the tags x,y", self.call("run", routes, "--drain"))
+        self.assertEqual(((self.folder / "out").read_text(), (self.folder / "in.g").read_text()), ("N:A\n", "2"))
+
+    def test_only_the_rules_of_the_second_edition_apply(self):
+        for _ in range(2):
+            self.assertNotIn("warning", self.call("run", self.define(), "--drain"))
+        self.assertEqual(((self.folder / "out").read_text(), (self.folder / "in.r").read_text()), ("> a\n", "2"))
+        self.assertIn("surfaced.tags: is missing; a slow request needs a tag", self.call("check", self.define(request_timeout="2m"), code=2))
+
+    def test_a_replaced_name_is_an_error_that_names_its_successor(self):
+        for option, value, advice in (("request_timeout_ms", 5000, "request_timeout"), ("shouts", True, "case"), ("workers", 2, "remove")):
+            with self.subTest(option):
+                self.assertRegex(self.call("check", self.define(**{option: value}), code=2), f"surfaced.{option}: .*{advice}")
+
+    def test_its_position_is_guarded(self):
+        self.call("run", self.define(), "--drain")
+        self.assertIn('set "group: r"', self.call("run", self.define("renamed"), "--drain", code=2))
+
+    def test_describe_shows_the_names_of_the_manual(self):
+        described = self.call("describe", "surfaced", "--all")
+        for name in ("group", "request_timeout", "linger", "tags", "case"):
+            self.assertRegex(described, rf"(?m)^ *{name}\b")
+        self.assertNotRegex(described, "cursor_id|request_timeout_ms|linger_secs|tag_list|shouts|workers")
 
 
 if __name__ == "__main__":

@@ -117,7 +117,7 @@ class Release(unittest.TestCase):
     def test_plugins_of_the_first_release_run_also_in_an_isolated_route(self):
         options = ["-shared", "-fPIC", "-fvisibility=hidden", f"-I{RELEASED}/include", f"-I{RELEASED}/plugins"]
         run("cc", *options, RELEASED / "plugins/tiny.c", "-o", self.scratch / "libmqb_tiny.so")
-        run("c++", "-std=c++23", *options, RELEASED / "plugins/nesting.cpp", "-o", self.scratch / "libmqb_nesting.so")
+        run("c++", "-std=c++20", *options, RELEASED / "plugins/nesting.cpp", "-o", self.scratch / "libmqb_nesting.so")
         for system in self.systems:
             plugins = [f"--plugin={system.add(self.scratch / f'libmqb_{name}.so')}" for name in ("tiny", "nesting")]
             for isolate in (False, True):
