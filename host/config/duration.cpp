@@ -2,6 +2,8 @@
 
 #include "core/expressions/date_precision.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <algorithm>
 
 namespace mqb::config {
@@ -35,6 +37,12 @@ std::optional<std::int64_t> milliseconds_of(std::string_view text, const schema&
     if (option.duration_step_ms == 0) return std::nullopt;
     const core::result<std::int64_t> count = read_duration_option(text, option, 1, option.duration_step_ms);
     return count ? std::optional{*count} : std::nullopt;
+}
+
+std::string written_default(const schema& option) {
+    const std::string text = option.standard.value_or("");
+    const auto milliseconds = option.duration_step_ms != 0 ? base::parse_integer<std::int64_t>(text) : std::nullopt;
+    return milliseconds ? '"' + duration_spelling(*milliseconds) + '"' : text;
 }
 
 }  // namespace mqb::config

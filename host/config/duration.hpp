@@ -16,4 +16,7 @@ namespace mqb::config {
 // In milliseconds. None unless the option is a duration and the text is a valid value for it.
 [[nodiscard]] std::optional<std::int64_t> milliseconds_of(std::string_view text, const schema& option);
 
+// The option's default in JSON, with a unit if it is a duration. Empty if it has none.
+[[nodiscard]] std::string written_default(const schema& option);
+
 }  // namespace mqb::config

@@ -1,3 +1,4 @@
+#include "host/config/duration.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -22,7 +23,8 @@ namespace {
 std::string starter_value(const config::property& field, const std::string& type, const std::string& name) {
     if (field.what.suggested) return config::json_string(*field.what.suggested);
     if (field.what.types == config::is_bool) return "true";
-    if (field.what.standard) return *field.what.standard;
+    if (field.what.standard) return config::written_default(field.what);
+    if (field.what.duration_step_ms != 0) return R"("1m")";
     if (!field.what.takes(config::is_string)) return "1";
     if (!field.what.choices.empty()) return config::json_string(field.what.choices.front());
     if (field.what.uri == "driver") return config::json_string(type + "://localhost");
@@ -58,10 +60,6 @@ public:
             if (!is_shown(one)) continue;
             if (one.is_required) {
                 set += line(one.name + ": " + starter_value(one, type_, name_), one.what);
-            } else if (which_ == core::publisher_side && one.what.find("escape_formulas")) {
-                set += line(one.name + ':', one.what);
-                for (const config::property& inner : one.what.properties)
-                    set += inner.name == "escape_formulas" ? line("  escape_formulas: true", inner.what) : comments(inner, "  # ");
             } else if (is_about_mode(one) && modes < max_modes) {
                 others += comments(one, "# ");
                 ++modes;
@@ -114,7 +112,8 @@ private:
     [[nodiscard]] std::string comments(const config::property& one, const std::string& prefix) const {
         if (!is_shown(one)) return {};
         const bool is_block = !one.what.properties.empty();
-        std::string out = line(prefix + one.name + ':' + (one.what.standard && !is_block ? ' ' + *one.what.standard : ""), one.what);
+        std::string out =
+            line(prefix + one.name + ':' + (one.what.standard && !is_block ? ' ' + config::written_default(one.what) : ""), one.what);
         for (const config::property& inner : one.what.properties) out += comments(inner, prefix + "  ");
         return out;
     }

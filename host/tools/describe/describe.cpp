@@ -1,4 +1,5 @@
 #include "core/route/component_description.hpp"
+#include "host/config/duration.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/schema.hpp"
@@ -77,7 +78,7 @@ void print_fields(const config::schema& of, const std::string& prefix, std::uint
         const config::schema& s = p.what;
         if ((s.sides & sides) == 0) continue;
         std::cout << "  " << std::left << std::setw(26) << prefix + p.name << ' ' << std::setw(16) << s.type_text() << ' ';
-        std::cout << std::setw(14) << (p.is_required ? "required" : s.standard.value_or("")) << ' ' << s.description;
+        std::cout << std::setw(14) << (p.is_required ? "required" : config::written_default(s)) << ' ' << s.description;
         if (!s.choices.empty()) {
             std::cout << " [";
             for (std::size_t i = 0; i < s.choices.size(); ++i) std::cout << (i == 0 ? "" : ", ") << s.choices[i];
