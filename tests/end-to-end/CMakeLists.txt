@@ -8,7 +8,7 @@ foreach(entry IN ITEMS
         bridge
         broken_plugins
         buffer
-        builtin_surface:json_schema
+        builtin_defaults:json_schema
         command_forms:all
         command_line
         command_line_check
@@ -25,6 +25,7 @@ foreach(entry IN ITEMS
         dead_letters_commands
         dead_letters_replay
         dead_letters_store
+        describe:redis_streams
         eval
         expression_places
         fanout
@@ -42,6 +43,7 @@ foreach(entry IN ITEMS
         random_panic
         reader
         request
+        retired_names:all
         route_tools:all
         route_variables
         route_warnings:all
@@ -74,9 +76,9 @@ foreach(entry IN ITEMS
     mqb_add_python_test(e2e.${name} end-to-end/${name}_test.py PLUGINS ${plugins})
 endforeach()
 
-mqb_add_python_test(e2e.edition_commands end-to-end/edition_commands_test.py Reference Copy UnstatedEdition)
+mqb_add_python_test(e2e.transfer end-to-end/transfer_test.py Files)
 mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse http_bulk mongodb sqlx)
-mqb_add_python_test(e2e.edition_commands_http end-to-end/edition_commands_test.py Http PLUGINS http)
+mqb_add_python_test(e2e.transfer_http end-to-end/transfer_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.peek brokers/peek_test.py Files PLUGINS memory sqlite)
 mqb_add_python_test(e2e.surface_host end-to-end/surface_test.py PLUGINS ${MQB_EVERY_PLUGIN} ENVIRONMENT MQB_DESCRIBED=host)
 foreach(plugin IN LISTS mqb_all_plugins)
@@ -86,6 +88,7 @@ mqb_add_python_test(e2e.step_types end-to-end/step_types_test.py Transform Steps
 mqb_add_python_test(e2e.step_types_plugins end-to-end/step_types_test.py Plugins PLUGINS cache compression dir_spool memory pack split window)
 mqb_add_python_test(e2e.step_types_inference end-to-end/step_types_test.py Inference PLUGINS dir_spool parquet split)
 mqb_add_python_test(e2e.drop_in end-to-end/drop_in_test.py PLUGINS command)
+mqb_add_python_test(e2e.name_adapter end-to-end/name_adapter_test.py PLUGINS command memory)
 mqb_add_python_test(e2e.limits end-to-end/limits_test.py PLUGINS compression)
 mqb_add_python_test(e2e.ordered_sends end-to-end/ordered_sends_test.py Scripted)
 mqb_add_python_test(e2e.ordered_sends_http end-to-end/ordered_sends_test.py Http PLUGINS http)

@@ -27,3 +27,11 @@ class CliCase(bridge.Case):
     def require_plugin(self, name):
         if not (bridge.PLUGINS / f"libmqb_{name}.so").exists():
             self.skipTest(f"the {name} plugin is not built")
+
+
+class QuietCase(CliCase):
+    def succeed(self, *arguments):
+        """The output of a command that succeeds without a warning."""
+        done = super().succeed(*arguments)
+        self.assertNotIn("warning", done.stderr)
+        return done.stdout

@@ -1,5 +1,6 @@
 """Aliases of commands, the place of shared options, and what `new route`, `graph` and `explain` write."""
 import json
+import re
 
 import bridge
 from cli_case import CliCase
@@ -18,26 +19,30 @@ class GeneratedRoutes(CliCase):
                 self.require_plugin(kind)
                 text = self.generate(kind, kind)
                 report = json.loads(self.succeed("check", "r.yaml", "--json").stdout)
-                # A ZeroMQ socket has no destination name, so both ends get the same suggested address.
-                self.assertEqual(["feeds its own input" in one["text"] for one in report["findings"]], [True] * (kind == "zeromq"))
-                self.assertEqual(report["routes"][0]["delivery"], "at most once" if kind == "zeromq" else "at least once")
-                self.assertEqual("# at most once with these options" in text, kind == "zeromq")
-                self.assertEqual('\n        group_id: "r_in"' in text, kind == "kafka")
+                self.assertEqual(report["findings"], [])
+                is_lossy = report["routes"][0]["delivery"] == "at most once"
+                self.assertEqual((is_lossy, "at most once" in text), (kind == "zeromq",) * 2, text)
 
     def test_a_generated_file_output_escapes_formulas_as_csv(self):
-        self.write("r_in", '{"a":"=1+1"}\n')
         text = self.generate("file", "file")
-        self.assertNotIn("`csv`", self.succeed("run", "r.yaml", "--drain").stderr)
-        (self.folder / "r_out").unlink()
-        self.write("r.yaml", text.replace('# format: "envelope"', "format: jsonl", 1).replace('# format: "envelope"', "format: csv"))
+        source, target = re.findall(r"path: (\S+)", text)
+        self.write(source, '{"a":"=1+1"}\n')
+        self.write("r.yaml", text.replace(target, "out.csv"))
         self.succeed("run", "r.yaml", "--drain")
-        self.assertEqual(self.text("r_out"), "a\n'=1+1\n")
+        self.assertEqual(self.text("out.csv"), "a\n'=1+1\n")
 
-    def test_comments_list_allowed_values_and_nested_options(self):
-        text = self.generate("file", "file")
-        self.assertRegex(text, r"# mode: .*One of: consume, subscribe, group_subscribe\.")
-        self.assertRegex(text, r"#   separator:")
-        self.assertNotIn("README", text)
+    def test_a_plugin_without_an_example_gets_its_required_options_and_comments(self):
+        duration = {"type": "string", "x-mqb-duration": 1}
+        options = {"tube": {"type": "string"}, "lease": duration, "mode": {"type": "string", "enum": ["single", "batched"]},
+                   "batched": {"type": "object", "properties": {"linger": duration | {"default": "2s"}}}}
+        schema = {"type": "object", "required": ["tube", "lease"], "properties": options}
+        manifest = {"protocol": 1, "version": "1.0.0", "licence": "MIT", "run": ["true"], "schema": schema, "output": {}}
+        plugin = ("--plugin", self.write("jobs.plugin.json", json.dumps(manifest)))
+        text = self.succeed("new", "route", "r", "-", "--to", "jobs", *plugin).stdout
+        self.succeed("check", self.write("r.yaml", text), *plugin)
+        self.assertIn("jobs:  # at most once with these options", text)
+        self.assertRegex(text, r"# mode: .*One of: single, batched\.")
+        self.assertIn('#   linger: "2s"', text)
 
 
 class Commands(CliCase):

@@ -33,7 +33,7 @@ class Manual(bridge.Case):
 
     def test_examples_of_the_page_run(self):
         self.write("orders.csv", "id;name\n1;a\n2;b\n")
-        self.write("orders.yaml", "r: {input: {file: {path: orders.csv, format: csv, csv: {separator: ';'}}}}\n")
+        self.write("orders.yaml", "routes: {r: {input: {file: {path: orders.csv, csv: {separator: ';'}}}, output: {null: {}}}}\n")
         lines = [line for block in re.findall(r"```sh\n(.*?)```", PAGE.read_text().split(MARK)[0], flags=re.S) for line in block.splitlines()]
         self.assertGreater(len(lines), 5)
         env = bridge.environment() | {"PATH": f"{pathlib.Path(bridge.BINARY).parent}:{os.environ['PATH']}", "NAME": "orders"}

@@ -36,7 +36,7 @@ CASES = {
     "Fall back after an error": "T19",
     "Remember the last value for a key": "T20",
 }
-ENDPOINTS = "edition: 2\ninput: {file: {path: in, format: envelope}}\noutput: {file: {path: out, format: envelope}}\n"
+ENDPOINTS = "input: {file: {path: in, format: envelope}}\noutput: {file: {path: out, format: envelope}}\n"
 
 
 def block(text, language):
@@ -114,7 +114,7 @@ class Cookbook(Page):
 def add_recipe_test(title):
     def test(self):
         source = block(RECIPES[title], "yaml")
-        if source.startswith("edition:"):
+        if re.search(r"(?m)^tests:", source):
             self.check_route_file(source)
         else:
             self.check_steps(source, samples(RECIPES[title]))

@@ -51,7 +51,7 @@ class Test(bridge.Case):
         for more, text in (({"expekt": 1}, 'expekt: unknown key (did you mean "expect"?)'), ({"route": "s"}, "route: unknown route"),
                            ({"expect": {}}, "expect: is empty"), ({"expect": {"sent": {"outptu": []}}}, 'unknown mocked output (did you mean "output"?)'),
                            ({"expect": {"settled": []}}, "needs one entry per input message; expected 1"),
-                           ({"expect": {"replies": [{"at_ms": 9}]}, "until_ms": 8}, "replies[0].at_ms: is never reached"),
+                           ({"expect": {"replies": [{"at_ms": 9}]}, "until": "8ms"}, "replies[0].at_ms: is never reached"),
                            ({"mocks": {"output": [{}, {}]}}, "output[1]: is never reached"), ({"mocks": {"output": [{"when": "a >"}]}}, "when: expected a value, but the expression ends"),
                            ({"input": [{"metadata": {"": "x"}}]}, "input[0].metadata: ")):
             with self.subTest(text):

@@ -1,4 +1,5 @@
 """mqbridge schema: what an editor says of a route file is what check says, as far as the form decides."""
+import copy
 import json
 import os
 import pathlib
@@ -14,11 +15,21 @@ except ImportError:
         raise
     raise unittest.SkipTest("needs the Debian packages python3-jsonschema and python3-yaml")
 
-GOLDEN = pathlib.Path(os.environ["MQB_TEST_GOLDEN"])
-GOOD = ["01-bare-map.yaml", "02-routes-key.yaml", "03-single-route.yaml", "04-json-form.json", "06-all-route-fields.yaml", "07-null-forms.yaml"]
-# Mistakes of form; the others are of meaning: two routes that write one file, a name that is not there.
-BAD = ["01-route-unknown-field.yaml", "02-no-input.yaml", "03-endpoint-unknown-field.yaml", "04-wrong-type.yaml", "05-two-types.yaml",
-       "07-uri-as-endpoint.yaml", "17-batch-size-zero.yaml", "24-unknown-endpoint.yaml", "26-memory-no-topic.yaml"]
+GALLERY = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent / "examples/gallery"
+GOOD = ["{input: {file: {path: x}}, output: null}", "{input: {file: {path: x}}, output: 'null'}", "{input: {static: x}, output: {'null': {}}}",
+        "{log: {level: debug}, routes: {r: {input: {file: {path: x}}, output: {file: {path: y}}, batch_size: '${SIZE:-5}'}}}"]
+# Mistakes of form. Those of meaning, such as two routes that write one file, are beyond a schema.
+BAD = ["{output: null}", "{input: 'file://x', output: null}", "{input: {file: {path: x}, static: x}, output: null}",
+       "{input: {fiel: {path: x}}, output: null}", "{input: {file: {}}, output: null}", "{input: {static: x}, output: null, batch_size: 0}",
+       "{input: {static: x}, output: null, reconnect_interval_ms: 5}", "{input: {static: x}, output: null, reconnect_interval: 5}",
+       "{input: {static: x}, output: null, required_delivery: at_most_once}", "{log_level: info, routes: {}}"]
+
+
+class Loader(yaml.SafeLoader):
+    """Reads keys as text, as route files do, so that `null: {}` names a type."""
+
+    def construct_mapping(self, node, deep=False):
+        return {"null" if key is None else str(key): value for key, value in super().construct_mapping(node, deep).items()}
 
 
 class Schema(bridge.Case):
@@ -36,55 +47,57 @@ class Schema(bridge.Case):
     def test_it_is_a_valid_json_schema(self):
         self.assertIsNone(jsonschema.Draft202012Validator.check_schema(self.schema))
 
-    def test_S15_plugins_without_their_vendor_library_are_included(self):
+    def test_plugins_without_their_vendor_library_are_included(self):
         for name in ("ibmmq", "ibmmq_rpc", "messageq"):
             with self.subTest(name):
                 self.assertTrue(f'"{name}":' in self.text)
 
-    def test_good_files_have_no_mistake(self):
-        for name in GOOD:
-            with self.subTest(name):
-                self.assertEqual(self.mistakes(yaml.safe_load((GOLDEN / name).read_text())), [])
+    def assert_verdicts(self, document, is_valid):
+        """The schema and `check` agree."""
+        self.assertEqual(self.mistakes(document) == [], is_valid, self.mistakes(document))
+        done = self.bridge("check", self.write("r.json", json.dumps(document)))
+        self.assertEqual(done.returncode, 0 if is_valid else 2, done.stderr)
+        return done.stderr
 
-    def test_bad_files_have_one(self):
-        for name in BAD:
-            with self.subTest(name):
-                self.assertNotEqual(self.mistakes(yaml.safe_load((GOLDEN / "bad" / name).read_text())), [])
+    def test_the_gallery_has_no_mistake(self):
+        files = sorted(GALLERY.glob("*/routes.yaml"))
+        self.assertGreater(len(files), 10)
+        for path in files:
+            with self.subTest(path.parent.name):
+                self.assertEqual(self.mistakes(yaml.load(path.read_text(), Loader)), [])
+
+    def test_the_forms_of_a_file(self):
+        for text in GOOD + BAD:
+            with self.subTest(text):
+                self.assert_verdicts(yaml.load(text, Loader), text in GOOD)
 
     def test_what_check_says_of_a_key_the_schema_says_too(self):
-        good = {"r": {"input": {"file": {"path": "x"}}, "output": {"memory": {"topic": "t"}, "middlewares": [{"retry": {"max_attempts": 2}}]}}}
-        self.assertEqual(self.mistakes(good), [])
-        for path, value in ((["r", "concurency"], 1), (["r", "input", "file", "pth"], "x"), (["r", "output", "memory", "capacity"], "many"),
-                            (["r", "output", "middlewares", 0, "retry", "tries"], 2), (["r", "output", "middlewares", 0], {"rety": {}})):
+        good = {"input": {"file": {"path": "x"}}, "output": {"memory": {"topic": "t"}, "steps": [{"retry": {"max_attempts": 2}}]}}
+        self.assert_verdicts({"routes": {"r": good}}, True)
+        for path, value in ((["concurency"], 1), (["input", "file", "pth"], "x"), (["output", "memory", "capacity"], "many"),
+                            (["output", "steps", 0, "retry", "tries"], 2), (["output", "steps", 0], {"rety": {}})):
             with self.subTest(path):
-                bad = json.loads(json.dumps(good))
+                bad = copy.deepcopy(good)
                 at = bad
                 for step in path[:-1]:
                     at = at[step]
                 at[path[-1]] = value
-                self.assertNotEqual(self.mistakes(bad), [])
-                self.write("bad.json", json.dumps(bad))
-                self.assertEqual(self.bridge("check", "bad.json").returncode, 2)
+                self.assert_verdicts({"routes": {"r": bad}}, False)
 
-    def test_custom_is_the_long_spelling_of_endpoints_and_middlewares(self):
-        good = {"r": {"input": {"custom": {"name": "file", "config": {"path": "x"}}, "middlewares": [{"custom": {"name": "metrics"}}]},
-                      "output": {"file": {"path": "y"}, "middlewares": [{"custom": {"name": "retry", "config": {"multiplier": 3}}}]}}}
-        self.assertEqual(self.mistakes(good), [])
-        self.write("good.json", json.dumps(good))
-        done = self.bridge("check", "good.json")
-        self.assertEqual(done.returncode, 0)
-        self.assertRegex(done.stderr, r"\A\S+ warning: r.input.middlewares\[0\].custom: exports nothing.*\n\Z")
+    def test_custom_is_the_long_spelling_of_endpoints_and_steps(self):
+        good = {"input": {"custom": {"name": "file", "config": {"path": "x"}}, "steps": [{"custom": {"name": "filter", "config": "a > 1"}}]},
+                "output": {"file": {"path": "y"}, "steps": [{"custom": {"name": "retry", "config": {"multiplier": 3}}}]}}
+        self.assertEqual(self.assert_verdicts({"routes": {"r": good}}, True), "")
         for side in ("input", "output"):
             with self.subTest(side):
-                bad = json.loads(json.dumps(good))
-                bad["r"][side]["middlewares"] = [{"custom": {"nam": "metrics"}}]
-                self.assertNotEqual(self.mistakes(bad), [])
-                bad["r"][side]["middlewares"] = [{"custom": {"name": "metrcis"}}]
-                self.write("bad.json", json.dumps(bad))
-                done = self.bridge("check", "bad.json")
+                bad = copy.deepcopy(good)
+                bad[side]["steps"] = [{"custom": {"nam": "filter"}}]
+                self.assert_verdicts({"routes": {"r": bad}}, False)
+                bad[side]["steps"] = [{"custom": {"name": "fitler"}}]
+                done = self.bridge("check", self.write("bad.json", json.dumps({"routes": {"r": bad}})))
                 self.assertEqual(done.returncode, 2)
-                self.assertRegex(done.stderr, rf'r\.{side}\.middlewares\[0\]\.custom: no plugin offers the middleware "metrcis"; looked in .*'
-                                              r'\(did you mean "metrics"\?\)')
+                self.assertRegex(done.stderr, rf'r\.{side}\.steps\[0\]\.custom: no plugin offers the middleware "fitler"; looked in .*'
+                                              r'\(did you mean "filter"\?\)')
 
     def test_every_plugin_and_every_built_in_is_there(self):
         defs = self.schema["$defs"]
@@ -95,17 +108,23 @@ class Schema(bridge.Case):
             self.assertTrue(f"input-{name}" in defs or f"output-{name}" in defs, name)
         self.assertIn("output-middleware-retry", defs)
 
-    def test_edition_2_and_the_common_names(self):
-        kafka = {"url": ["a:1", "b:1"], "topic": "t", "tls": True, "partitioner": None}
+    def test_durations_sizes_aliases_and_joined_lists(self):
+        kafka = {"url": ["a:1", "b:1"], "topic": "t", "tls": True}
         route = {"input": {"stdin": {"format": "lines", "max_message_bytes": "10MB"}}, "steps": [{"retry": {"max_interval": "1m30s"}}],
                  "output": {"fanout": [{"stdout": None}, {"kafka": kafka}]}, "reconnect_interval": "5s"}
-        good = {"edition": 2, "shutdown_timeout": "1m", "routes": {"r": route}}
-        for document, is_valid in ((good, True), (good | {"edition": 3}, False), (good | {"shutdown_timeout": 5}, False),
-                                   ({"edition": 2} | route | {"input": {"stdin": {"path": "x"}}}, False),
-                                   ({"edition": {"input": {"static": "x"}, "output": None}}, True)):
+        good = {"shutdown_timeout": "1m", "routes": {"r": route}}
+        for document, is_valid in ((good, True), (good | {"shutdown_timeout": 5}, False),
+                                   (route | {"input": {"stdin": {"path": "x"}}}, False),
+                                   (route | {"input": {"timer": {"every": "1s"}}}, True),
+                                   (route | {"input": {"timer": {"every": 1000}}}, False),
+                                   ({"routes": {"r": route | {"input": {"kafka": kafka | {"topic": "in", "group": None}}}}}, True),
+                                   (route | {"output": {"kafka": kafka | {"group": "g"}}}, False)):
             with self.subTest(document):
-                self.assertEqual(self.mistakes(document) == [], is_valid)
-                self.assertEqual(self.bridge("check", self.write("r.json", json.dumps(document))).returncode == 0, is_valid)
+                self.assert_verdicts(document, is_valid)
+
+    def test_the_key_edition_takes_only_2(self):
+        for edition in (1, 2, 3):
+            self.assert_verdicts({"edition": edition, "input": {"static": "x"}, "output": None}, edition == 2)
 
     def test_the_examples_of_describe_have_no_mistake(self):
         for key in self.schema["$defs"]:

@@ -1,4 +1,7 @@
-"""Each endpoint and step of the plugin in MQB_DESCRIBED has a summary, common options, valid examples and the common names."""
+"""Each endpoint and step of the plugin in MQB_DESCRIBED has a summary, common options and valid examples.
+
+Every component declares its options under the names that route files use, so none needs the adapter for released plugins.
+"""
 
 import json
 import os
@@ -10,44 +13,23 @@ import bridge
 SIDES = {"consumer": "input", "publisher": "output"}
 OPPOSITES = {"input": "output: {file: {path: opposite.jsonl}}\n", "output": "input: {file: {path: opposite.jsonl, resume: false}}\n"}
 MAX_COMMON = 12
-# Each common name, and the own options that show that a component has its concept. A prefix limits one to a side or a plugin.
-CONCEPTS = {
-    "url": "otel:endpoint",
-    "listen": "input:server_mode input:http:mode input:websocket:mode",
-    "username": "basic_auth",
-    "password": "basic_auth",
-    "token": "bearer_token",
-    "oauth2": "auth.oauth2 azure.oauth2",
-    "sasl_mechanism": "kafka:url amqp:url",
-    "headers": "custom_headers grpc:metadata",
-    "group": "input:group_id durable cursor_id consumer_id subscription slot_name input:mqtt:client_id",
-    "resume": "input:subscribe_mode subscriber_mode temporary_slot input:clean_session input:group_id cursor_id consumer_id",
-    "start": "deliver_policy read_from_start read_from_tail consume",
-    "on_gap": "on_slot_lost on_history_lost",
-    "request_timeout": "request_timeout_ms query_timeout_ms command_timeout_ms grpc:timeout_ms messageq:timeout_ms",
-    "poll_interval": "polling_interval_ms poll_interval_ms http:interval_ms",
-    "max_message_bytes": "max_message_size max_record_bytes max_body_bytes max_decoding_message_size",
-    "max_in_flight": "prefetch_count max_inflight queue_capacity",
-    "concurrency": "batch_concurrency max_requests max_concurrent_uploads concurrency_limit",
-    "every": "max_delay_ms",
-    "key": "partition_key output:id_field output:primary_key message_group_id",
-    "tables": "publication_tables",
-    "create": "create_topic auto_create_table no_declare_queue",
-    "persistent": "no_persistence",
-    "jetstream": "no_jetstream",
-    "on_unknown_field": "skip_unknown_fields unknown_fields ignore_unknown_keys csv.on_mismatch",
-}
-# Components whose option only resembles the concept, by type and common name.
-EXEMPT = {
-    ("memory", "resume"): "a channel has no position; subscribe_mode makes it a broadcast, on both sides",
-    ("mysql_cdc", "resume"): "it always saves its position, and cursor_id only names it",
-    ("sequence", "resume"): "each of its inputs has its own",
-}
+UNIT_IN_NAME = r"_(ms|seconds|secs)$"
 
 
 def selector_of(component):
-    """Its argument for `describe`; a format can have the name of a middleware."""
-    return ("middleware:" if component["kind"] == "middleware" else "") + component["name"]
+    """Its argument for `describe`; components of different kinds can have one name."""
+    name = component["name"]
+    return {"middleware": f"step:{name}", "format": f"format:{name}", "store": f"{name}://"}.get(component["kind"], name)
+
+
+def options_of(schema):
+    """The names and schemas of its options at every depth."""
+    for name, option in schema.get("properties", {}).items():
+        yield name, option
+        yield from options_of(option)
+    for inner in (schema.get("items"), schema.get("additionalProperties")):
+        if isinstance(inner, dict):
+            yield from options_of(inner)
 
 
 def rows_of(text):
@@ -69,10 +51,12 @@ class Surface(bridge.Case):
         self.assertEqual(done.returncode, 0, done.stderr + done.stdout)
         return done.stdout
 
+    def offers(self):
+        return json.loads((bridge.PLUGINS / f"libmqb_{self.plugin}.json").read_text())["offers"]
+
     def types(self):
         if self.plugin != "host":
-            offers = json.loads((bridge.PLUGINS / f"libmqb_{self.plugin}.json").read_text())["offers"]
-            return [selector_of(offer) for offer in offers if offer["kind"] in ("endpoint", "middleware")]
+            return [selector_of(offer) for offer in self.offers() if offer["kind"] in ("endpoint", "middleware")]
         offered = {offer["name"] for plugin in json.loads(self.succeed("plugins", "--json")) for offer in plugin["offers"]}
         listed = "".join(self.succeed("plugins").split("\n\n")[:2])
         built_in = set(re.findall(r"(?m)^  (\w+)", listed)) - offered - {"stdin", "stdout"}
@@ -84,11 +68,22 @@ class Surface(bridge.Case):
             with self.subTest(name):
                 self.check_component(json.loads(self.succeed("describe", name, "--json")))
 
+    def test_no_component_uses_the_adapter_for_released_plugins(self):
+        # A plugin without offers is a service, which has the plugin's name.
+        for name in self.types() if self.plugin == "host" else list(map(selector_of, self.offers())) or [self.plugin]:
+            with self.subTest(name):
+                component = json.loads(self.succeed("describe", name, "--json"))
+                surface = component["schema"].get("x-mqb-surface", {})
+                self.assertEqual(component["common_names"], [])
+                self.assertEqual({"names", "without_effect"} & set(surface), set())
+                self.assertEqual([rule for rule in surface.get("rules", []) if {"edition", "effect"} & set(rule)], [])
+                for option, schema in options_of(component["schema"]):
+                    self.assertNotRegex(option, UNIT_IN_NAME)
+                    self.assertNotIn("compatibility with mq-bridge", json.dumps(schema), option)
+
     def check_component(self, component):
         name, surface = component["name"], component["schema"].get("x-mqb-surface", {})
         self.assertRegex(surface.get("summary", ""), r"^[A-Z].{9,110}\.$")
-        if surface.get("without_effect"):
-            return
         common, known = set(surface.get("common", [])), set()
         for side in map(SIDES.get, component["sides"]):
             page = self.succeed("describe", selector_of(component), f"--{side}", "--all")
@@ -96,11 +91,11 @@ class Surface(bridge.Case):
             known |= set(rows)
             with self.subTest(f"the common options of {name} as an {side}"):
                 self.assertTrue(0 < len(common & set(rows)) <= MAX_COMMON or not rows, common)
-            with self.subTest(f"the names of {name} as an {side}"):
-                self.check_names(component, side, rows)
+            if component["kind"] == "middleware" and "on_error" in rows:
+                self.assertLessEqual(set(re.findall(r"\[(.*?)\]", rows["on_error"])[-1].split(", ")), {"fail", "drop", "pass"})
             with self.subTest(f"the example of {name} as an {side}"):
                 self.check_example(component, side, page.split("\n\n")[1] + "\n")
-        self.assertEqual(common - known, set(), "these common options do not exist in edition 2")
+        self.assertEqual(common - known, set(), "these common options do not exist")
         if component["kind"] == "endpoint" and self.plugin != "host":
             self.check_new_routes(name, component["sides"])
             if "consumer" in component["sides"]:
@@ -118,18 +113,6 @@ class Surface(bridge.Case):
                     option = option["properties"][part]
                 self.assertNotIn("default", option, name)
 
-    def check_names(self, component, side, rows):
-        own = rows_of(self.succeed("describe", selector_of(component), f"--{side}", "--edition", "1"))
-        effective = [name for name, line in own.items() if "no effect" not in line or "mq-bridge" not in line]
-        present = {prefix + name for name in effective for prefix in ("", f"{side}:", f"{self.plugin}:", f"{side}:{self.plugin}:")}
-        missing = [name for name, options in CONCEPTS.items() if present & set(options.split()) and name not in rows]
-        self.assertEqual([name for name in missing if (component["name"], name) not in EXEMPT], [])
-        for name in rows:
-            if duration := re.fullmatch(r"(.*)_(ms|seconds|secs)", name):
-                self.assertIn(duration[1], rows, f"{name} has no form with a unit")
-        if component["kind"] == "middleware" and "on_error" in rows:
-            self.assertLessEqual(set(re.findall(r"\[(.*?)\]", rows["on_error"])[-1].split(", ")), {"fail", "drop", "pass"})
-
     def check_example(self, component, side, example):
         self.assertIn(component["name"], example)
         if component["name"] == "types":  # its output must use them
@@ -142,7 +125,7 @@ class Surface(bridge.Case):
             route = example + "input: {http: {listen: '127.0.0.1:8080'}}\n"
         else:
             route = example + OPPOSITES[side]
-        self.write("example.yaml", "edition: 2\nroutes:\n  example:\n" + textwrap.indent(route, "    "))
+        self.write("example.yaml", "routes:\n  example:\n" + textwrap.indent(route, "    "))
         self.succeed("check", "--strict", "example.yaml")
 
     def check_new_routes(self, name, sides):

@@ -44,7 +44,7 @@ tests:
     input:
       - payload: {k: a, v: 10, t: 1700000000000}
       - payload: {k: a, v: "20", t: 1700000010}
-      - {payload: {k: a, v: 5, t: 1700000005000}, at_ms: 1}
+      - {payload: {k: a, v: 5, t: 1700000005000}, at: 1ms}
       - payload: {k: a, v: 7, t: "2023-11-14T22:13:50Z"}
       - payload: {k: a, t: 1700000031}
       - {payload: {k: a, v: 1, t: 5}, metadata: {mqb.aggregate.overwrite: "true"}}
@@ -60,14 +60,14 @@ tests:
           - {payload_has: {s: {l: 1, n: 5}}, metadata: {mqb.aggregate.late: null}}
   - name: without a field the clock says the time, and without a store the state that was used least recently makes room
     route: by_clock
-    input: [payload: {k: a}, payload: {k: b}, {payload: {k: a}, at_ms: 60000}, payload: {k: c}, payload: {k: a}, payload: {k: b}, payload: {}]
+    input: [payload: {k: a}, payload: {k: b}, {payload: {k: a}, at: 1m}, payload: {k: c}, payload: {k: a}, payload: {k: b}, payload: {}]
     expect:
       sent: {output: [&first {payload_has: {s: {dc: 1}}}, *first, payload_has: {s: {dc: 1.5}}, *first, payload_has: {s: {dc: 2.5}}, *first]}
       settled: [delivered, delivered, delivered, delivered, delivered, delivered, discarded]
   - &once
     name: a message that fails changes no state, and one that is sent again is counted once
     route: at_input
-    input: [payload: {k: a, v: 0.1}, payload: {k: a, v: x}, {payload: {k: a, v: 0.2}, at_ms: 5000}]
+    input: [payload: {k: a, v: 0.1}, payload: {k: a, v: x}, {payload: {k: a, v: 0.2}, at: 5s}]
     mocks: {output: [{fail: retryable, times: 2}]}
     expect:
       sent: {output: [payload_has: {n: 1, all: [0.1, null]}, payload_has: {n: 2, all: [0.3, 0.1]}]}

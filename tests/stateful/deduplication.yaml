@@ -40,14 +40,14 @@ tests:
     expect: *second
   - name: a copy is not acknowledged while the first one is in flight
     route: by_id
-    until_ms: 20000
+    until: 20s
     input: *twice
-    mocks: {output: [delay_ms: 30000]}
+    mocks: {output: [delay: 30s]}
     expect: {settled: [unsettled, unsettled]}
   - name: a key is known for its time after the delivery, and a duplicate does not prolong that
     route: by_id
-    input: [{id: a}, {id: a, at_ms: 89999}, {id: a, at_ms: 90000}]
-    mocks: {output: [{delay_ms: 30000, times: 1}]}
+    input: [{id: a}, {id: a, at: 89999ms}, {id: a, at: 90s}]
+    mocks: {output: [{delay: 30s, times: 1}]}
     expect: {settled: [delivered, duplicate, delivered]}
   - name: without its key a message is known by its id
     route: by_key
@@ -58,7 +58,7 @@ tests:
     input:
       - {payload: {k: 1}, metadata: {correlation_id: a}}
       - {payload: {k: 1}, metadata: {correlation_id: b}}
-      - {payload: {k: 1}, at_ms: 5000}
+      - {payload: {k: 1}, at: 5s}
     mocks: {output: [reply: {payload: "12:paid", metadata: {correlation_id: a, by: bank}}]}
     expect:
       sent: {output: [{}]}

@@ -19,7 +19,7 @@ tests:
     route: at_input
     input: [payload: '{ "n": 1.50 }', payload: "{}", payload: '{"a":null}', payload: '{"a":{"b":[0], "c":2}}', payload: '{"a":1}', payload: text]
     mocks:
-      input.steps[0].lookup.from: [{reply: {payload: " 7 "}, delay_ms: 10}]
+      input.steps[0].lookup.from: [{reply: {payload: " 7 "}, delay: 10ms}]
     expect:
       sent:
         output:
@@ -43,7 +43,7 @@ tests:
     expect: {sent: {output: [payload_has: {id: 1}, payload_has: {id: 3}]}, settled: [delivered, dead_lettered, delivered]}
   - name: what was found is kept for its time, and what was not is asked again
     route: cached
-    input: [payload: {id: 1}, payload: {id: 1}, payload: {id: 2}, {payload: {id: 1}, at_ms: 999}, payload: {id: 2}, {payload: {id: 1}, at_ms: 1000}]
+    input: [payload: {id: 1}, payload: {id: 1}, payload: {id: 2}, {payload: {id: 1}, at: 999ms}, payload: {id: 2}, {payload: {id: 1}, at: 1s}]
     mocks:
       input.steps[0].lookup.from: [{when: id == 1, reply: {payload: Ada}}]
     expect:
@@ -60,8 +60,8 @@ tests:
     route: at_output
     input: [{payload: {id: 1}, metadata: {own: m, http_path: /p}}]
     mocks:
-      output.steps[1].lookup.entries[0].from: [{reply: {payload: {v: 1}}, delay_ms: 300}]
-      output.steps[1].lookup.entries[1].from: [{reply: {payload: gone, metadata: {http_status_code: 404}}, delay_ms: 300}]
+      output.steps[1].lookup.entries[0].from: [{reply: {payload: {v: 1}}, delay: 300ms}]
+      output.steps[1].lookup.entries[1].from: [{reply: {payload: gone, metadata: {http_status_code: 404}}, delay: 300ms}]
       output: [{fail: retryable, times: 1}]
     expect:
       sent:
@@ -72,5 +72,5 @@ tests:
     route: at_output
     input: [payload: {id: 1}]
     mocks:
-      output.steps[1].lookup.entries[1].from: [{delay_ms: 9000, times: 1}]
+      output.steps[1].lookup.entries[1].from: [{delay: 9s, times: 1}]
     expect: {sent: {output: [at_ms: 600]}}

@@ -16,8 +16,8 @@ tests:
     route: count
     input:
       - {payload: {v: 1}, metadata: {g: a, n: 1}}
-      - {payload: null, at_ms: 100}
-      - {payload: text, metadata: {g: a, n: 2}, at_ms: 999}
+      - {payload: null, at: 100ms}
+      - {payload: text, metadata: {g: a, n: 2}, at: 999ms}
       - {payload: 3, metadata: {g: a}}
     expect:
       sent:
@@ -27,9 +27,9 @@ tests:
           - {payload: "[3]", at_ms: 1999}
   - name: members are not acknowledged before the output has the join
     route: count
-    until_ms: 500
-    input: &two [{payload: 1, metadata: {b: x}}, {payload: 2, metadata: {b: y}, at_ms: 10}]
-    mocks: {output: [delay_ms: 600]}
+    until: 500ms
+    input: &two [{payload: 1, metadata: {b: x}}, {payload: 2, metadata: {b: y}, at: 10ms}]
+    mocks: {output: [delay: 600ms]}
     expect: {settled: [unsettled, unsettled]}
   - name: a join that fails is sent again
     route: count
@@ -55,7 +55,7 @@ tests:
       settled: [delivered, discarded, discarded, delivered, delivered, discarded]
   - name: on_receive acknowledges at once
     route: early
-    until_ms: 1
+    until: 1ms
     input: &one [{payload: 1, metadata: {b: x}}]
     expect: {sent: {output: []}, settled: [delivered]}
   - name: on_receive still tries a join again
@@ -65,7 +65,7 @@ tests:
     expect: {sent: {output: [{payload: {x: 1}, metadata: {join_complete: "false"}, at_ms: 1300}]}}
   - name: a join that fails does not meet later messages of its key
     route: branches
-    input: [&x {payload: 1, metadata: {b: x}}, &y {payload: 2, metadata: {b: y}}, {<<: *x, payload: 3, at_ms: 50}, {<<: *y, payload: 4, at_ms: 900}]
+    input: [&x {payload: 1, metadata: {b: x}}, &y {payload: 2, metadata: {b: y}}, {<<: *x, payload: 3, at: 50ms}, {<<: *y, payload: 4, at: 900ms}]
     mocks: *twice
     expect: {sent: {output: [payload: {x: 1, y: 2}, payload: {x: 3, y: 4}]}}
   - name: max_deliveries counts the tries of a join
@@ -76,5 +76,5 @@ tests:
   - name: no group times out because the output is slow
     route: branches
     input: [*x, *y, *x, *y, *x, *y, *x, *y, *x, *y, *x, *y]
-    mocks: {output: [delay_ms: 5000]}
+    mocks: {output: [delay: 5s]}
     expect: {sent: {output: [{}, {}, {}, {}, {}, {}]}}

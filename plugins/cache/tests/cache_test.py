@@ -26,7 +26,7 @@ class Cache(StepCase):
     def test_a_value_expires_on_the_clock_of_a_route_test(self):
         write = {"set": {"when": "${expr:v != null}", "field": "v", "ttl": "1m", "forward": False}}
         read = {"get": {"into": "v", "default": 20}}
-        messages = [{"payload": {"k": 1, "v": 22}}, {"payload": {"k": 1}, "at_ms": 59_000}, {"payload": {"k": 1}, "at_ms": 61_000}]
+        messages = [{"payload": {"k": 1, "v": 22}}, {"payload": {"k": 1}, "at": "59s"}, {"payload": {"k": 1}, "at": "61s"}]
         sent = [{"payload": {"k": 1, "v": 22}}, {"payload": {"k": 1, "v": 20}}]
         for steps in ([cache(**write, **read)], [cache(**write), cache(**read)]):
             self.assert_route_test(steps, input=messages, expect={"sent": {"output": sent}})
@@ -138,7 +138,7 @@ class Cache(StepCase):
             self.assert_route_test([cache(key="k", get={"into": "$", "default": value})], input=messages, expect={"sent": {"output": sent}})
 
     def test_a_retried_message_keeps_its_value_and_does_not_undo_a_later_write(self):
-        messages = [{"payload": {"v": 1}}, {"payload": {"v": 2}}, {"payload": {"v": 3}, "at_ms": 60_000}]
+        messages = [{"payload": {"v": 1}}, {"payload": {"v": 2}}, {"payload": {"v": 3}, "at": "1m"}]
         sent = [{"payload": text} for text in ('{"v":2,"old":1}', '{"v":1,"old":null}', '{"v":3,"old":2}')]
         mocks = {"output": [{"fail": "retryable", "times": 1}]}
         for side in ("input", "output"):

@@ -15,7 +15,6 @@ from croniter import croniter
 
 README = pathlib.Path(__file__).resolve().parents[1] / "README.md"
 TEST_EXAMPLE = re.findall(r"```yaml\n(.*?)```", README.read_text(), re.S)[-1]
-HOUR_MS = 3_600_000
 FILE = {"file": {"path": "out", "format": "lines"}}
 TIME_AND_ID = "${metadata:timer_scheduled_at} ${message:id}"
 
@@ -65,7 +64,7 @@ class Simulated(bridge.Case):
             *(
                 (
                     {"cron": cron, "timezone": "Europe/Berlin"},
-                    expecting([{"at": f"{start[:10]}T{time}Z"} for time in times], start=start, until_ms=3 * HOUR_MS),
+                    expecting([{"at": f"{start[:10]}T{time}Z"} for time in times], start=start, until="3h"),
                 )
                 for cron, start, times in [
                     ("30 2 * * *", "2026-03-29", ["01:00"]),
@@ -82,7 +81,7 @@ class Simulated(bridge.Case):
     def test_seconds_shorthands_and_special_days(self):
         self.assert_pass(
             *(
-                ({"cron": cron, "count": 1}, expecting([{"at": time}], start=start, until_ms=240 * HOUR_MS))
+                ({"cron": cron, "count": 1}, expecting([{"at": time}], start=start, until="10d"))
                 for cron, start, time in [
                     ("5/20 * * * * ?", "2026-01-01T00:00:06Z", "2026-01-01T00:00:25Z"),
                     ("@weekly", "2026-01-01", "2026-01-04"),
@@ -102,7 +101,7 @@ class Simulated(bridge.Case):
             start = times.get_next(datetime)
             end = start + timedelta(days=35)
             expected = [{"at": time.isoformat()} for time in [start, *(times.get_next(datetime) for _ in range(29))] if time <= end]
-            cases.append(({"cron": cron, "count": 30}, expecting(expected, start=start.isoformat(), until_ms=35 * 24 * HOUR_MS)))
+            cases.append(({"cron": cron, "count": 30}, expecting(expected, start=start.isoformat(), until="35d")))
         for first in range(0, len(cases), 40):  # a timer wakes in every simulated minute, and each command has a time limit
             self.assert_pass(*cases[first : first + 40])
 
@@ -112,7 +111,7 @@ class Simulated(bridge.Case):
                 {"at_ms": sent, "metadata": {"timer_scheduled_at": f"2026-01-01T00:00:0{second}Z", "timer_skipped": skipped}}
                 for sent, second, skipped in rows
             ]
-            return expecting(messages, until_ms=4500, mocks={"output": [{"delay_ms": 3500, "times": 1}]})
+            return expecting(messages, until="4500ms", mocks={"output": [{"delay": "3500ms", "times": 1}]})
 
         latest = ticks((3500, 0, 0), (3500, 3, 2), (4000, 4, 0))
         every = ticks(*((3500, second, 0) for second in range(4)), (4000, 4, 0))
@@ -134,7 +133,7 @@ class Simulated(bridge.Case):
         self.assert_pass((timer, expecting([{"payload": {"b": '{"a":1}', "n": 0}}])))
 
     def test_an_unexpected_tick_is_shown_with_its_time(self):
-        result = self.run_tests(({"cron": "30 0 * * *"}, expecting([], until_ms=HOUR_MS)))
+        result = self.run_tests(({"cron": "30 0 * * *"}, expecting([], until="1h")))
         self.assertIn("+ (at 2026-01-01T00:30:00Z) {}", result.stdout)
 
     def test_a_test_touches_no_checkpoint_and_can_mock_the_timer(self):

@@ -90,7 +90,7 @@ class Results(StepCase):
         options = {"idle_timeout": "2s", "store": None, "in_memory": True}
         first = window(size="1s", fields={"n": "count"}, start_field="at", **options)
         second = window(size="5s", fields={"n": "sum(n)"}, **options)
-        messages = [{"payload": {"at": (EPOCH + TEST_CLOCK) * 1000 + ms}, "at_ms": ms} for ms in range(0, 5000, 200)]
+        messages = [{"payload": {"at": (EPOCH + TEST_CLOCK) * 1000 + ms}, "at": f"{ms}ms"} for ms in range(0, 5000, 200)]
         self.assert_route_test([first, second], input=messages, expect={"sent": {"output": [{"payload": {"n": 25}}]}})
 
     def test_a_path_matches_a_key_with_dots(self):
@@ -173,7 +173,7 @@ class Results(StepCase):
         sent = [{"payload": {"v": [5]}, "at_ms": 0}, {"payload": {"v": [610]}, "at_ms": 350_000}]
         expect = {"sent": {"output": sent}, "settled": ["delivered", "duplicate", "delivered"]}
         self.assert_route_test([window(size="10m")], input=messages, expect=expect)
-        messages = [{"payload": "text", "at_ms": at} for at in (1000, 59_000, 61_000)]
+        messages = [{"payload": "text", "at": at} for at in ("1s", "59s", "61s")]
         sent = [{"payload": {"n": 2}, "at_ms": 60_000}, {"payload": {"n": 1}, "at_ms": 120_000}]
         self.assert_route_test([window(time=None, fields={"n": "count"})], input=messages, expect={"sent": {"output": sent}})
 
