@@ -179,9 +179,8 @@ sample_content read_records(const try_options& options, const config::planned_ro
     const std::string input_format = input_option(input, "format");
     const bool has_same_format =
         input_format.empty() ? lower_case_extension(input_option(input, "path")) == '.' + format : input_format == format;
-    for (const char* key :
-         {"csv", "format_options", "encoding", "delimiter", "on_unknown_field", "record_bytes", "length_prefix", "length_includes_rdw",
-          "header_bytes", "footer_bytes", "on_wrong_size", "keep_empty_lines", "source_metadata", "source_types"})
+    for (const char* key : {"csv", "format_options", "encoding", "delimiter", "on_unknown_field", "record_bytes", "length_prefix",
+                            "length_includes_rdw", "header_bytes", "footer_bytes", "keep_empty_lines", "source_metadata", "source_types"})
         if (has_same_format && input.contains(key)) file_options[key] = input.at(key);
     if (input.contains("csv") && is_among(format, {"csv", "tsv"})) file_options["csv"] = input.at("csv");
     return read_with_endpoint(file_options, options.plugins, limit);
