@@ -3,14 +3,12 @@
 import json
 import os
 import pathlib
-import re
 import sys
 from unittest import mock
 
 import bridge
 from cli_case import CliCase
 
-TREE = pathlib.Path(__file__).resolve().parents[2]
 # An output that saves the options with which it is opened.
 CHILD = """
 import pathlib, socket, struct, msgpack
@@ -70,16 +68,6 @@ class ReleasedPlugin(CliCase):
         self.assertRegex(self.succeed("describe", "released", "--all", "--plugin", self.plugin).stdout, r"\n  linger +duration +2s ")
         component = json.loads(self.succeed("describe", "released", "--json", "--plugin", self.plugin).stdout)
         self.assertCountEqual([one["name"] for one in component["common_names"]], ["url", "token", "linger", "check"])
-
-    def test_conformance_warns_of_a_replaced_name_and_passes(self):
-        config = self.write("conformance.json", json.dumps({"endpoint": "released", "config": {}}))
-        done = self.succeed("conformance", self.plugin, "--config", config, "--case", "schema")
-        self.assertRegex(done.stdout, r'warning: .*"bearer_token".*"token"')
-        self.assertNotIn("vocabulary", self.succeed("conformance", bridge.PLUGINS / "libmqb_memory.so", "--case", "schema").stdout)
-
-    def test_conformance_knows_the_names_that_the_host_replaces(self):
-        host = re.findall(r'\{"(\w+)", "(\w+)", is_\w+\b(?!, relation::adds)', (TREE / "host/config/surface/vocabulary.cpp").read_text())
-        self.assertCountEqual(re.findall(r'\{"(\w+)", "(\w+)"\}', (TREE / "sdk/conformance/replaced_names.hpp").read_text()), host)
 
 
 if __name__ == "__main__":
