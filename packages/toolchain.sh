@@ -25,18 +25,19 @@ case $(uname -m) in
 esac
 
 create() { # DIRECTORY ARGUMENT…
-  rm -rf "$root$home/$1"
+  rm -rf "$root$home/${1:?}"
   micromamba create --quiet --yes --prefix "$root$home/$1" --relocate-prefix "$home/$1" --override-channels --channel conda-forge "${@:2}" ||
     die "cannot install ${*:2}"
 }
 
 # The compiler gets Debian's headers and libraries. It searches its own directory first, so that must hold none of conda-forge's.
-create_compiler() { # DIRECTORY PLATFORM TARGET COMMAND_PREFIX PACKAGE…
-  local name
+create_compiler() { # DIRECTORY PLATFORM PROCESSOR COMMAND_PREFIX PACKAGE…
+  local name debian=$3-linux-gnu flags=--sysroot=/
+  if [[ -n $4 ]]; then flags+=" -idirafter /usr/include/$debian -B/usr/lib/$debian -Wl,-rpath-link,/lib/$debian:/usr/lib/$debian"; fi
   create "$1" --no-deps {gcc_impl,gxx_impl,libgcc-devel,libstdcxx-devel}_"$2=$gcc_version" {binutils,ld}_impl_"$2" "${@:5}"
   for name in gcc g++ cc c++; do
     rm -f "$bin/$4$name"
-    printf '#!/bin/sh\nexec %s --sysroot=/ "$@"\n' "$home/$1/bin/$3-$name" >"$bin/$4$name"
+    printf '#!/bin/sh\nexec %s %s "$@"\n' "$home/$1/bin/$3-conda-linux-gnu-$name" "$flags" >"$bin/$4$name"
     chmod 755 "$bin/$4$name"
   done
 }
@@ -44,7 +45,7 @@ create_compiler() { # DIRECTORY PLATFORM TARGET COMMAND_PREFIX PACKAGE…
 install_gcc() {
   local target directory
   target=$(uname -m)-conda-linux-gnu
-  create_compiler gcc "$platform" "$target" '' {libgcc,libstdcxx,libsanitizer}"=$gcc_version"
+  create_compiler gcc "$platform" "$(uname -m)" '' {libgcc,libstdcxx,libsanitizer}"=$gcc_version"
   echo "$home/gcc/lib" >"$root/etc/ld.so.conf.d/00-mqbridge-toolchain.conf"
   ldconfig -r "$root/"
   # Clang reads this file beside itself, and clang-tidy beside the compiler of a build.
@@ -72,7 +73,7 @@ install_node() {
 for part in "${@:2}"; do
   case $part in
     gcc | python | node) "install_$part" ;;
-    gcc-arm64) create_compiler gcc-arm64 linux-aarch64 aarch64-conda-linux-gnu aarch64-linux-gnu- ;;
+    gcc-arm64) create_compiler gcc-arm64 linux-aarch64 aarch64 aarch64-linux-gnu- ;;
     *) die "the toolchain has no part '$part'." ;;
   esac
 done

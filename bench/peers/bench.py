@@ -133,7 +133,7 @@ def run_row(setting: Setting, table: str, title: str, measure: Callable[[], Roun
 def run_idle_routes(options: argparse.Namespace, setting: Setting) -> None:
     if "cost" not in options.rows or OURS in options.skip:
         return
-    command = [sys.executable, BENCH / "many_routes/bench.py", options.programs, options.peers, "--part=nats"]
+    command = [sys.executable, str(BENCH / "many_routes/bench.py"), str(options.programs), str(options.peers), "--part=nats"]
     command += [f"--routes={setting.scaled(1000)}", *(f"--skip={name}" for name in options.skip if name in PEERS)]
     command += [f"--earlier={options.earlier}"] if options.earlier else []
     command += [f"--keep-servers={options.keep_servers}"] if options.keep_servers else []

@@ -18,14 +18,14 @@ inside /source "export CI=1 CMAKE_BUILD_PARALLEL_LEVEL=${CMAKE_BUILD_PARALLEL_LE
 . packages/install.sh
 dpkg --add-architecture arm64
 apt-get update -qq
-packages=()
+packages=(binutils-aarch64-linux-gnu)
 for requirement in $(wanted_packages run file | grep -e '-dev$'); do
   name=$(available_choice "$requirement")
   packages+=("$(available_choice "$name:arm64" || echo "$name")") # some header-only libraries have no architecture
 done
 apt-get install -yqq --no-install-recommends "${packages[@]}" >/dev/null
 for name in libstdc++.so.6 libgcc_s.so.1; do # Debian's are too old
-  cp --remove-destination "$(aarch64-linux-gnu-g++ -print-file-name="$name")" /lib/aarch64-linux-gnu/
+  cp --remove-destination /opt/mqbridge-toolchain/gcc-arm64/lib/gcc/*/*/"$name" /lib/aarch64-linux-gnu/
 done
 cmake --preset quick -DMQB_QUICK_START=OFF -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_CROSSCOMPILING_EMULATOR=qemu-aarch64-static \
   -DCMAKE_C_COMPILER=aarch64-linux-gnu-gcc -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ >/dev/null

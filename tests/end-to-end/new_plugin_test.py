@@ -22,7 +22,7 @@ class NewPlugin(bridge.Case):
         self.assertEqual(done.returncode, 0, f"{block}\n{done.stdout}\n{done.stderr}")
         return done.stdout
 
-    def test_U39_it_builds_and_runs_in_both_documented_ways(self):
+    def test_it_builds_and_runs_in_both_documented_ways(self):
         self.call("cmake", "--install", bridge.BUILD, "--prefix", self.folder / "prefix")
         project = self.folder / "pulsar"
         guide = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "writing-a-plugin.md"

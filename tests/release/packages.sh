@@ -6,14 +6,14 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=tests/bare/system.sh
 . tests/bare/system.sh
 
-create_system python3
-inside / 'apt-get -qq update && apt-get -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io \
-  install python3-venv python3-psycopg2 nodejs npm >/dev/null'
+create_system tzdata
+add_toolchain python node
 rm -rf "$system/app"
 mkdir "$system/app"
 cp "$dist"/*.whl "$dist"/*.tgz tests/release/packages_app.* "$system/app/"
+python3 -m pip download --quiet --only-binary :all: --dest "$system/app" psycopg2-binary
 inside /app 'if command -v cc gcc g++ clang; then exit 1; fi
-  python3 -m venv --system-site-packages venv
+  python3 -m venv venv
   venv/bin/pip install --quiet --no-index ./*.whl
   echo {} >package.json
   npm install --offline --ignore-scripts --no-audit --no-fund --no-update-notifier ./*.tgz'

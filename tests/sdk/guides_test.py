@@ -68,7 +68,7 @@ class Guides(bridge.Case):
         self.assertEqual([(c["factory"], c["side"], c["guarantee"]) for c in claims], [("file", "publisher", "at_least_once")])
 
     def test_a_claim_says_whether_redelivery_was_verified(self):
-        config = {"path": "${SCRATCH}/in", "format": "raw", "mode": "group_subscribe", "group_id": "g"}
+        config = {"path": "${SCRATCH}/in", "format": "lines", "resume": True, "group": "g"}
         subject = {"endpoint": "file", "sides": ["consumer"], "config": config, "prepare": {"file": "${SCRATCH}/in"}}
         for redelivers in (True, False):
             self.write("conformance.json", json.dumps(subject | {"quirks": {"redelivers": redelivers}}))
@@ -134,9 +134,9 @@ class Examples(bridge.Case):
             self.assertRegex(report, rf"(?m)^pass +udp/{case} ")
 
     def test_a_route_to_it_is_at_most_once(self):
-        route = {"input": {"file": {"path": "in"}}, "output": {"udp": {"address": f"127.0.0.1:{self.port}"}}}
+        route = {"input": {"file": {"path": "in", "format": "lines"}}, "output": {"udp": {"address": f"127.0.0.1:{self.port}"}}}
         self.write("in", "")
-        self.write("routes.json", json.dumps({"r": route}))
+        self.write("routes.json", json.dumps({"routes": {"r": route}}))
         self.assertIn("at most once", self.bridge("check", "routes.json", "--plugin", self.library).stdout)
 
     def test_the_route_of_the_guide_has_no_warning(self):
@@ -166,7 +166,7 @@ class Examples(bridge.Case):
 
     def test_an_invalid_address_is_a_configuration_error(self):
         for address in ("127.0.0.1", "9514", "localhost:9514", "127.0.0.1:0", "127.0.0.1:65536"):
-            self.write("routes.json", json.dumps({"r": {"input": {"udp": {"address": address}}, "output": {"null": {}}}}))
+            self.write("routes.json", json.dumps({"routes": {"r": {"input": {"udp": {"address": address}}, "output": {"null": {}}}}}))
             done = self.bridge("check", "routes.json", "--plugin", self.library)
             self.assertNotEqual(done.returncode, 0)
             self.assertIn("expected an IPv4 address and a port", done.stdout + done.stderr)

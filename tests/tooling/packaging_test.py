@@ -4,6 +4,7 @@ the edit of Arrow's binary."""
 import json
 import pathlib
 import re
+import shutil
 import subprocess
 import tomllib
 
@@ -62,14 +63,20 @@ class Packaging(bridge.Case):
             set(CPACK_PRE_BUILD_SCRIPTS [[{TREE}/cmake/package_runtime.cmake]])
             set(CPACK_MQB_COMPILER "${{CMAKE_CXX_COMPILER}}")
             set(CPACK_MQB_RUNTIME_DIR lib/mqbridge/runtime)
+            set(CPACK_PACKAGE_CONTACT test)
+            set(CPACK_DEB_COMPONENT_INSTALL ON)
+            set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS {bool(shutil.which("dpkg-shlibdeps") and shutil.which("file"))})
             include(CPack)
         """)
-        script = """cmake -B build && cmake --build build && cpack --config build/CPackConfig.cmake -G TGZ && tar -xf package.tar.gz &&
-            package/bin/mqbridge && ldd package/bin/mqbridge >&2"""
-        status, listing = self.call("sh", "-c", script)
-        self.assertEqual(status, 0, listing)
-        for name in ("libstdc++.so.6", "libgcc_s.so.1"):
-            self.assertIn(f"/package/bin/../lib/mqbridge/runtime/{name}", listing)
+        script = """cmake -B build && cmake --build build && cpack --config build/CPackConfig.cmake -G 'TGZ;DEB' &&
+            tar -xf package.tar.gz && ar -x ./*.deb && tar -xf data.tar.*"""
+        status, errors = self.call("sh", "-c", script)
+        self.assertEqual(status, 0, errors)
+        for prefix in ("package", "usr"):
+            status, listing = self.call("sh", "-c", '"$0" && ldd "$0" >&2', f"{prefix}/bin/mqbridge")
+            self.assertEqual(status, 0, listing)
+            for name in ("libstdc++.so.6", "libgcc_s.so.1"):
+                self.assertIn(f"/{prefix}/bin/../lib/mqbridge/runtime/{name}", listing)
 
     def test_the_recipe_of_arrow_fails_unless_it_turns_the_thread_of_jemalloc_off(self):
         script = """set -e; die() { echo "$*" >&2; exit 1; }; uname() { echo "$machine"; }; machine=$1; . "$0"
