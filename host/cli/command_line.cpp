@@ -9,6 +9,7 @@
 #include "host/server/exit_code.hpp"
 #include "host/server/isolation/child_main.hpp"
 #include "host/server/logs/journal.hpp"
+#include "host/server/plans/dialect_flag.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/services/state_flags.hpp"
 #include "sdk/dropin/file_name.hpp"
@@ -50,6 +51,16 @@ void add_env_file_options(CLI::App& command) {
         ->type_name("FILE")
         ->take_all()
         ->allow_extra_args(false);
+}
+
+// Adds --dialect to every command that reads route files.
+void add_dialect_options(CLI::App& command) {
+    for (CLI::App* subcommand : command.get_subcommands([](CLI::App*) { return true; })) add_dialect_options(*subcommand);
+    if (command.get_option_no_throw("files") == nullptr && command.get_name() != "try") return;
+    const auto set_dialect = [](const std::string& name) { dialect_flag() = config::dialect_named(name).value(); };
+    command.add_option_function<std::string>("--dialect", set_dialect, "Read the route files as those of mq-bridge")
+        ->type_name("DIALECT")
+        ->check(CLI::IsMember({std::string{config::mq_bridge_dialect_name}}));
 }
 
 void add_state_server_options(CLI::App& command) {
@@ -115,8 +126,8 @@ int run_conformance(int count, char** arguments) {
 
 // Accepts `mqbridge --plugin FILE COMMAND …` by moving the options that several commands share behind the command's own arguments.
 void move_leading_options(int count, char** arguments) {
-    constexpr std::string_view shared[] = {"--plugin",     "--plugin-dir", "--state-dir", "--log-level",
-                                           "--log-format", "--env-file",   "--state-url", "--state-deployment"};
+    constexpr std::string_view shared[] = {"--plugin",   "--plugin-dir", "--state-dir",        "--log-level", "--log-format",
+                                           "--env-file", "--state-url",  "--state-deployment", "--dialect"};
     int command = 1;
     while (command < count) {
         const std::string_view word = arguments[command], name = word.substr(0, word.find('='));
@@ -160,6 +171,7 @@ int run_command_line(int count, char** arguments) {
     const std::vector<command_action> actions = add_commands(app, first);
     for (CLI::App* command : app.get_subcommands(uses_state_server)) add_state_server_options(*command);
     add_env_file_options(app);
+    add_dialect_options(app);
     std::vector<std::string> given = arguments_of(count, arguments);
     try {
         app.parse(given);

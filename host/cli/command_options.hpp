@@ -10,6 +10,7 @@
 #include "host/tools/dlq/dlq_edit.hpp"
 #include "host/tools/eval/eval.hpp"
 #include "host/tools/explain/commands.hpp"
+#include "host/tools/import/import.hpp"
 #include "host/tools/new-plugin/new_plugin.hpp"
 #include "host/tools/peek/command.hpp"
 #include "host/tools/state/checkpoint.hpp"
@@ -55,6 +56,7 @@ void add_state_move_options(CLI::App& command, state_tool_options& into);
 void add_verify_options(CLI::App& command, verify_options& into);
 void add_transfer_options(CLI::App& command, copy_options& into);
 void add_copy_options(CLI::App& command, copy_options& into);
+void add_import_options(CLI::App& command, import_options& into);
 void add_peek_options(CLI::App& command, peek_options& into);
 void add_test_options(CLI::App& command, test_options& into);
 void add_try_options(CLI::App& command, try_options& into);

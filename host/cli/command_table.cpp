@@ -165,9 +165,18 @@ std::vector<table_entry> stored_data_commands() {
     };
 }
 
+std::vector<table_entry> migration_commands() {
+    return {
+        {"import", "Print a route file of mq-bridge as one of mqbridge", "mqbridge import old.yaml > routes.yaml",
+         bind_command(add_import_options, in_tool("import", import_file))},
+        {"copy", "Run mq-bridge's copy command, with its URIs, flags and exit codes",
+         "mqbridge copy 'file://orders.csv?format=csv' 'file://orders.jsonl?format=raw' --drain",
+         bind_command(add_copy_options, in_tool("copy", copy))},
+    };
+}
+
 std::vector<table_entry> other_commands() {
     return {
-        {"copy", "Do the same as transfer", "mqbridge copy orders.csv orders.jsonl", bind_command(add_copy_options, in_tool("copy", copy))},
         {"completion", "Print a shell completion script", "source <(mqbridge completion bash)",
          bind_command(add_completion_options, in_tool("completion", print_completion))},
         {"manual", "Write man pages and completion scripts, or print the command reference", "",
@@ -180,7 +189,8 @@ std::vector<command_section> command_table() {
     return {
         {"Everyday commands", everyday_commands()},     {"Write routes and plugins", writing_commands()},
         {"Watch a running host", watching_commands()},  {"Control a running host", control_commands()},
-        {"Manage stored data", stored_data_commands()}, {"Other commands", other_commands()},
+        {"Manage stored data", stored_data_commands()}, {"Migration from mq-bridge", migration_commands()},
+        {"Other commands", other_commands()},
     };
 }
 

@@ -33,7 +33,7 @@ std::string usual_word_hint(const command_node& command, const std::string& word
         for (const char* name : {"run", "check", "test", "explain", "graph"})
             if (command.name == name) return " (a route file is an argument: " + command.path + " FILE)";
     }
-    if (is_among(" --from --to --source --target --input --output ") && (command.name == "transfer" || command.name == "copy"))
+    if (is_among(" --from --to --source --target --input --output ") && command.name == "transfer")
         return " (the source and the target are arguments: " + command.path + " SOURCE TARGET)";
     if (word == "upgrade" && command.path == "mqbridge")
         return " (to convert a file for an earlier release, run `mqbridge upgrade FILE --write` with version 0.5.0)";

@@ -128,6 +128,13 @@ bool refuse_abandoning_files(const route_source& source, const std::shared_ptr<p
     return !loaded.found.has_errors() || tell_findings(loaded);
 }
 
+// They are the first lines of the log. Among the findings, a JSON log would show them as errors.
+void log_dialect_notes(const run_options& options, loaded_routes& loaded) {
+    line_logger log{STDERR_FILENO, log_level_of(options.log_level, loaded.set.log_level),
+                    log_format_of(options.log_format, loaded.set.log_format)};
+    for (const std::string& note : std::exchange(loaded.dialect_notes, {})) log.write_uncollapsed(core::log_level::info, "", "", note);
+}
+
 void prepare_state_disk(const std::filesystem::path& directory, core::logger& log) {
     state::keep_disk_reserve(directory);
     if (!state::is_disk_full(directory)) return;
@@ -147,6 +154,7 @@ int run(const run_options& options) {
     }
     loaded_routes loaded = source.select({}, {});
     const json_stderr errors{log_format_of(options.log_format, loaded.set.log_format)};
+    log_dialect_notes(options, loaded);
     if (!tell_findings(loaded)) return exit_bad_input;
     if (const auto why = why_no_summary(options.summary)) {
         std::cerr << "mqbridge run: " << *why << '\n';

@@ -21,6 +21,24 @@ void add_outline_selection(CLI::App& command, outline_options& into) {
     command.add_option("--route", into.route, "Show only this route")->type_name("NAME");
 }
 
+void add_filter_option(CLI::App& command, copy_options& into) {
+    const auto set_filter = [&into](const std::string& expression) { into.filter = expression; };  // also an empty one
+    command.add_option_function<std::string>("--filter", set_filter, "Copy only the messages for which this expression is true")
+        ->type_name("EXPRESSION");
+}
+
+void add_copy_run_options(CLI::App& command, copy_options& into) {
+    command.add_option("--concurrency", into.concurrency, "The number of batches processed in parallel (default: 1)")->type_name("COUNT");
+    command.add_option("--batch-size", into.batch_size, "The maximum number of messages in a batch (default: 512)")->type_name("COUNT");
+    command.add_option("--summary", into.summary, "Write the final message counts as JSON to this file, or - for standard output")
+        ->type_name("FILE");
+    add_state_dir_option(command, into.state_dir,
+                         "Store dead letters and endpoint state here; without it, an undeliverable message stops the copy");
+    add_strict_flag(command, into.strict);
+    command.add_flag("--quiet", into.quiet, "Do not show progress on a terminal");
+    add_log_options(command, into.log_level, into.log_format);
+}
+
 }  // namespace
 
 void add_plugins_options(CLI::App& command, plugins_options& into) {
@@ -93,31 +111,43 @@ void add_verify_options(CLI::App& command, verify_options& into) {
 }
 
 void add_transfer_options(CLI::App& command, copy_options& into) {
-    into.command = command.get_name();
     command.add_option("source", into.source, "A file path, an endpoint URI, or - for standard input")->required()->type_name("SOURCE");
     command.add_option("target", into.target, "A file path, an endpoint URI, or - for standard output")->required()->type_name("TARGET");
     add_plugin_options(command, into.plugins);
-    const auto set_filter = [&into](const std::string& expression) { into.filter = expression; };  // also an empty one
-    command.add_option_function<std::string>("--filter", set_filter, "Copy only the messages for which this expression is true")
-        ->type_name("EXPRESSION");
+    add_filter_option(command, into);
     add_limit_option(command, into.limit, "Stop after reading this many messages", "COUNT");
     command.add_flag("--drain", into.drain, "Stop when the source has no more messages (the default for a file path)");
     command.add_flag("--append", into.append, "Add to the target path if the file already has content");
     command.add_option("--wait", into.wait, "Stop when the connected source has been idle for this long")
         ->type_name("SECONDS")
         ->check(in_range(0.1, 1e9));
-    command.add_option("--concurrency", into.concurrency, "The number of batches processed in parallel (default: 1)")->type_name("COUNT");
-    command.add_option("--batch-size", into.batch_size, "The maximum number of messages in a batch (default: 512)")->type_name("COUNT");
-    command.add_option("--summary", into.summary, "Write the final message counts as JSON to this file, or - for standard output")
-        ->type_name("FILE");
-    add_state_dir_option(command, into.state_dir,
-                         "Store dead letters and endpoint state here; without it, an undeliverable message stops the copy");
-    add_strict_flag(command, into.strict);
-    command.add_flag("--quiet", into.quiet, "Do not show progress on a terminal");
-    add_log_options(command, into.log_level, into.log_format);
+    add_copy_run_options(command, into);
 }
 
-void add_copy_options(CLI::App& command, copy_options& into) { add_transfer_options(command, into); }
+void add_copy_options(CLI::App& command, copy_options& into) {
+    into.is_of_mq_bridge = true;
+    CLI::Option* source = command.add_option("source", into.source, "A URI of mq-bridge, or - for standard input")->type_name("SOURCE");
+    command.add_option("target", into.target, "A URI of mq-bridge, or - for standard output")->type_name("TARGET");
+    command.add_option("--from", into.source, "The source, in place of the argument")->type_name("SOURCE")->excludes(source);
+    command.add_option("--to", into.target, "The target, in place of the argument")->type_name("TARGET")->excludes(source);
+    add_plugin_options(command, into.plugins);
+    add_filter_option(command, into);
+    add_limit_option(command, into.limit, "Stop after this many messages have passed the filter", "COUNT");
+    command.add_flag("--drain", into.drain, "Stop when the source has no more messages");
+    command.add_option("--wait", into.wait, "Wait up to this long for the first message, and then drain")
+        ->type_name("SECONDS")
+        ->check(in_range(0.0, 1e9));
+    CLI::Option* resume = command.add_flag("--resume", into.resume, "Fail unless the source names a position at which it resumes");
+    command.add_flag("--no-resume", into.no_resume, "Ignore the source's cursor_id and checkpoint_store")->excludes(resume);
+    command.add_flag_callback(
+        "-v,--verbose", [&into] { into.log_level = "info"; }, "The same as --log-level info");
+    command.add_option("--color")->description("Has no effect")->type_name("WHEN")->check(CLI::IsMember({"auto", "always", "never"}));
+    add_copy_run_options(command, into);
+}
+
+void add_import_options(CLI::App& command, import_options& into) {
+    command.add_option("source", into.file, "A route file of mq-bridge, in YAML or JSON")->required()->type_name("FILE");
+}
 
 void add_peek_options(CLI::App& command, peek_options& into) {
     command.add_option("source", into.source, "A file path or an endpoint URI, as for transfer")->required()->type_name("SOURCE");

@@ -40,6 +40,7 @@ add_library(mqb_config STATIC
     mq_bridge/marks.cpp
     mq_bridge/table.cpp
     mq_bridge/translator.cpp
+    mq_bridge/uri.cpp
     near_match.cpp
     option_text.cpp
     option_warnings.cpp
@@ -85,7 +86,8 @@ add_library(mqb_config STATIC
     uri_text.cpp
     validation.cpp
     variables.cpp
-    yaml_reader.cpp)
+    yaml_reader.cpp
+    yaml_writer.cpp)
 mqb_embed_config_text(mq_bridge_table_json mq_bridge/table.json)
 mqb_embed_config_text(retired_names_json retired_names.json)
 target_compile_features(mqb_config PUBLIC cxx_std_23)

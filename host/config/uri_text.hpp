@@ -1,4 +1,4 @@
-// uri_text: the parts of a URI of `mqbridge copy`, as they were written.
+// uri_text: the parts of a URI of `mqbridge transfer`, as they were written.
 //
 //   source     := endpoint ("|" middleware)*        the middlewares in the order of the list in a route file
 //   endpoint   := scheme ":" ["//" authority] [path] ["?" parameters]  |  "-" ["?" parameters]   and "stdio:" is "-"

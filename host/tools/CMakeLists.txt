@@ -60,11 +60,12 @@ mqb_add_tool(common SOURCES check_report.cpp command_tree.cpp files.cpp state_pl
 mqb_add_tool(completion SOURCES bash.cpp completion.cpp fish.cpp man_page.cpp markdown.cpp zsh.cpp)
 mqb_add_tool(control USES dlq SOURCES deployment.cpp pause.cpp reload.cpp skip.cpp snapshot.cpp status.cpp)
 mqb_add_tool(copy SOURCES
-    copy.cpp copy_files.cpp copy_meter.cpp copy_plan.cpp copy_progress.cpp copy_schema.cpp uri_branches.cpp uri_reader.cpp)
+    copy.cpp copy_files.cpp copy_meter.cpp copy_plan.cpp copy_progress.cpp copy_schema.cpp mq_bridge_ends.cpp uri_branches.cpp uri_reader.cpp)
 mqb_add_tool(describe SOURCES component_list.cpp component_page.cpp describe.cpp examples.cpp function_page.cpp option_rows.cpp plugins.cpp)
 mqb_add_tool(dlq SOURCES dlq.cpp dlq_edit.cpp dlq_replay.cpp dlq_selection.cpp dlq_text.cpp)
 mqb_add_tool(eval SOURCES eval.cpp)
 mqb_add_tool(explain SOURCES drawing.cpp explain_resolved.cpp explanation.cpp outline.cpp resolved_options.cpp svg.cpp)
+mqb_add_tool(import SOURCES import.cpp)
 mqb_add_tool(new-plugin SOURCES new_plugin.cpp)
 mqb_add_tool(peek USES copy SOURCES command.cpp printer.cpp rules.cpp unsettled_input.cpp)
 mqb_add_tool(state SOURCES

@@ -61,6 +61,9 @@ void add_section(const boost::json::object& section, std::uint32_t sides, compon
     for (const auto& [key, how] : conversion_keys)
         if (const boost::json::value* const listed = section.if_contains(key)) add_options(*listed, how, sides, into);
     for (const boost::json::value& body : array_at(section, "rules")) into.rules.push_back({&body.as_object(), sides});
+    for (option& known : into.options)
+        known.is_structured |= known.how == conversion::block || std::ranges::contains(array_at(section, "structured"), known.name.c_str());
+    into.needs_store |= section.contains("needs_store");
     if (const boost::json::value* const input = section.if_contains("input")) add_section(input->as_object(), core::consumer_side, into);
     if (const boost::json::value* const output = section.if_contains("output"))
         add_section(output->as_object(), core::publisher_side, into);
@@ -91,6 +94,12 @@ const component* find_component(const component_map& all, std::string_view name)
 }
 
 }  // namespace
+
+std::vector<std::string> component::names() const {
+    std::vector<std::string> all;
+    for (const option& known : options) all.push_back(known.name);
+    return all;
+}
 
 const option* component::find(std::string_view name) const noexcept {
     const auto found = std::ranges::find(options, name, &option::name);

@@ -20,6 +20,7 @@ struct option {
     std::string target;  // our name, with dots between levels
     std::uint32_t sides = 0;
     const boost::json::value* detail = nullptr;  // the choices, or the name of the block
+    bool is_structured = false;                  // it holds a map or a list
 };
 
 struct rule {
@@ -33,8 +34,10 @@ struct component {
     std::uint32_t held_side = 0;  // of the endpoints that stand in place of its options; 0: it has options
     std::string shorthand;
     std::string position;
+    bool needs_store = false;  // it saves its position only in a `checkpoint_store`
     bool is_without_effect = false;
 
+    [[nodiscard]] std::vector<std::string> names() const;
     [[nodiscard]] const option* find(std::string_view name) const noexcept;
 };
 

@@ -126,6 +126,7 @@ void print_connects(const std::vector<connect_result>& results, const scrubber& 
 std::string check_json(const loaded_routes& loaded, const std::vector<connect_result>& connects, bool is_ok) {
     const scrubber clean{loaded.secrets};
     return '{' + member("ok", is_ok ? "true" : "false", true) +
+           (loaded.dialect_notes.empty() ? "" : member("notes", texts_json(loaded.dialect_notes, clean))) +
            member("warnings", list_json(loaded.warnings, [&](const auto& text) { return json_string(clean.clean(text)); })) +
            member("findings", list_json(loaded.found.sorted(), [&](const auto& f) { return finding_json(f, clean); })) +
            member("routes", list_json(loaded.routes, [&](const auto& r) { return route_json(r, clean); })) +

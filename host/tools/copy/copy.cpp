@@ -34,6 +34,9 @@ public:
     }
 
 private:
+    [[nodiscard]] bool is_connected(core::route_state state) const {
+        return state == core::route_state::running || (meter_.waits_for_first_message && state == core::route_state::draining);
+    }
     void look_again() {
         call_after(timer_, pace, [this] { look(); });
     }
@@ -44,8 +47,8 @@ private:
         const auto left = routes.empty() ? std::nullopt : routes.front().snapshot.lag;
         line_.show(rate_.line(messages, meter_.payload_bytes.load(std::memory_order_relaxed), now - began_) + left_text(left));
         if (line_.is_shown() && looks_++ % looks_between_questions == 0) all_.ask_lags([] {});
-        const bool is_idle = !routes.empty() && routes.front().snapshot.state == core::route_state::running &&
-                             routes.front().snapshot.totals.in_flight == 0 && messages == messages_;
+        const bool is_idle = !routes.empty() && is_connected(routes.front().snapshot.state) &&
+                             routes.front().snapshot.totals.in_flight == 0 && messages == (meter_.waits_for_first_message ? 0 : messages_);
         idle_looks_ = is_idle ? idle_looks_ + 1 : 0;
         messages_ = messages;
         if (wait_ && std::chrono::duration<double>{idle_looks_ * pace}.count() >= *wait_) return all_.stop_all();
@@ -84,17 +87,23 @@ config::known_types with_meter(const config::known_types& from, const std::strin
 }
 
 int run_copy(planned_copy& plan, const copy_options& options, const scrubber& clean, const host_state* kept) {
-    const core::route_definition& route = plan.routes.front().definition;
+    core::route_definition& route = plan.routes.front().definition;
     const bool is_data_on_output = is_to_standard_output(route.output);
-    copy_meter meter;
+    copy_meter meter, after_steps;
     meter.limit = options.limit;
+    meter.waits_for_first_message = options.is_of_mq_bridge && options.wait > 0.0;
+    if (options.is_of_mq_bridge && options.limit != 0 && !route.input.middlewares.empty()) {
+        add_counting_step(route.input, after_steps);
+        meter.limited = &after_steps;
+    }
     const config::known_types types = with_meter(plan.types, route.input.type, meter);
     line_logger lines{STDERR_FILENO, log_level_of(options.log_level, "warning"), log_format_of(options.log_format, "")};
     lines.set_scrubber(clean);
     if (options.log_level.empty()) lines.include_endpoint_info();
     const bool is_json = lines.format() == log_format::json;
     progress_line progress{STDERR_FILENO, !options.quiet && !is_json && !is_data_on_output && is_terminal(STDERR_FILENO), lines};
-    const auto watch = [&](supervisor& all) { return std::make_shared<copy_watch>(all, meter, progress, options.wait); };
+    const std::optional<double> wait = options.wait > 0.0 ? options.wait : std::nullopt;
+    const auto watch = [&](supervisor& all) { return std::make_shared<copy_watch>(all, meter, progress, wait); };
     return run_plan(std::move(plan.routes), {types, progress, kept, watch}, [&](const std::vector<route_report>& routes) {
         progress.clear();
         const core::cause_code cause = routes.front().snapshot.code;
@@ -117,14 +126,14 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
     });
 }
 
-}  // namespace
-
-int copy(const copy_options& options) {
+int plan_and_run(const copy_options& options) {
     const auto refuse = [&options](const std::string& text, int code = exit_bad_input) {
-        std::cerr << options.command << ": " << text << '\n';
+        std::cerr << options.command() << ": " << text << '\n';
         return code;
     };
     const json_stderr errors{log_format_of(options.log_format, "")};
+    if (options.is_of_mq_bridge && (options.source.empty() || options.target.empty()))
+        return refuse("needs SOURCE and TARGET, either as arguments or with --from and --to");
     planned_copy loaded = plan_copy(options);
     if (!tell_findings(loaded) || loaded.routes.empty()) return exit_bad_input;
     config::planned_route& route = loaded.routes.front();
@@ -137,6 +146,14 @@ int copy(const copy_options& options) {
     const auto kept = open_host_state(options.state_dir, clean);
     if (!kept) return refuse(clean.clean(kept.error().text));
     return run_copy(loaded, options, clean, &*kept);
+}
+
+}  // namespace
+
+int copy(const copy_options& options) {
+    const int code = plan_and_run(options);
+    // mq-bridge exits with 2 only for an invalid flag.
+    return options.is_of_mq_bridge && code == exit_bad_input ? exit_failed : code;
 }
 
 }  // namespace mqb::host

@@ -1,7 +1,6 @@
 #include "host/tools/copy/copy_files.hpp"
 
 #include "host/tools/common/file_extension.hpp"
-#include "host/tools/copy/legacy_formats.hpp"
 
 #include <mqb/base/url.hpp>
 
@@ -97,8 +96,6 @@ std::string endpoint_option(const node& endpoint, const std::string& name) {
     return option ? option->value->text : std::string{};
 }
 
-bool has_option(const node& endpoint, const std::string& name) { return endpoint.entries.front().value->find(name) != nullptr; }
-
 // The map with `value` under the nested keys. The same pointer if a value is there already.
 node_ptr with_default_at(const node_ptr& map, std::span<const std::string> keys, const std::string& value) {
     if (map->what != shape::map && map->what != shape::null) return map;
@@ -170,10 +167,7 @@ node_ptr with_option_default(const node_ptr& endpoint, const std::string& dotted
     return with_default_at(endpoint, keys, value);
 }
 
-bool implied_format::is_plugin() const {
-    const bool takes_plugins = rules && !rules->built_in.empty();  // a legacy file plugin lists none
-    return takes_plugins && !selected.empty() && std::ranges::count(rules->built_in, selected) == 0;
-}
+bool implied_format::is_plugin() const { return rules && !selected.empty() && std::ranges::count(rules->built_in, selected) == 0; }
 
 std::vector<std::string> patterns_by_depth(const std::string& pattern) {
     constexpr std::size_t max_depth = 8;
@@ -204,7 +198,6 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
         if (option.what.formats && !option.what.formats->other_format.empty()) implied.rules = option.what.formats;
         if (option.what.uri == "driver") has_url = true;
     }
-    if (!implied.rules && (argument.path || argument.is_standard_stream)) implied.rules = legacy_file_formats();
     implied.has_must_exist = options.find("must_exist") != nullptr;
     const auto refusal = [](std::string text) { return core::failure{core::status::bad_config, std::move(text)}; };
     implied.selected = endpoint_option(endpoint, implied.rules ? implied.rules->name_option : "format");
@@ -227,16 +220,6 @@ core::result<implied_format> infer_format(const copy_argument& argument, const n
     implied.selected = formats.empty() ? implied.rules->other_format : formats.front();
     yield_to_plugin(implied, catalogue);
     return implied;
-}
-
-void select_record_format(copy_end& own, const copy_end& opposite) {
-    if (own.format.record_format.empty() || !opposite.format.has_known_extension) return;
-    const bool has_steps = own.endpoint->entries.size() > 1 || opposite.endpoint->entries.size() > 1;
-    const bool has_text_options = has_option(*own.endpoint, "delimiter") || has_option(*own.endpoint, "encoding");
-    const bool has_named_format = has_option(*opposite.endpoint, "format") && !opposite.format.is_plugin();
-    if (has_steps || has_text_options || has_named_format) return;
-    own.format.selected = own.format.record_format;
-    own.format.has_known_extension = true;
 }
 
 node_ptr with_inferred_options(const copy_end& own, const copy_end& opposite, bool is_target) {

@@ -1,4 +1,4 @@
-// Plain file paths as arguments of `copy`, and the file options that the command chooses for the user.
+// Plain file paths as arguments of `transfer`, and the file options that the command chooses for the user.
 #pragma once
 
 #include "host/config/node.hpp"
@@ -24,9 +24,7 @@ struct copy_argument {
 struct implied_format {
     std::shared_ptr<const config::format_rules> rules;  // null if the endpoint does not name files
     std::string selected;                               // by a parameter or by the extension
-    std::string record_format;                          // replaces plain text opposite a file of records
     std::string compression;
-    std::string warning;
     bool has_known_extension = false;
     bool has_must_exist = false;  // the endpoint has that option
     bool is_file_name = false;    // a plain path, or a URL whose extension selected the format
@@ -44,9 +42,6 @@ struct copy_end {
 // Fails for an extension that is ambiguous, or binary and claimed by no plugin.
 [[nodiscard]] core::result<implied_format> infer_format(const copy_argument& argument, const config::node& endpoint,
                                                         const config::schema& options, loading::plugin_catalogue& catalogue);
-
-// In edition 1 an .xml file is plain text, unless the command does nothing but convert it to or from a file of records.
-void select_record_format(copy_end& own, const copy_end& opposite);
 
 // The endpoint with the format and compression that a file name implies, unless they are set already. A standard stream opposite a
 // file name carries bare payloads. Other endpoints are returned unchanged.

@@ -10,42 +10,34 @@ namespace mqb::host {
 
 namespace {
 
-// Sits on the leaf, below the ledger: what is presented again counts once.
-class metered_consumer final : public core::passing_consumer {
+class counting_consumer : public core::passing_consumer {
 public:
-    metered_consumer(std::unique_ptr<core::consumer> inner, copy_meter& meter)
-        : passing_consumer(*inner), source_(std::move(inner)), meter_(meter) {
+    counting_consumer(core::consumer& inner, copy_meter& meter) : passing_consumer(inner), meter_(meter) {
         asked_.self = this;
         asked_.done = [](core::call& c, core::status answer) noexcept { static_cast<asking&>(c).self->received(answer); };
     }
 
-    core::status connect(core::call& c) override { return source_->connect(c); }
     core::status receive(core::receive_call& c) override {
-        const std::uint64_t given = meter_.messages.load(std::memory_order_relaxed);
-        if (meter_.limit != 0 && given >= meter_.limit) return core::status::end;
+        const std::uint64_t counted = meter_.limited->messages.load(std::memory_order_relaxed);
+        if (meter_.limit != 0 && counted >= meter_.limit) return core::status::end;
         asked_.max_messages = c.max_messages;
         if (meter_.limit != 0)
-            asked_.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(c.max_messages, meter_.limit - given));
+            asked_.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(c.max_messages, meter_.limit - counted));
         asked_.max_bytes = c.max_bytes;
-        asked_.drain = c.drain;
+        asked_.drain = c.drain && !(meter_.waits_for_first_message && meter_.messages.load(std::memory_order_relaxed) == 0);
         asked_.messages = {};
         asked_.batch = nullptr;
         asked_.texts.clear();
         waiting_ = &c;
-        const core::status answer = source_->receive(asked_);
+        const core::status answer = inner_.receive(asked_);
         if (answer != core::status::pending) pass_on();
         return answer;
     }
-    void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) override {
-        source_->lanes_ending(lanes, deadline_ns);
-    }
-    void cancel(core::call& c) override { source_->cancel(&c == waiting_ ? asked_ : c); }
-    core::status close(core::call& c) override { return source_->close(c); }
-    void listen(core::event_sink* sink) override { source_->listen(sink); }
+    void cancel(core::call& c) override { inner_.cancel(&c == waiting_ ? asked_ : c); }
 
 private:
     struct asking : core::receive_call {
-        metered_consumer* self = nullptr;
+        counting_consumer* self = nullptr;
     };
 
     core::receive_call& pass_on() {
@@ -65,10 +57,46 @@ private:
         to.done(to, answer);
     }
 
-    std::unique_ptr<core::consumer> source_;
     copy_meter& meter_;
     asking asked_;
     core::receive_call* waiting_ = nullptr;
+};
+
+// Sits on the leaf, below the ledger: what is presented again counts once.
+class metered_consumer final : public counting_consumer {
+public:
+    metered_consumer(std::unique_ptr<core::consumer> inner, copy_meter& meter)
+        : counting_consumer(*inner, meter), source_(std::move(inner)) {}
+
+    core::status connect(core::call& c) override { return source_->connect(c); }
+    void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) override {
+        source_->lanes_ending(lanes, deadline_ns);
+    }
+    core::status close(core::call& c) override { return source_->close(c); }
+    void listen(core::event_sink* sink) override { source_->listen(sink); }
+
+private:
+    std::unique_ptr<core::consumer> source_;
+};
+
+class counting_step_factory final : public core::middleware_factory {
+public:
+    explicit counting_step_factory(copy_meter& meter) : meter_(meter) {}
+
+    [[nodiscard]] std::uint32_t sides() const noexcept override { return core::consumer_side; }
+    [[nodiscard]] std::string_view schema() const noexcept override { return "{}"; }
+    [[nodiscard]] core::result<core::promises> promise(std::string_view, core::side, core::promises inner) const override { return inner; }
+    boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> wrap(core::instance_context, std::string,
+                                                                               core::consumer& inner) override {
+        co_return std::unique_ptr<core::consumer>{std::make_unique<counting_consumer>(inner, meter_)};
+    }
+    boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> wrap(core::instance_context, std::string,
+                                                                                core::publisher&) override {
+        co_return core::failure{core::status::unsupported, "counts only on an input"};
+    }
+
+private:
+    copy_meter& meter_;
 };
 
 class metered_factory final : public passing_factory {
@@ -97,6 +125,10 @@ private:
 
 std::shared_ptr<core::endpoint_factory> metered(std::shared_ptr<core::endpoint_factory> inner, copy_meter& meter) {
     return std::make_shared<metered_factory>(std::move(inner), meter);
+}
+
+void add_counting_step(core::endpoint_definition& input, copy_meter& meter) {
+    input.middlewares.insert(input.middlewares.begin(), {"limit", "{}", "input.limit", {}, std::make_shared<counting_step_factory>(meter)});
 }
 
 }  // namespace mqb::host

@@ -10,6 +10,7 @@
 #include "host/server/plans/memory_budget.hpp"
 #include "host/tools/copy/copy_files.hpp"
 #include "host/tools/copy/copy_schema.hpp"
+#include "host/tools/copy/mq_bridge_ends.hpp"
 #include "host/tools/copy/uri_reader.hpp"
 
 #include <algorithm>
@@ -75,8 +76,9 @@ std::string without_variables(const std::string& text) {
     return out;
 }
 
-// The source with a filter next to the route, that is in front of its middlewares.
-node_ptr with_filter(const node& source, const std::string& expression, config::findings& found) {
+enum class step_place { first, last };
+
+node_ptr with_filter(const node& source, const std::string& expression, step_place place, config::findings& found) {
     const config::position at{0, 0, found.source("--filter")};
     const auto made = [&](shape what) {
         auto out = std::make_shared<node>();
@@ -85,13 +87,13 @@ node_ptr with_filter(const node& source, const std::string& expression, config::
         return out;
     };
     const auto text = made(shape::scalar);
-    text->text = without_variables(expression);
+    text->text = expression;
     text->is_quoted = true;
     const auto filter = made(shape::map);
     filter->entries.push_back({"filter", at, text});
     const auto steps = made(shape::list);
     if (source.entries.size() > 1) steps->items = source.entries.back().value->items;
-    steps->items.push_back(filter);
+    steps->items.insert(place == step_place::first ? steps->items.begin() : steps->items.end(), filter);
     auto out = std::make_shared<node>(source);
     out->entries.resize(1);
     out->entries.push_back({"steps", at, steps});
@@ -118,20 +120,6 @@ node_ptr with_common_names(const copy_end& end, const node_ptr& endpoint, core::
     return respelled;
 }
 
-// Nothing after an error was reported.
-std::optional<copy_end> read_end(const std::string& text, core::side side, loading::plugin_catalogue& catalogue, planned_copy& plan) {
-    const auto schemas = [&](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue, plan.types); };
-    copy_argument argument = read_copy_argument(text);
-    const node_ptr endpoint = uri_reader{schemas, plan.found}.read(argument.uri, side == core::publisher_side ? "TARGET" : "SOURCE", side);
-    if (!endpoint) return std::nullopt;
-    const auto options = schemas(endpoint->entries.front().key, false);
-    const auto format = infer_format(argument, with_own_names(*endpoint, **options, side, catalogue), **options, catalogue);
-    if (format && !format->warning.empty()) plan.found.warning(endpoint->at, "", format->warning);
-    if (format) return copy_end{argument, endpoint, *format, *options};
-    plan.found.error(endpoint->at, "", format.error().text);
-    return std::nullopt;
-}
-
 // The endpoint decides about its built-in formats.
 bool may_append(const copy_end& target, const config::known_types& types) {
     const auto plugin = types.formats.find(target.format.selected);
@@ -149,76 +137,130 @@ node_ptr plan_target(const copy_end& from, const copy_end& to, loading::plugin_c
 // Between files, batches that fit the processor's cache are faster, unless each batch costs a sync, a checkpoint or a file.
 bool prefers_small_batches(const node& source, const node& target) {
     const auto is_plain_file = [](const node& endpoint) {
-        const auto is_unset = [&](const char* option) { return file_option(endpoint, option).empty(); };
+        const auto is_unset = [&](const char* option) {
+            const std::string value = file_option(endpoint, option);
+            return value.empty() || value == "false";
+        };
         return !is_unset("path") && endpoint.entries.size() == 1 &&
                std::ranges::all_of(std::array{"fsync", "group_id", "group", "resume", "delete", "name_by", "idempotency"}, is_unset);
     };
     return is_plain_file(source) && is_plain_file(target);
 }
 
+class copy_planner {
+public:
+    explicit copy_planner(const copy_options& options) : options_(options), catalogue_(open_catalogue(options.plugins)) {
+        config::read_dotenv_file(".env", variables_, plan_.found);
+        add_built_in(plan_.types);
+    }
+
+    planned_copy plan() && {
+        if (options_.is_of_mq_bridge)
+            plan_translated();
+        else
+            plan_transfer();
+        return std::move(plan_);
+    }
+
+private:
+    void plan_translated() {
+        auto ends = translate_ends(options_, schemas(), variables_, plan_.found, plan_.secrets);
+        plan_.warnings = catalogue_.warnings();
+        if (!ends) return;
+        if (options_.filter) ends->source = with_filter(*ends->source, *options_.filter, step_place::first, plan_.found);
+        plan_route(ends->source, ends->target, options_.drain || options_.wait);
+    }
+
+    void plan_transfer() {
+        std::optional<copy_end> from = read_end(options_.source, core::consumer_side);
+        const std::optional<copy_end> to = read_end(options_.target, core::publisher_side);
+        plan_.warnings = catalogue_.warnings();
+        if (!from || !to) return;
+        if (options_.wait) from->format.has_must_exist = false;  // the source may still appear
+        node_ptr source = expanded(with_common_names(*from, with_inferred_options(*from, *to, false), core::consumer_side), "input");
+        const node_ptr target = expanded(plan_target(*from, *to, catalogue_, plan_.found), "output");
+        if (options_.filter) source = with_filter(*source, *options_.filter, step_place::last, plan_.found);
+
+        const node input = with_own_names(*source, *from->options, core::consumer_side, catalogue_);
+        const bool follows = options_.wait || file_option(input, "mode") == "subscribe";
+        plan_.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
+        plan_.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
+        if (!plan_route(source, target, options_.drain || plan_.converts_files)) return;
+        if (std::string why = source_problem(from->argument); !why.empty() && !follows) plan_.found.error(source->at, "", std::move(why));
+        const std::string path = file_option(input, "path");
+        for (const std::string& pattern : from->format.is_plugin() ? patterns_by_depth(path) : std::vector{path})
+            if (std::string why = target_problem(to->argument, pattern, options_.append, may_append(*to, plan_.types)); !why.empty())
+                return plan_.found.error(target->at, "", std::move(why));
+    }
+
+    schema_source schemas() {
+        return [this](const std::string& type, bool is_middleware) { return schema_of(type, is_middleware, catalogue_, plan_.types); };
+    }
+
+    node_ptr expanded(const node_ptr& endpoint, std::string_view path) {
+        return config::expand_variables(endpoint, path, variables_, plan_.found, plan_.secrets);
+    }
+
+    // Nothing after an error.
+    std::optional<copy_end> read_end(const std::string& text, core::side side) {
+        const copy_argument argument = read_copy_argument(text);
+        const char* const label = side == core::publisher_side ? "TARGET" : "SOURCE";
+        const node_ptr endpoint = uri_reader{schemas(), plan_.found}.read(argument.uri, label, side);
+        if (!endpoint) return std::nullopt;
+        const auto options = schemas()(endpoint->entries.front().key, false);
+        const auto format = infer_format(argument, with_own_names(*endpoint, **options, side, catalogue_), **options, catalogue_);
+        if (format) return copy_end{argument, endpoint, *format, *options};
+        plan_.found.error(endpoint->at, "", format.error().text);
+        return std::nullopt;
+    }
+
+    node route_tree(const node_ptr& source, const node_ptr& target) {
+        node root;
+        root.what = shape::map;
+        root.entries = {{"input", source->at, source}, {"output", target->at, target}};
+        add_number("--concurrency", "concurrency", options_.concurrency, root, plan_.found);
+        add_number("--batch-size", "batch_size", options_.batch_size, root, plan_.found);
+        if (!options_.batch_size && prefers_small_batches(*source, *target))
+            add_number("TARGET", "batch_bytes", 1U << 20, root, plan_.found);
+        if (const auto limit = variables_.find("MQB__MEMORY_LIMIT"); limit != variables_.end() && !limit->second.empty())
+            add_scalar(limit->first.c_str(), "memory_limit", limit->second, root, plan_.found);
+        return root;
+    }
+
+    // The variables of the endpoints are expanded. False after an error.
+    bool plan_route(const node_ptr& source, const node_ptr& target, bool drains) {
+        const node root = route_tree(source, target);
+        config::route_set set;
+        plan_.found.in_file(options_.command());
+        set.files.push_back(config::read_route_tree(options_.command(), root, "", set.names, plan_.found, plan_.secrets));
+        for (config::route_shape& route : set.files.front().routes) {
+            route.definition.name = name;
+            route.is_named = false;
+            route.is_copy = true;
+            route.definition.drain = drains;
+        }
+        for (auto unknown = set.unknown_names(plan_.types); !unknown.empty(); unknown = set.unknown_names(plan_.types))
+            look_up(unknown, catalogue_, plan_.types);
+        plan_.routes = config::plan_routes(set, plan_.types, plan_.found, plan_.secrets);
+        share_memory(set, plan_.types, plan_.routes, plan_.found);
+        if (plan_.found.has_errors()) return false;
+        for (const config::planned_route& route : plan_.routes) {
+            const std::string option = core::final_commit_option(route.definition.output, plan_.types.endpoints);
+            if (!option.empty() && options_.limit != 0)
+                plan_.found.error(target->at, "", option + ": needs the whole source; remove --limit");
+        }
+        return true;
+    }
+
+    const copy_options& options_;
+    config::environment variables_ = config::process_environment();
+    loading::plugin_catalogue catalogue_;
+    planned_copy plan_;
+};
+
 }  // namespace
 
-planned_copy plan_copy(const copy_options& options) {
-    planned_copy out;
-    config::environment variables = config::process_environment();
-    config::read_dotenv_file(".env", variables, out.found);
-    add_built_in(out.types);
-    loading::plugin_catalogue catalogue = open_catalogue(options.plugins);
-    auto root = std::make_shared<node>();
-    root->what = shape::map;
-    std::optional<copy_end> from = read_end(options.source, core::consumer_side, catalogue, out);
-    std::optional<copy_end> to = read_end(options.target, core::publisher_side, catalogue, out);
-    out.warnings = catalogue.warnings();
-    if (!from || !to) return out;
-    select_record_format(*from, *to);
-    select_record_format(*to, *from);
-    if (options.wait) from->format.has_must_exist = false;  // the source may still appear
-    node_ptr source = with_common_names(*from, with_inferred_options(*from, *to, false), core::consumer_side);
-    const node_ptr target = plan_target(*from, *to, catalogue, out.found);
-    if (options.filter) source = with_filter(*source, *options.filter, out.found);
-    root->entries = {{"input", source->at, source}, {"output", target->at, target}};
-    add_number("--concurrency", "concurrency", options.concurrency, *root, out.found);
-    add_number("--batch-size", "batch_size", options.batch_size, *root, out.found);
-    if (!options.batch_size && prefers_small_batches(*source, *target)) add_number("TARGET", "batch_bytes", 1U << 20, *root, out.found);
-    if (const auto limit = variables.find("MQB__MEMORY_LIMIT"); limit != variables.end() && !limit->second.empty())
-        add_scalar(limit->first.c_str(), "memory_limit", limit->second, *root, out.found);
-
-    config::route_set set;
-    const auto expanded = std::make_shared<node>(*config::expand_variables(root, "", variables, out.found, out.secrets));
-    const node input = with_own_names(*expanded->find("input")->value, *from->options, core::consumer_side, catalogue);
-    const bool follows = options.wait || file_option(input, "mode") == "subscribe";
-    out.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
-    out.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
-    out.found.in_file(options.command);
-    set.files.push_back(config::read_route_tree(options.command, *expanded, "", set.names, out.found, out.secrets));
-    for (config::route_shape& route : set.files.front().routes) {
-        route.definition.name = name;
-        route.is_named = false;
-        route.is_copy = true;
-        route.definition.drain = options.drain || out.converts_files;
-    }
-    while (true) {
-        const config::type_names unknown = set.unknown_names(out.types);
-        if (unknown.empty()) break;
-        look_up(unknown, catalogue, out.types);
-    }
-    out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
-    share_memory(set, out.types, out.routes, out.found);
-    if (out.found.has_errors()) return out;
-    for (const config::planned_route& route : out.routes) {
-        const std::string option = core::final_commit_option(route.definition.output, out.types.endpoints);
-        if (!option.empty() && options.limit != 0) out.found.error(target->at, "", option + ": needs the whole source; remove --limit");
-    }
-    if (std::string why = source_problem(from->argument); !why.empty() && !follows) out.found.error(source->at, "", std::move(why));
-    const std::string path = file_option(input, "path");
-    for (const std::string& pattern : from->format.is_plugin() ? patterns_by_depth(path) : std::vector{path}) {
-        std::string why = target_problem(to->argument, pattern, options.append, may_append(*to, out.types));
-        if (why.empty()) continue;
-        out.found.error(target->at, "", std::move(why));
-        break;
-    }
-    return out;
-}
+planned_copy plan_copy(const copy_options& options) { return copy_planner{options}.plan(); }
 
 bool is_to_standard_output(const core::endpoint_definition& target) {
     return target.config.find("\"/dev/stdout\"") != std::string::npos ||

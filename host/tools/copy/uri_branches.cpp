@@ -45,7 +45,9 @@ config::node_ptr uri_reader::switch_of(uri_endpoint from, const config::schema& 
         } else if (is_pair) {
             const config::node_ptr condition = value(at->second, {}, "when", depth);
             const config::node_ptr to = branch((++at)->second, "to", depth);
-            if (!condition || !to || !put(own, "when", map_of({{"if", at_, condition}, {"to", at_, to}}), true)) return nullptr;
+            if (!condition || !to) return nullptr;
+            const config::node_ptr pair = map_of({{"if", at_, condition}, {"to", at_, to}});
+            if (!put(own, "when", pair, true)) return nullptr;
         } else if (at->first == "to" || (at->first == "when" && !at->second.starts_with('['))) {
             return complain("\"switch\" takes when and to in pairs: switch:?when=CONDITION&to=URI"), nullptr;
         } else {

@@ -4,6 +4,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/surface/option_tree.hpp"
+#include "host/config/surface/retired_names.hpp"
 #include "host/config/surface/shown_options.hpp"
 
 #include <fmt/format.h>
@@ -85,6 +86,14 @@ schema with_common_parameters(const schema& options, core::side side) {
     for (const config::shown_option& option : config::shown_options(options, side))
         if (!all.find(option.name)) all.properties.push_back({option.name, option.value});
     return all;
+}
+
+// Such a parameter is kept as an option, for which the planner says what to write. `owner` is the type, and with dots the maps in it.
+bool is_retired(const uri_parameters::value_type& parameter, const schema& options, const std::string& owner) {
+    const std::size_t dot = owner.find('.');
+    const std::string parents = dot == std::string::npos ? "" : owner.substr(dot + 1) + '.';
+    const config::entry given{parameter.first, {}, config::scalar_node(parameter.second, {})};
+    return config::retirement_of(given, options, parents, {owner.substr(0, dot)}).has_value();
 }
 
 bool is_socket(const std::string& scheme) { return scheme == "ipc" || scheme == "unix"; }
@@ -178,7 +187,7 @@ std::string uri_reader::option_of(const uri_parameters::value_type& parameter, c
     if (!uri.authority.empty() && is_shared_with_url(name, options)) return {};
     const config::property* const own = options.find(name);
     const config::common_name* const common = own ? nullptr : common_name_of(name, options, side_);
-    if (!own && !common) return block_of(options, name) ? name : std::string{};
+    if (!own && !common) return block_of(options, name) || is_retired(parameter, options, type_of(uri.scheme)) ? name : "";
     const bool has_url = !uri.authority.empty() || uri.path.starts_with('/');
     const bool is_duration = own ? own->what.duration_step_ms != 0 : common->unit_ms != 0;
     return has_url && is_duration && config::is_json_number(parameter.second) ? std::string{} : name;
@@ -275,7 +284,7 @@ bool uri_reader::add_parameters(const uri_parameters& from, const schema& option
             continue;
         }
         const config::property* field = against.find(name);
-        if (!field && !against.takes_others)
+        if (!field && !against.takes_others && !is_retired({name, raw}, options, type))
             return complain("\"" + type + "\" has no parameter \"" + name + '"' + config::did_you_mean(name, against.names())), false;
         static const schema anything;
         const schema& unlisted = against.formats ? against : anything;
