@@ -35,7 +35,7 @@ boost::asio::awaitable<void> exchange(publisher& to, consumer& from) {
 }  // namespace
 
 int main() {
-    auto hub = bridge::open({.edition = 2}).value();
+    auto hub = bridge::open().value();
     const auto topic = endpoint{"memory"}.set("topic", "orders");
     auto to = hub.open_publisher(endpoint{topic}.set("ack", false)).value();  // else the send would wait for the receive after it
     auto from = hub.open_consumer(topic).value();

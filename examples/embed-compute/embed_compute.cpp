@@ -6,7 +6,7 @@
 using namespace mqbridge;
 
 int main() {
-    auto hub = bridge::open({.edition = 2}).value();
+    auto hub = bridge::open().value();
     const auto in = endpoint{"memory"}.set("topic", "in");
     const auto out = endpoint{"memory"}.set("topic", "out");
     const auto process = [](message received) {

@@ -6,7 +6,7 @@
 using namespace mqbridge;
 
 int main() {
-    auto hub = bridge::open({.edition = 2}).value();
+    auto hub = bridge::open().value();
     const auto topic = endpoint{"memory"}.set("topic", "my_topic");
     auto to = hub.open_publisher(topic).value();
     auto from = hub.open_consumer(topic).value();

@@ -56,7 +56,7 @@ int main() {
     const auto orders = std::make_shared<queue>(), bills = std::make_shared<queue>();
     for (const char* text : {"order 1", "order 2", "order 3"}) orders->texts.emplace_back(text);
 
-    auto b = bridge::open({.edition = 2});
+    auto b = bridge::open();
     if (!b) return std::cerr << b.error().text << '\n', 1;
     for (const auto& [name, q] : {std::pair{"orders", orders}, std::pair{"bills", bills}})
         if (const auto added = b->add_endpoint(name, simple_endpoint(functions_of(q))); !added)

@@ -35,7 +35,6 @@ int main() {
                                               "\n";
 
     bridge_options options;
-    options.edition = 2;
     options.state_dir = folder / "state";
     options.log = [](log_level, std::string_view name, std::string_view, std::string_view text) {
         std::cerr << name << ": " << text << '\n';

@@ -12,7 +12,7 @@ struct order_placed {
 BOOST_DESCRIBE_STRUCT(order_placed, (), (order_id, amount))
 
 int main() {
-    auto hub = bridge::open({.edition = 2}).value();
+    auto hub = bridge::open().value();
     const auto in = endpoint{"memory"}.set("topic", "in");
     const auto print = [](const order_placed& order) { std::cout << "Order #" << order.order_id << ": $" << order.amount << '\n'; };
     const auto running = hub.deploy(route{"typed"}.input(in).on<order_placed>("order_placed", print).output(endpoint{"null"})).value();

@@ -1,5 +1,4 @@
 # The consumer deletes each message from the spool once it is in the output. It exits at the DONE marker of the producer.
-edition: 2
 routes:
   import:
     input: { dir_spool: { path: spool, shard_depth: 1, shard_width: 6, stop_on_done: true } }

@@ -1,5 +1,4 @@
 # The producer writes each line of a file to the spool. After a crash, it resumes at its saved position.
-edition: 2
 routes:
   export:
     exit_on_empty: true

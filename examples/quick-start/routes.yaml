@@ -1,5 +1,4 @@
 # Converts each CSV row to a JSON object whose id and total are numbers. One row exceeds max_message_bytes and becomes a dead letter.
-edition: 2
 routes:
   orders:
     description: Converts a CSV file to JSON Lines

@@ -1,4 +1,3 @@
-edition: 2
 routes:
   send:
     input: { file: { path: orders.csv } }

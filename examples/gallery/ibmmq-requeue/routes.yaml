@@ -1,4 +1,3 @@
-edition: 2
 routes:
   requeue:
     batch_size: 1  # a stop at a full queue would repeat the earlier messages of a batch

@@ -1,4 +1,3 @@
-edition: 2
 routes:
   transfers:
     max_deliveries: 1

@@ -1,4 +1,3 @@
-edition: 2
 routes:
   signups:
     input:
