@@ -14,6 +14,7 @@ namespace mqb::embedding {
 namespace {
 
 core::result<std::vector<deployment>> start(const std::shared_ptr<engine>& in, checked_routes checked) {
+    if (const auto allowed = in->check_origins(checked); !allowed) return allowed.error();
     std::vector<std::shared_ptr<running_route>> made;
     std::vector<std::shared_ptr<occupant>> all;
     std::vector<std::string> guarantees;
@@ -136,6 +137,7 @@ core::result<core::route_snapshot> bridge::run(const route& what) {
 core::result<publisher> bridge::open_publisher(const endpoint& to, const open_options& options) {
     auto checked = engine_->check(around(to, options).input(endpoint{"static", "\"\""}).output(to));
     if (!checked) return checked.error();
+    if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
     const bool has_own_ack = sets_ack(to.json());
     const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), has_own_ack](const std::shared_ptr<engine>& owner) {
         return std::make_shared<embedding::open_publisher>(plan.routes.front().definition, plan.types, owner, has_own_ack);
@@ -149,6 +151,7 @@ core::result<consumer> bridge::open_consumer(const endpoint& from, const open_op
     const bool has_lasting_name = !options.name.empty() && !options.has_temporary_name;
     auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}), has_lasting_name);
     if (!checked) return checked.error();
+    if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
     const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), options](const std::shared_ptr<engine>& owner) {
         const config::planned_route& planned = plan.routes.front();
         return std::make_shared<embedding::open_consumer>(planned.definition, plan.types, owner, options.most_uncommitted, options.timeout,

@@ -35,6 +35,15 @@ enum class plugin_search : std::uint8_t {
     only_what_is_named,  // plugin_files and plugin_dirs
 };
 
+// What an error tells its reader to set. A binding replaces these with the calls of its own language.
+struct option_spellings {
+    std::string plugin_dirs = "bridge_options::plugin_dirs";
+    std::string state_dir = "bridge_options::state_dir";
+    std::string log = "bridge_options::log";
+    std::string edition = "bridge_options::edition = 2";
+    std::string dialect = R"(bridge_options::dialect = "mq-bridge")";
+};
+
 struct bridge_options {
     // Hears the log, one line at a time, on any thread of the bridge. Secrets are taken out. None: silent.
     std::function<void(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text)> log = {};
@@ -51,12 +60,14 @@ struct bridge_options {
     // message that can never be delivered stops its route.
     std::optional<std::filesystem::path> state_dir = {};
     unsigned threads = 0;  // for routes and endpoints; 0: twice the processors, at least 4
-    int edition = 0;       // 2 stands for the key `edition: 2` in every route, which one needs that an earlier release has run
+    int edition = 0;       // 2 lets routes and endpoints start that an earlier release has run with this state directory
 
     // The installation whose plugins are searched last, unless `search` or `prefix` is set. Empty: none.
     std::filesystem::path package_prefix = MQB_PACKAGE_PREFIX;
 
-    std::string dialect = {};  // of route files and texts: "mq-bridge", or empty to tell it from each of them
+    // "mq-bridge" reads every route file in that program's dialect. Empty: only those with routes at the top level or the key `middlewares`.
+    std::string dialect = {};
+    option_spellings spellings = {};
 };
 
 // How an endpoint is used without a route.
@@ -71,7 +82,7 @@ struct open_options {
     bool until_empty = false;         // ends when its source is empty
     bool has_temporary_name = false;  // `name` can differ in the next run, so no position on a server is named after it
 
-    std::optional<int> edition = {};  // in place of that of the bridge
+    std::optional<int> edition = {};  // as in bridge_options, for this endpoint alone
 };
 
 // Every function: any thread; those that wait, and the destructor: none of the bridge's own. Texts of failures are for people, several

@@ -25,6 +25,8 @@ public:
     ~deployment();
 
     [[nodiscard]] const std::string& name() const;
+    // The `memory` channel that is the route's output, if its sends wait for the channel's reader. Otherwise it is empty.
+    [[nodiscard]] const std::string& awaited_channel() const;
     // Reads no more, finishes and commits what is in flight within the shutdown_timeout of the route, closes. Does not wait.
     void stop();
     void pause();

@@ -43,6 +43,7 @@ middleware& middleware::set(const std::string& key, const endpoint& inner) { ret
 
 endpoint& endpoint::set(const std::string& key, const endpoint& inner) { return set_value(key, inner.json()), *this; }
 endpoint& endpoint::add(const endpoint& inner) { return add_value(inner.json()), *this; }
+
 endpoint& endpoint::step(middleware next) {
     steps_.push_back(std::move(next));
     return *this;

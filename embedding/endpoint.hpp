@@ -1,4 +1,4 @@
-// endpoint: an endpoint and its middlewares as an application writes them down. Text only: nothing is looked up or checked before it is
+// endpoint: an endpoint and its steps as an application writes them down. Text only: nothing is looked up or checked before it is
 // deployed or opened, and then as in a route file.
 #pragma once
 
@@ -65,6 +65,7 @@ public:
     }
     // Appends to the steps, which a message passes from the first to the last.
     endpoint& step(middleware next);
+    endpoint& with(middleware) = delete;  // call step(), in the opposite order
 
     // As in a route file: {"TYPE": OPTIONS, "steps": […]}.
     [[nodiscard]] std::string json() const;

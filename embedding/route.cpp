@@ -1,5 +1,6 @@
 #include "embedding/route.hpp"
 
+#include "embedding/detail/earlier_release.hpp"
 #include "embedding/detail/json_text.hpp"
 
 namespace mqb::embedding {
@@ -50,6 +51,7 @@ std::string route::json() const {
 
 std::vector<std::string> route::faults() const {
     std::vector<std::string> out;
+    if (edition_ && *edition_ != 2) return {name_ + ": " + edition_refusal(*edition_, "edition(2)")};
     if (input_) input_->add_faults(name_ + ".input", out);
     if (output_) output_->add_faults(name_ + ".output", out);
     if (const std::string why = fault_in_json(handler_config_); !why.empty()) out.push_back(name_ + ".handler.config: is not JSON: " + why);

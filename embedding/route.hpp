@@ -21,7 +21,7 @@ class route {
 public:
     explicit route(std::string name) : name_(std::move(name)) {}
 
-    // 2 lets the route start if an earlier release has run it. No other number is valid.
+    // As in bridge_options, for this route alone.
     route& edition(int number);
     route& input(endpoint from) { return input_ = std::move(from), *this; }
     // To discard the messages, pass endpoint{"null"}.

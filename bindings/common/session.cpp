@@ -37,6 +37,14 @@ std::vector<std::filesystem::path> paths_at(const packet& options, const char* k
     return out;
 }
 
+embedding::option_spellings spellings_in(const packet& given) {
+    return {given.text("plugin_dirs"), given.text("state_dir"), given.text("log"), given.text("edition"), given.text("dialect")};
+}
+
+packet log_packet(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) {
+    return {{{"op", "log"}, {"level", static_cast<int>(level)}, {"route", route}, {"endpoint", endpoint}, {"text", text}}};
+}
+
 json::object status_of(const core::route_snapshot& route) {
     const core::ledger_totals& all = route.totals;
     return {{"state", core::to_text(route.state)},
@@ -97,9 +105,9 @@ private:
             const std::shared_lock lock{session_.opening_};
             const auto start = request.is_set("replay") ? &embedding::bridge::replay_one : &embedding::bridge::deploy_one;
             route_ = checked((session_.bridge_.value().*start)(request.text("text"), request.text("file"), request.text("name"), handler));
-            return {{{"name", route_->name()}}};
+            return {{{"name", route_->name()}, {"awaited_channel", route_->awaited_channel()}}};
         }
-        if (operation.starts_with("open_")) return open(request, operation == "open_publisher"), packet{};
+        if (operation.starts_with("open_")) return open(request, operation == "open_publisher");
         if (operation == "close") return batches_.clear(), publisher_.reset(), consumer_.reset(), packet{};
         if (!publisher_ && !consumer_) throw std::runtime_error("the endpoint is not open");
         if (operation == "publish") return publish(request);
@@ -108,13 +116,17 @@ private:
         return {{{"healthy", publisher_ ? publisher_->is_connected() : consumer_->is_connected()}}};
     }
 
-    void open(const packet& request, bool publishes) {
-        const auto [endpoint, edition] =
-            checked(read_endpoint(request.text("text"), request.text("file"), request.text("name"), session_.edition_));
+    packet open(const packet& request, bool publishes) {
+        const core::side side = publishes ? core::publisher_side : core::consumer_side;
+        const written_endpoint written =
+            checked(read_endpoint({request.text("text"), request.text("file"), request.text("name"), side, session_.requests_dialect_}));
+        const embedding::endpoint& endpoint = written.endpoint;
         embedding::open_options options;
         options.name = request.text("label");
+        if (!written.dialect_note.empty()) session_.log(core::log_level::info, options.name, written.dialect_note);
+        for (const std::string& warning : written.warnings) session_.log(core::log_level::warning, options.name, warning);
         options.has_temporary_name = true;
-        options.edition = edition;
+        if (written.states_edition) options.edition = 2;
         options.timeout = timeout_ = std::chrono::milliseconds(request.number("timeout_ms"));
         options.until_empty = request.is_set("until_empty");
         const std::shared_lock lock{session_.opening_};
@@ -122,6 +134,7 @@ private:
             publisher_ = checked(session_.bridge_.value().open_publisher(endpoint, options));
         else
             consumer_ = checked(session_.bridge_.value().open_consumer(endpoint, options));
+        return {{{"is_channel", endpoint.type() == "memory"}}};
     }
 
     packet publish(packet& request) {
@@ -181,12 +194,14 @@ session::session(std::string_view options_json, receiver deliver)
     const packet given = packet_of(options_json);
     embedding::bridge_options options;
     options.log = [with = exchange_](core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) {
-        with->notify({{{"op", "log"}, {"level", static_cast<int>(level)}, {"route", route}, {"endpoint", endpoint}, {"text", text}}});
+        with->notify(log_packet(level, route, endpoint, text));
     };
-    options.lowest = static_cast<core::log_level>(given.number("log_level"));
+    options.lowest = lowest_level_ = static_cast<core::log_level>(given.number("log_level"));
     options.plugin_dirs = paths_at(given, "plugin_dirs");
-    if (given.header.contains("edition")) edition_ = static_cast<int>(given.number("edition"));
-    options.edition = edition_;
+    options.edition = static_cast<int>(given.number("edition"));
+    options.dialect = given.text("dialect");
+    requests_dialect_ = !options.dialect.empty();
+    options.spellings = spellings_in(packet{given.header.at("spellings").as_object()});
     use_package(given.text("package"), options);
     if (!given.text("state_dir").empty()) options.state_dir = given.text("state_dir");
     bridge_ = checked(embedding::bridge::open(std::move(options)));
@@ -197,6 +212,10 @@ session::~session() {
     exchange_->close();
     const std::unique_lock lock{opening_};
     bridge_.reset();
+}
+
+void session::log(core::log_level level, std::string_view route, std::string_view text) {
+    if (level >= lowest_level_) exchange_->notify(log_packet(level, route, "", text));
 }
 
 std::string session::send(std::string_view header_json, std::vector<core::owned_message> messages) {

@@ -27,9 +27,12 @@ public:
 
 private:
     class handle;
+    void log(core::log_level level, std::string_view route, std::string_view text);
+
     std::shared_ptr<exchange> exchange_;
     std::shared_mutex opening_;  // held by handles while they use the bridge
-    int edition_ = 1;            // of texts that do not give their own
+    core::log_level lowest_level_ = core::log_level::info;
+    bool requests_dialect_ = false;
     std::optional<embedding::bridge> bridge_;
     std::map<std::uint64_t, std::unique_ptr<handle>> handles_;
 };

@@ -1,11 +1,10 @@
-// References to Python objects. The module uses only the stable ABI, so that one binary serves Python 3.11 and every later version.
+// References to Python objects. The module uses only the stable ABI, so that one binary serves Python 3.15 and every later version.
 #pragma once
 
 #include <pyconfig.h>
 #ifndef Py_GIL_DISABLED  // free-threaded interpreters do not have this ABI
-#define Py_LIMITED_API 0x030B0000
+#define Py_LIMITED_API 0x030F0000
 #endif
-#define PY_SSIZE_T_CLEAN
 #include <Python.h>
 
 #include <iterator>

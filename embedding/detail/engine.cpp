@@ -1,5 +1,6 @@
 #include "embedding/detail/engine.hpp"
 
+#include "embedding/detail/earlier_release.hpp"
 #include "embedding/route.hpp"
 #include "host/runtime/process_limits.hpp"
 #include "host/runtime/type_lookup.hpp"
@@ -33,10 +34,17 @@ loading::describer describer_of(const bridge_options& options) {
     return loading::describer{{options.program.string(), loading::describe_argument}};
 }
 
+// An error about the state directory can end with the ways in which the program chooses another one.
+failure with_own_spelling(failure why, const std::string& spelling) {
+    if (const std::size_t flag = why.text.rfind("--state-dir"); flag != std::string::npos)
+        why.text.replace(flag, std::string::npos, spelling);
+    return why;
+}
+
 }  // namespace
 
 engine::engine(bridge_options options)
-    : states_edition_(options.edition == 2), dialect_(config::dialect_named(options.dialect).value()),
+    : states_edition_(options.edition == 2), dialect_(config::dialect_named(options.dialect).value()), spellings_(options.spellings),
       log_(std::move(options.log), options.lowest),
       catalogue_(search_of(options), std::make_shared<loading::plugin_services>(), describer_of(options)),
       pool_(std::make_unique<host::thread_pool>(options.threads != 0 ? options.threads : host::own_process_limits().pool_threads())) {
@@ -47,7 +55,7 @@ engine::~engine() { end_threads(); }
 
 result<std::shared_ptr<engine>> engine::open(bridge_options options) {
     if (options.edition != 0 && options.edition != 2)
-        return core::failure{core::status::bad_config, "edition: must be 2 or be left out; rewrite the routes with the manual's names"};
+        return core::failure{core::status::bad_config, edition_refusal(options.edition, options.spellings.edition)};
     if (!config::dialect_named(options.dialect)) return core::failure{core::status::bad_config, R"(dialect: must be "mq-bridge" or empty)"};
     const auto state_dir = options.state_dir;
     std::shared_ptr<engine> out{new engine{std::move(options)}};
@@ -67,7 +75,7 @@ result<std::shared_ptr<engine>> engine::open(bridge_options options) {
 
 result<void> engine::open_state(const std::filesystem::path& path) {
     auto opened = state::state_directory::open(path);
-    if (!opened) return opened.error();
+    if (!opened) return with_own_spelling(opened.error(), spellings_.state_dir);
     directory_.emplace(std::move(*opened));
     state::letter_limits limits;
     limits.clean = [this](std::string_view text) { return log_.without_secrets(text); };
@@ -83,7 +91,8 @@ result<void> engine::open_state(const std::filesystem::path& path) {
 }
 
 result<checked_routes> engine::replay_of(checked_routes checked) {
-    if (!directory_) return failure{core::status::bad_config, "there are no dead letters without a state directory"};
+    if (!directory_)
+        return failure{core::status::bad_config, "there are no dead letters without a state directory; set " + spellings_.state_dir};
     config::planned_route& planned = checked.routes.front();
     const std::string name = planned.definition.name;
     const std::shared_ptr<occupant> original = find(name);
@@ -116,20 +125,9 @@ std::string engine::instance_directory(std::string_view route, std::string_view 
 
 result<void> engine::check_origins(const checked_routes& starting) {
     if (!directory_) return {};
-    state::route_origins origins{*directory_};
-    std::vector<std::string> names;
-    for (const config::planned_route& planned : starting.routes) {
-        const bool is_replay = !planned.definition.replayed_route.empty();
-        const std::string& name = is_replay ? planned.definition.replayed_route : planned.definition.name;
-        if (!planned.states_edition && planned.feeder.empty() && origins.is_earlier(name))
-            return failure{status::bad_config,
-                           name +
-                               ": an earlier release has run this route, and its defaults may have been different. If it followed the "
-                               "manual, set the option `edition` to 2 for one run. Otherwise make it run with that option under "
-                               "release 0.5.0 first, whose `mqbridge upgrade --write` converts route files"};
-        if (!is_replay) names.push_back(name);
-    }
-    if (const auto marked = origins.mark(names, state::route_origin::this_release); !marked)
+    const auto adopted = routes_to_adopt(starting.routes, *directory_, spellings_.edition);
+    if (!adopted) return adopted.error();
+    if (const auto marked = state::route_origins{*directory_}.mark(*adopted, state::route_origin::this_release); !marked)
         log_.write(core::log_level::warning, "", "", marked.error().text);
     return {};
 }

@@ -6,6 +6,7 @@
 #include "embedding/bridge.hpp"
 #include "embedding/detail/function_log.hpp"
 #include "embedding/detail/occupant.hpp"
+#include "host/config/dialect.hpp"
 #include "host/config/finding.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/plan.hpp"
@@ -50,7 +51,7 @@ public:
     // Replaces the one route with the replay of its dead letters.
     [[nodiscard]] core::result<checked_routes> replay_of(checked_routes checked);
 
-    // Refuses routes that an earlier release has run, unless they state the edition. Otherwise it records that they run now.
+    // Refuses routes that an earlier release has run, unless they state the edition. After that, they no longer need to.
     [[nodiscard]] core::result<void> check_origins(const checked_routes& starting);
     // Takes all names or none.
     [[nodiscard]] core::result<void> admit(const std::vector<std::shared_ptr<occupant>>& all);
@@ -81,6 +82,7 @@ private:
 
     const bool states_edition_;
     const config::dialect dialect_;
+    const option_spellings spellings_;
     function_log log_;
     std::optional<state::state_directory> directory_;
     std::unique_ptr<state::sqlite_dead_letters> letters_;

@@ -1,6 +1,7 @@
 // engine_checks: from what an application has written to routes that can run, through the checks of a route file.
 #include "embedding/detail/engine.hpp"
 #include "embedding/route.hpp"
+#include "host/config/mq_bridge/advice.hpp"
 #include "host/config/route_set.hpp"
 #include "host/runtime/type_lookup.hpp"
 
@@ -23,15 +24,14 @@ config::environment variables() {
     return out;
 }
 
-void refuse_settings(const config::settings& set, const std::string& file_name, config::findings& to) {
+void refuse_settings(const config::settings& set, const std::string& file_name, const option_spellings& spellings, config::findings& to) {
     to.in_file(file_name);
-    const auto refuse = [&](bool is_set, const char* key) {
-        if (is_set) to.error({}, key, "is not allowed in an embedded route file: set it in bridge_options");
+    const auto refuse = [&](bool is_set, const char* key, const std::string& instead) {
+        if (is_set) to.error({}, key, "is not allowed in an embedded route file; use " + instead);
     };
-    refuse(!set.plugins.empty(), "plugins");
-    refuse(!set.state_dir.empty(), "state_dir");
-    refuse(!set.log_level.empty(), "log_level");
-    refuse(!set.log_format.empty(), "logger");
+    refuse(!set.plugins.empty(), "plugins", spellings.plugin_dirs);
+    refuse(!set.state_dir.empty(), "state_dir", spellings.state_dir);
+    refuse(!set.log_level.empty() || !set.log_format.empty(), "log", spellings.log);
 }
 
 void refuse_services(const config::route_set& set, config::findings& to) {
@@ -111,14 +111,19 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
     config::findings found;
     std::vector<std::string> secrets;
     const config::dialect spoken = from == origin::text ? dialect_ : config::dialect::automatic;
-    config::route_set set = config::read_route_texts({{file_name, text}}, variables(), found, secrets, spoken);
+    const std::string lone_route = only && !only->empty() ? *only : "route";
+    config::route_set set =
+        config::read_route_texts({{file_name, text}}, variables(), found, secrets, spoken, config::mq_bridge_form::library, lone_route);
+    if (from != origin::text && std::ranges::any_of(set.files, &config::route_file::is_translated))
+        return failure{status::bad_config, R"(an endpoint has the key "middlewares"; write "steps", in the opposite order)"};
+    for (const std::string& note : config::mq_bridge::dialect_notes(set)) log_.write(core::log_level::info, "", "", note);
     for (config::route_file& file : set.files)
         for (config::route_shape& each : file.routes) each.states_edition |= states_edition_ && !file.is_translated;
     if (from == origin::unnamed_code)
         for (config::route_file& file : set.files)
             for (config::route_shape& each : file.routes) each.is_named = false;
     if (only && !found.has_errors() && !set.files.empty()) select_route(set.files.front(), *only, own != nullptr, found);
-    if (from == origin::text) refuse_settings(set.all_settings(), file_name, found);
+    if (from == origin::text) refuse_settings(set.all_settings(), file_name, spellings_, found);
     refuse_services(set, found);
     auto types = std::make_shared<config::known_types>();
     checked_routes out;
@@ -133,6 +138,8 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
             log_.write(core::log_level::warning, "", "", catalogue_.warnings()[warnings_told_]);
     }
     out.routes = config::plan_routes(set, *types, found, secrets);
+    if (from == origin::text && !states_edition_ && !set.files.empty() && config::mq_bridge::may_be_of_mq_bridge(set.files.front(), found))
+        found.append_to_retired(file_name, "; if this configuration is mq-bridge's, use " + spellings_.dialect);
     for (const config::planned_route& planned : out.routes)
         if (!planned.feeder.empty())
             found.error({}, planned.feeder,

@@ -1,8 +1,9 @@
+import { watchWriter } from "./deadlock";
 import { BridgeError, ConfigError, NonRetryableError } from "./errors";
 import { closeInstances, watchRoute } from "./extensions";
 import { type BatchHandler, type Handler, type HandlerResult, handleBatch, handleEach } from "./handling";
 import { Message } from "./message";
-import { type Header, type Source, configSource, fileSource, finish, hold, nextNumber, receivers, request, send } from "./runtime";
+import { type Header, type Source, configSource, fileSource, finish, hold, log, nextNumber, receivers, request, send } from "./runtime";
 
 type Counter =
   | "received"
@@ -38,8 +39,9 @@ export class Route {
   #wantsStop = false;
   #isReplay = false;
   #final: RouteStatus | undefined;
-  #onClosed: () => void = () => undefined;
-  readonly #closed = new Promise<void>((resolve) => (this.#onClosed = resolve));
+  #batchesInHandler = 0;
+  #endWatch: (() => void) | undefined;
+  readonly #closed = Promise.withResolvers<undefined>();
 
   /** @internal */
   constructor(source: () => Source | Promise<Source>) {
@@ -90,12 +92,12 @@ export class Route {
       const deploy = { op: "deploy", handle, has_handler: hasHandler, replay: this.#isReplay, ...(await this.#source()) };
       running.set(handle, this);
       await new Promise<void>((resolve, reject) =>
-        request(deploy, (result) => (result.error ? reject(new ConfigError(result.error)) : resolve(this.#onDeployed(result.name)))),
+        request(deploy, (result) => (result.error ? reject(new ConfigError(result.error)) : resolve(this.#onDeployed(result)))),
       );
     } catch (error) {
       if (running.delete(handle)) send({ op: "release", handle });
       this.#final = { state: "failed", cause: (error as Error).message };
-      this.#onClosed();
+      this.#closed.resolve(undefined);
       throw error;
     }
   }
@@ -115,7 +117,7 @@ export class Route {
   /** Resolves at the end, and rejects if the route has failed. */
   async join(): Promise<void> {
     if (!this.#handle) throw new BridgeError("the route has not been started");
-    await this.#closed;
+    await this.#closed.promise;
     if (this.#final?.state === "failed") throw new BridgeError(`${this.#name || "the route"} has failed: ${this.#final.cause}`);
   }
 
@@ -140,7 +142,8 @@ export class Route {
   /** @internal */
   onBatch(job: Header, packed: Buffer): void {
     const previous = this.#lastBatches.get(job.worker) ?? Promise.resolve();
-    this.#lastBatches.set(job.worker, previous.then(() => this.#runBatch(job, packed)));
+    ++this.#batchesInHandler;
+    this.#lastBatches.set(job.worker, previous.then(() => this.#runBatch(job, packed)).finally(() => --this.#batchesInHandler));
   }
 
   async #runBatch(job: Header, packed: Buffer): Promise<void> {
@@ -156,19 +159,34 @@ export class Route {
   onEnded(status: RouteStatus): void {
     this.#final = this.#failure ? { ...status, state: "failed", cause: this.#failure } : status;
     running.delete(this.#handle);
+    this.#endWatch?.();
     send({ op: "release", handle: this.#handle });
     hold(-1);
-    void closeInstances(this.#name).then(this.#onClosed);
+    void closeInstances(this.#name).then(() => this.#closed.resolve(undefined));
   }
 
-  #onDeployed(name: string): void {
+  #onDeployed({ name, awaited_channel: channel }: Header): void {
     this.#name = name;
     hold(1);
-    watchRoute(name, (cause) => {
-      this.#failure ||= cause;
-      this.stop();
-    });
+    watchRoute(name, (cause) => this.#fail(cause));
+    if (channel) this.#endWatch = watchWriter({ channel, progress: () => this.#progress(), fail: (cause) => this.#failAndLog(cause) });
     if (this.#wantsStop) this.stop();
+  }
+
+  #progress(): string | undefined {
+    const status = this.status();
+    return status.in_flight && !this.#batchesInHandler && !this.#wantsStop ? JSON.stringify(status) : undefined;
+  }
+
+  #fail(cause: string): void {
+    this.#failure ||= cause;
+    this.stop();
+  }
+
+  // `join` reports the cause only after the stop, which takes the whole shutdown timeout if messages are stuck.
+  #failAndLog(cause: string): void {
+    log({ level: "error", route: this.#name, endpoint: "", text: cause });
+    this.#fail(cause);
   }
 
   #control(op: string): RouteStatus {

@@ -13,7 +13,7 @@ export interface LogEntry {
 }
 
 export interface Options {
-  /** Where dead letters are stored. The default is MQB_STATE_DIR. */
+  /** Where positions and dead letters are stored. The default is MQB_STATE_DIR. */
   stateDir?: string;
   /** Where plugins are searched first. */
   pluginDirs?: string[];
@@ -23,8 +23,10 @@ export interface Options {
   log?: (entry: LogEntry) => void;
   /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. The default is "number", with a warning. */
   largeIntegers?: LargeIntegers;
-  /** The edition of configurations that give none. The default is 1. */
-  edition?: 1 | 2;
+  /** Reads every configuration as mq-bridge's. */
+  dialect?: "mq-bridge";
+  /** Lets routes start that an earlier release has run with this state directory. */
+  edition?: 2;
 }
 
 /** @internal The fields of a header; bindings/common/README.md says which ones each operation has. */
@@ -41,6 +43,7 @@ export interface Header extends Omit<LogEntry, "level"> {
   type: string;
   name: string;
   options: string;
+  awaited_channel: string;
   error?: string;
   ack: boolean;
   end: boolean;
@@ -61,6 +64,14 @@ export interface Source {
 const LEVELS = ["debug", "info", "warning", "error"] as const;
 const ROUNDING_WARNING_MS = 60_000;
 const NO_MESSAGES = Buffer.alloc(0);
+// What the errors of the bridge tell their reader to call.
+const SPELLINGS = {
+  plugin_dirs: "configure({pluginDirs})",
+  state_dir: "configure({stateDir})",
+  log: "configure({log, logLevel})",
+  edition: "configure({edition: 2})",
+  dialect: 'configure({dialect: "mq-bridge"})',
+};
 
 /** @internal By operation. Other modules add to it. */
 export const receivers = new Map<string, Receiver>();
@@ -69,6 +80,7 @@ let options: Options = {};
 let isOpen = false;
 let lastNumber = 0;
 let holds = 0;
+let suspendedHolds = 0;
 let nextRoundingWarning = 0;
 
 /** @internal */
@@ -77,11 +89,21 @@ export function refuseUnknown(given: object, known: string[]): void {
   if (unknown !== undefined) throw new TypeError(`unknown option ${unknown}; the options are ${known.join(", ")}`);
 }
 
+function checkEdition(edition: unknown): void {
+  if (edition === undefined || edition === 2) return;
+  if (edition !== 1) throw new TypeError("edition must be 2 or be left out");
+  throw new TypeError(
+    `edition 1 is no longer supported; first make the application run under release 0.5.0 with ${SPELLINGS.edition}. ` +
+      "That release's `mqbridge upgrade --write` converts route files",
+  );
+}
+
 /** Call it before anything else of the package. */
 export function configure(given: Options): void {
   if (isOpen) throw new BridgeError("call configure before the first route, publisher, consumer or registration");
-  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel", "largeIntegers", "edition"]);
-  if (![undefined, 1, 2].includes(given.edition)) throw new TypeError("edition must be 1 or 2");
+  refuseUnknown(given, ["stateDir", "pluginDirs", "log", "logLevel", "largeIntegers", "dialect", "edition"]);
+  if (![undefined, "mq-bridge"].includes(given.dialect)) throw new TypeError('dialect must be "mq-bridge" or be left out');
+  checkEdition(given.edition);
   checkLargeIntegers(given.largeIntegers);
   if (given.logLevel && !LEVELS.includes(given.logLevel)) throw new TypeError(`logLevel must be one of ${LEVELS.join(", ")}`);
   options = given;
@@ -133,10 +155,12 @@ function deliver(text: string, messages: Buffer): void {
 
 function open(): void {
   const settings = {
+    dialect: options.dialect,
     edition: options.edition,
     log_level: LEVELS.indexOf(options.logLevel ?? "warning") + 1,
     package: path.join(__dirname, "../native"),
     plugin_dirs: options.pluginDirs ?? [],
+    spellings: SPELLINGS,
     state_dir: options.stateDir ?? process.env.MQB_STATE_DIR,
   };
   native.open(JSON.stringify(settings), deliver);
@@ -162,7 +186,15 @@ export function send(header: object, messages: Buffer = NO_MESSAGES): unknown {
 /** @internal The process stays alive while there are holds. */
 export function hold(change: 1 | -1): void {
   holds += change;
-  native.keepAlive(holds > 0);
+  suspendHolds(0);
+}
+
+/** @internal So many holds do not count, until the holds change or a job finishes. Returns the previous number. */
+export function suspendHolds(count: number): number {
+  const previous = suspendedHolds;
+  suspendedHolds = count;
+  native.keepAlive(holds > count);
+  return previous;
 }
 
 /** @internal `onResult` runs before any later packet is delivered. */
@@ -181,6 +213,7 @@ export function request(header: object, onResult: Receiver, messages?: Buffer): 
 /** @internal */
 export function finish(job: Header, result: object, messages: Buffer[] = []): void {
   send({ op: "finish", job: job.job, ...result }, Buffer.concat(messages));
+  if (suspendedHolds) suspendHolds(0);
 }
 
 /** @internal */

@@ -6,11 +6,8 @@ import functools
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable
 from concurrent.futures import Future, wait
-from typing import TypeVar
 
 from ._runtime import TICK_SECONDS, exiting
-
-T = TypeVar("T")
 
 _starting = threading.Lock()
 
@@ -19,7 +16,7 @@ class Interrupted(BaseException):
     """A handler was cancelled from outside, or its loop has ended. Its message is not at fault."""
 
 
-class ResumableIterator(AsyncIterator[T]):
+class ResumableIterator[T](AsyncIterator[T]):
     """Unlike an asynchronous generator, it does not end when a wait for an item is cancelled."""
 
     def __init__(self, next_item: Callable[[], Awaitable[T]]) -> None:
@@ -29,7 +26,7 @@ class ResumableIterator(AsyncIterator[T]):
         return await self._next_item()
 
 
-async def result_of(future: Future[T]) -> T:
+async def result_of[T](future: Future[T]) -> T:
     """Unlike with asyncio.wrap_future, cancelling the wait leaves the future intact for a later call."""
     loop = asyncio.get_running_loop()
     done = asyncio.Event()

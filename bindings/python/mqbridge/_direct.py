@@ -30,8 +30,9 @@ class _Endpoint:
         self._interrupted: Future[tuple[Header, Parts]] | None = None
         runtime().endpoints.add(self)
         _extensions.watch_route(self._label, lambda cause: setattr(self, "_failure", cause))
+        request = {"op": f"open_{self._role}", "label": self._label, "timeout_ms": timeout_ms, "until_empty": until_empty}
         try:
-            self._call({"op": f"open_{self._role}", "label": self._label, "timeout_ms": timeout_ms, "until_empty": until_empty} | source)
+            self._is_channel: bool = self._call(request | source)[0]["is_channel"]
         except BridgeError as error:
             self.close()
             raise ConfigError(str(error)) from None
@@ -169,7 +170,9 @@ class Publisher(_Endpoint):
         return unpack(parts)
 
     async def _publish_async(self, messages: list[Message]) -> list[Message]:
-        result, parts = await self._call_async({"op": "publish"}, pack(messages))
+        # While the only task of a loop waits, no other can poll a consumer, so the channel treats the send as a blocking one.
+        blocks = self._is_channel and len(asyncio.all_tasks()) == 1
+        result, parts = await self._call_async({"op": "publish", "blocks": blocks}, pack(messages))
         _raise_failures(result["failures"], len(messages))
         return unpack(parts)
 

@@ -10,7 +10,7 @@ import pathlib
 import queue
 import threading
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, Protocol
+from typing import Any, Literal, Protocol
 
 from . import _native, _sqlite
 from ._errors import BridgeError
@@ -22,6 +22,14 @@ StrPath = str | os.PathLike[str]
 
 logger = logging.getLogger("mqbridge")
 LEVELS = {"debug": 1, "info": 2, "warn": 3, "warning": 3, "error": 4}
+# What the errors of the bridge tell their reader to call.
+SPELLINGS = {
+    "plugin_dirs": "configure(plugin_dirs=[...])",
+    "state_dir": "configure(state_dir=...)",
+    "log": "init_logging(...) and the module logging",
+    "edition": "configure(edition=2)",
+    "dialect": 'configure(dialect="mq-bridge")',
+}
 TICK_SECONDS = 0.1
 exiting = threading.Event()
 
@@ -29,7 +37,7 @@ exiting = threading.Event()
 receivers: dict[str, Receiver] = {}  # by operation
 on_tick: list[Callable[[], None]] = []
 
-_options: Header = {"log_level": LEVELS["info"], "plugin_dirs": []}
+_options: Header = {"log_level": LEVELS["info"], "plugin_dirs": [], "spellings": SPELLINGS}
 _starting = threading.RLock()
 _started: list["Runtime"] = []  # at most one
 
@@ -45,7 +53,7 @@ class Runtime:
         try:
             self._session = _native.open(json.dumps(defaults | _options).encode())
         except RuntimeError as error:
-            raise BridgeError(str(error).replace("--state-dir", "configure(state_dir=...)")) from None
+            raise BridgeError(str(error)) from None
         self.numbers = itertools.count(1)
         self.routes: set[Closable] = set()
         self.endpoints: set[Closable] = set()
@@ -139,19 +147,38 @@ def runtime() -> Runtime:
         return _started[0]
 
 
-def configure(*, state_dir: StrPath | None = None, plugin_dirs: Iterable[StrPath] = (), edition: int | None = None) -> None:
-    """Sets where dead letters are stored, where plugins are searched first, and the edition of configurations that give none.
+def configure(
+    *,
+    state_dir: StrPath | None = None,
+    plugin_dirs: Iterable[StrPath] = (),
+    dialect: Literal["mq-bridge"] | None = None,
+    edition: Literal[2] | None = None,
+) -> None:
+    """Sets where positions and dead letters are stored, and where plugins are searched first. Call it before anything else of the package.
 
-    Call it before anything else of the package."""
+    `dialect` reads every configuration as mq-bridge's. `edition` lets routes start that an earlier release has run with this state."""
     if _started:
         raise BridgeError("call configure before the first route, publisher, consumer or registration")
-    if edition not in (None, 1, 2):
-        raise ValueError(f"the edition must be 1 or 2, not {edition!r}")
+    if dialect not in (None, "mq-bridge"):
+        raise ValueError(f'dialect must be "mq-bridge" or be left out, not {dialect!r}')
+    if edition not in (None, 2):
+        raise ValueError(_edition_refusal(edition))
+    if dialect is not None:
+        _options["dialect"] = dialect
     if edition is not None:
         _options["edition"] = int(edition)
     _options["plugin_dirs"] = [os.fspath(path) for path in plugin_dirs]
     if state_dir is not None:
         _options["state_dir"] = os.fspath(state_dir)
+
+
+def _edition_refusal(edition: object) -> str:
+    if edition != 1:
+        return f"edition must be 2 or be left out, not {edition!r}"
+    return (
+        "edition 1 is no longer supported; first make the application run under release 0.5.0 with configure(edition=2). "
+        "That release's `mqbridge upgrade --write` converts route files"
+    )
 
 
 def init_logging(level: str = "warning") -> None:
