@@ -37,6 +37,11 @@ std::optional<collection_url> cursor_collection_of(const config& settings) {
     return address;
 }
 
+// The field `last_value`, which mq-bridge writes, is a checkpoint record whose value is a bare resume token.
+std::string position_of_token(std::string_view last_value) {
+    return sdk::join(R"({"token":)", support::checkpoint_record::parse(std::string(last_value)).position, '}');
+}
+
 // The document {_id, position, source, identity}. The last two may be missing.
 class cursor_document final : public support::checkpoint_storage {
 public:
@@ -54,6 +59,7 @@ public:
     std::optional<std::string> load() const override {
         const document stored = document::copy_of(client_->find(collection_, {{"_id", key_}}).next());
         if (stored.is_empty()) return {};
+        if (!stored["position"].exists() && stored["last_value"].is(BSON_TYPE_UTF8)) return position_of_token(stored["last_value"].bytes());
         if (!stored["position"].is(BSON_TYPE_DOCUMENT)) throw support::damaged_checkpoint("its field \"position\" is not a document");
         const support::checkpoint_source source{std::string(stored["source"].bytes()), std::string(stored["identity"].bytes())};
         return support::checkpoint_record{source, encode_position(document::copy_of(stored["position"]))}.text();
