@@ -1,4 +1,4 @@
-// Reads the bytes as a URI of `mqbridge copy`: a mistake has a text; parts that were read, put together again, are read as the same parts; a part
+// Reads the bytes as a URI of `mqbridge transfer`: a mistake has a text; parts that were read, put together again, are read as the same parts; a part
 // whose bytes are written as %XX is those bytes.
 #include "host/config/uri_text.hpp"
 #include "tests/fuzz/check.hpp"
