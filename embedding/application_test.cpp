@@ -1,4 +1,4 @@
-// What an application does through <mqbridge.hpp> in edition 2.
+// What an application does through <mqbridge.hpp>.
 #include <mqbridge.hpp>
 
 #include "embedding/opened_test.hpp"
@@ -30,12 +30,6 @@ BOOST_DESCRIBE_STRUCT(order, (), (id, amount))
 
 namespace {
 
-bridge_options second_edition() {
-    bridge_options options = own::with_plugins();
-    options.edition = 2;
-    return options;
-}
-
 endpoint topic(const std::string& name) { return endpoint{"memory"}.set("topic", name); }
 
 // Each as "KIND:PAYLOAD".
@@ -52,7 +46,7 @@ texts take(consumer& from, std::size_t count) {
 
 // Sends on one thread to a route between two channels, and then receives.
 texts pass_through(route handling, const std::vector<message>& messages, std::size_t results) {
-    bridge hub = own::opened(second_edition());
+    bridge hub = own::opened(own::with_plugins());
     const deployment running = hub.deploy(handling.input(topic("handled_in")).output(topic("handled_out"))).value();
     publisher to = hub.open_publisher(topic("handled_in")).value();
     consumer from = hub.open_consumer(topic("handled_out")).value();
@@ -86,7 +80,7 @@ boost::asio::awaitable<message> echo_later(const message& received) {
 TEST_CASE("one thread sends to a channel and then receives from it") {
     for (const endpoint& channel : {topic("memory://direct"), endpoint{topic("subscribed").set("subscribe_mode", true)}}) {
         std::atomic<int> warnings = 0;
-        bridge_options options = second_edition();
+        bridge_options options = own::with_plugins();
         options.log = [&](log_level, std::string_view, std::string_view, std::string_view text) {
             if (text.find("only the sending thread receives") != std::string_view::npos) ++warnings;
         };
@@ -104,7 +98,7 @@ TEST_CASE("one thread sends to a channel and then receives from it") {
 
 TEST_CASE("a send waits for routes that are deployed after its publisher is opened") {
     std::atomic<int> total = 0;
-    bridge hub = own::opened(second_edition());
+    bridge hub = own::opened(own::with_plugins());
     publisher to = hub.open_publisher(topic("start")).value();
     const auto add = [&](const order& placed) { total += placed.id; };
     const deployment last = hub.deploy(route{"last"}.input(topic("end")).on<order>("order", add).output(endpoint{"null"})).value();
@@ -117,7 +111,7 @@ TEST_CASE("a send waits for routes that are deployed after its publisher is open
 }
 
 TEST_CASE("a send waits for a consumer on another thread") {
-    bridge hub = own::opened(second_edition());
+    bridge hub = own::opened(own::with_plugins());
     consumer from = hub.open_consumer(topic("shared")).value();
     publisher to = hub.open_publisher(topic("shared")).value();
     CHECK(timeout_of(to) == unsettled);  // the consumer may be on its way to a new thread
@@ -130,7 +124,7 @@ TEST_CASE("a send waits for a consumer on another thread") {
 
 TEST_CASE("a send waits for the route if its message does not reach the sender's consumer") {
     std::atomic<int> total = 0;
-    bridge hub = own::opened(second_edition());
+    bridge hub = own::opened(own::with_plugins());
     const route sorting =
         route{"sort"}.on<int>("keep", [&](int number) { total += number; }).handler([](const message& other) { return other; });
     const deployment running = hub.deploy(route{sorting}.input(topic("mixed")).output(topic("others"))).value();
@@ -145,7 +139,7 @@ TEST_CASE("a send waits for the route if its message does not reach the sender's
 }
 
 TEST_CASE("a send waits for its own thread's consumer if it is asynchronous or sets ack") {
-    bridge hub = own::opened(second_edition());
+    bridge hub = own::opened(own::with_plugins());
     consumer from = hub.open_consumer(topic("own")).value();
     publisher insisting = hub.open_publisher(topic("own").set("ack", true)).value();
     CHECK(timeout_of(insisting, beyond_grace) == unsettled);
@@ -161,7 +155,7 @@ TEST_CASE("a send waits for its own thread's consumer if it is asynchronous or s
 }
 
 TEST_CASE("a send that times out says what it waited for") {
-    bridge hub = own::opened(second_edition());
+    bridge hub = own::opened(own::with_plugins());
     publisher waiting = hub.open_publisher(topic("unread")).value();
     CHECK(timeout_of(waiting, beyond_grace) == unsettled);
 
@@ -219,7 +213,7 @@ TEST_CASE("options are written from values") {
     CHECK(written.json() == R"({"a": {"first": 1, "text": "\"x\"", "path": "/a b", "wait": "2000ms", "list": ["b","c"], )"
                             R"("map": {"on": true, "size": 3}}, "steps": [{"b": {"rate": 0.5}}]})");
     const route timed = route{"r"}.input(topic("a")).output(topic("b")).set("shutdown_timeout", 2s).set("require", texts{"at_least_once"});
-    CHECK_NOTHROW(own::opened(second_edition()).check(timed).value());
+    CHECK_NOTHROW(own::opened(own::with_plugins()).check(timed).value());
 }
 
 }  // namespace mqbridge::application_test

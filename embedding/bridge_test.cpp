@@ -77,7 +77,7 @@ TEST_CASE("plugins that are named by their files carry messages from a file thro
     std::string lines;
     for (int i = 0; i < 2000; ++i) lines += "line " + std::to_string(i) + '\n';
     std::ofstream{dir / "in.txt", std::ios::binary} << lines;
-    const auto path = [&](const char* name) { return R"({"format": "raw", "path": ")" + (dir / name).string() + "\"}"; };
+    const auto path = [&](const char* name) { return R"({"path": ")" + (dir / name).string() + "\"}"; };
     bridge b = opened(with_plugins());
     deployment reading = deployed(
         b, route{"reading"}.input(endpoint{"memory", R"({"topic": "embedding_lines"})"}).output(endpoint{"file", path("out.txt")}));
@@ -98,7 +98,7 @@ TEST_CASE("a route in code is checked like a file, and everything that is wrong 
     bridge b = opened(with_plugins());
     const std::string why = why_not(b, route{"orders"}
                                            .input(endpoint{"memory", R"({"topc": "a", "capacity": "many"})"})
-                                           .output(endpoint{"shelve"}.with(middleware{"retri"}))
+                                           .output(endpoint{"shelve"}.step(middleware{"retri"}))
                                            .set("concurency", 2)
                                            .set("batch_size", 0));
     CAPTURE(why);
@@ -109,7 +109,8 @@ TEST_CASE("a route in code is checked like a file, and everything that is wrong 
     CHECK(why.find("route.json") == std::string::npos);
     CHECK(b.names().empty());
     CHECK(why_not(b, route{"orders"}.input(endpoint{"static", "{"})).starts_with("orders.input.static: the options are not JSON"));
-    CHECK(b.check(route{"orders"}.input(texts("x", 1))).has_value());
+    CHECK(b.check(route{"orders"}.input(texts("x", 1)).output(endpoint{"null"})).has_value());
+    CHECK(b.check(route{"orders"}.input(texts("x", 1))).error().text.contains("orders.output"));
     CHECK(b.check(route{"orders"}).error().text.find("orders.input") != std::string::npos);
 }
 
@@ -193,7 +194,7 @@ TEST_CASE("what never comes back from an endpoint is given up after the shutdown
         bridge b = opened(std::move(options));
         REQUIRE(b.add_endpoint("shelf", std::make_shared<own::shelf_factory>(std::make_shared<own::shelf>())).has_value());
         const auto stuck = [](const char* name) {
-            return route{name}.input(texts("stuck", 1)).output(endpoint{"shelf"}).set("shutdown_timeout_ms", 100);
+            return route{name}.input(texts("stuck", 1)).output(endpoint{"shelf"}).set("shutdown_timeout", "100ms");
         };
         deployment first = deployed(b, stuck("first"));
         REQUIRE(comes([&] { return first.snapshot().totals.in_flight == 1; }));
@@ -235,23 +236,24 @@ TEST_CASE("the routes of a text start together or not at all, and its errors hav
     const auto shelf = std::make_shared<own::shelf>();
     REQUIRE(b.add_endpoint("shelf", std::make_shared<own::shelf_factory>(shelf)).has_value());
     auto both = b.deploy_text(
-        "a: {input: {static: {body: a, count: 5}}, output: {shelf: {}}}\n"
-        "b: {input: {static: {body: b, count: 7}}, output: {shelf: {}}}\n"
-        "c: {enabled: false, input: {static: c}, output: {shelf: {}}}\n");
+        "routes:\n"
+        "  a: {input: {static: {body: a, count: 5}}, output: {shelf: {}}}\n"
+        "  b: {input: {static: {body: b, count: 7}}, output: {shelf: {}}}\n"
+        "  c: {enabled: false, input: {static: c}, output: {shelf: {}}}\n");
     REQUIRE_MESSAGE(both.has_value(), (both ? std::string{} : both.error().text));
     REQUIRE(both->size() == 2);
     CHECK((*both)[0].join().totals.delivered == 5);
     CHECK((*both)[1].join().totals.delivered == 7);
     both->clear();
-    const auto wrong =
-        b.deploy_text("a: {input: {static: a}, output: {shelf: {}}}\nb: {input: {static: b}, output: {shelf: {bord: 1}}}\n", "x.yaml");
+    const auto wrong = b.deploy_text(
+        "routes:\n  a: {input: {static: a}, output: {shelf: {}}}\n  b: {input: {static: b}, output: {shelf: {bord: 1}}}\n", "x.yaml");
     REQUIRE_FALSE(wrong.has_value());
-    CHECK(wrong.error().text.starts_with("x.yaml:2:"));
+    CHECK(wrong.error().text.starts_with("x.yaml:3:"));
     CHECK(wrong.error().text.find("b.output.shelf.bord: unknown key") != std::string::npos);
     CHECK(b.names().empty());
     const auto setting = b.deploy_text("state_dir: /x\nroutes: {a: {input: {static: a}, output: {shelf: {}}}}\n", "x.yaml");
     REQUIRE_FALSE(setting.has_value());
-    CHECK(setting.error().text == "x.yaml: state_dir: is not allowed in an embedded route file: set it in bridge_options");
+    CHECK(setting.error().text == "x.yaml: state_dir: is not allowed in an embedded route file; use bridge_options::state_dir");
 }
 
 TEST_CASE("dead letters need a state directory; without one a message that can never be delivered stops its route") {
@@ -268,6 +270,7 @@ TEST_CASE("dead letters need a state directory; without one a message that can n
     const auto second = bridge::open(kept);
     REQUIRE_FALSE(second.has_value());
     CHECK(second.error().text.find((dir / "state").string()) != std::string::npos);
+    CHECK(second.error().text.ends_with("choose another directory with bridge_options::state_dir"));
     bridge without = opened(alone());
     const core::route_snapshot end = refused(without);
     CHECK(end.state == core::route_state::failed);
@@ -292,16 +295,9 @@ TEST_CASE("the log tells what happens, without secrets, and a function that thro
     CHECK(lines.back() == "orders: completed");
 }
 
-TEST_CASE("the edition of a route overrides that of its bridge") {
-    bridge_options options = own::alone();
-    options.edition = 3;
-    CHECK_FALSE(bridge::open(options).has_value());
-    options.edition = 2;
-    bridge second = own::opened(options);
-    route orders =
-        route{"orders"}.input(endpoint{"static", R"("a")"}.step(middleware{"delay", R"({"delay_ms": 1000})"})).output(endpoint{"null"});
-    const auto refused = second.check(orders);
-    REQUIRE_FALSE(refused.has_value());
-    CHECK(refused.error().text.find("steps[0].delay.delay_ms: is replaced in edition 2") != std::string::npos);
-    CHECK(second.check(orders.edition(1)).has_value());
+TEST_CASE("a retired name in code is an error with the text to write") {
+    const endpoint retried = endpoint{"null"}.step(middleware{"retry"}.set("max_interval_ms", 1000));
+    const std::string why = opened(alone()).check(route{"orders"}.input(texts("a", 1)).output(retried)).error().text;
+    CAPTURE(why);
+    CHECK(why.ends_with(R"(steps[0].retry.max_interval_ms: is a retired name; write "max_interval: 1s")"));
 }

@@ -30,8 +30,9 @@ T got(core::result<T> made) {
 
 endpoint channel(const std::string& topic) { return endpoint{"memory", R"({"topic": ")" + topic + "\"}"}; }
 
+// Fills a channel that has no reader yet.
 void send(bridge& in, const std::string& topic, std::vector<std::string> texts) {
-    publisher to = got(in.open_publisher(channel(topic)));
+    publisher to = got(in.open_publisher(channel(topic).set("ack", false)));
     std::vector<message> all;
     for (const std::string& text : texts) all.emplace_back(text);
     for (const sent& s : to.send_batch(std::move(all))) REQUIRE_MESSAGE(s.is_done(), s.text);
@@ -91,7 +92,7 @@ TEST_CASE("what is dropped without a commit comes again, and so does what is not
     CHECK(got(from.receive(milliseconds{20})).empty());
 }
 
-TEST_CASE("S15 a nacked message comes back before a newer one, and one that always fails does not block it") {
+TEST_CASE("a nacked message comes back before a newer one, and one that always fails does not block it") {
     bridge b = opened(with_plugins());
     send(b, "consumer_first", {"old", "new"});
     consumer from = got(b.open_consumer(channel("consumer_first")));
@@ -105,13 +106,13 @@ TEST_CASE("S15 a nacked message comes back before a newer one, and one that alwa
     CHECK(seen.back() == "new");
 }
 
-TEST_CASE("a consumer may have middlewares that keep something") {
+TEST_CASE("a consumer may have steps that keep something") {
     bridge b = opened(with_plugins());
     send(b, "consumer_state", {"1", "1", "2", "3"});
-    consumer from = got(b.open_consumer(
-        channel("consumer_state")
-            .with(middleware{"weak_join", R"({"group_by": "g", "expected_count": 2, "timeout_ms": 600000})"})
-            .with(middleware{"deduplication", R"({"store": "memory://", "key": "${message:payload}", "ttl_seconds": 60})"})));
+    consumer from =
+        got(b.open_consumer(channel("consumer_state")
+                                .step(middleware{"deduplication", R"({"store": "memory://", "key": "${message:payload}", "ttl": "1m"})"})
+                                .step(middleware{"weak_join", R"({"group_by": "g", "expected_count": 2, "timeout": "10m"})"})));
     for (const bool works : {false, true}) {
         received_batch batch = got(from.receive_batch(10, long_enough));
         CHECK(texts_of(batch) == texts{"[1,2]"});
@@ -141,7 +142,7 @@ TEST_CASE("no more is given out than the application may hold uncommitted") {
     CHECK(b.open_consumer(channel("consumer_bound"), options).error().text == "most_uncommitted: must be at least 1");
 }
 
-TEST_CASE("the end of a file is told when all of it is committed, and a group goes on where it was") {
+TEST_CASE("the end of a file is told when all of it is committed, and a named consumer goes on where it was") {
     const scratch dir;
     {
         std::ofstream lines{dir / "in.txt", std::ios::binary};
@@ -152,8 +153,7 @@ TEST_CASE("the end of a file is told when all of it is committed, and a group go
     open_options how;
     how.name = "lines";
     how.until_empty = true;
-    const endpoint file{"file",
-                        R"({"format": "raw", "mode": "group_subscribe", "group_id": "g", "path": ")" + (dir / "in.txt").string() + "\"}"};
+    const endpoint file = endpoint{"file"}.set("path", dir / "in.txt");
     {
         bridge b = opened(options);
         consumer from = got(b.open_consumer(file, how));
@@ -203,10 +203,10 @@ TEST_CASE("closing ends a receive that waits, and gives back what was not commit
     CHECK(again.commit_all().has_value());
 }
 
-TEST_CASE("a middleware of an input is used too") {
+TEST_CASE("a step of an input is used too") {
     bridge b = opened(with_plugins());
     send(b, "consumer_filter", {R"({"n": 1})", R"({"n": 2})", R"({"n": 3})"});
-    consumer from = got(b.open_consumer(endpoint{channel("consumer_filter")}.with(middleware{"filter", R"("n > 1")"})));
+    consumer from = got(b.open_consumer(endpoint{channel("consumer_filter")}.step(middleware{"filter", R"("n > 1")"})));
     texts all;
     while (all.size() < 2) {
         received_batch batch = got(from.receive_batch(10, long_enough));

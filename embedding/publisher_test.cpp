@@ -157,7 +157,7 @@ TEST_CASE("a publisher that is closed, or whose bridge is gone, sends nothing mo
     std::optional<publisher> left;
     {
         bridge b = opened(with_plugins());
-        publisher to = got(b.open_publisher(channel("publisher_closed")));
+        publisher to = got(b.open_publisher(channel("publisher_closed").set("ack", false)));
         CHECK(to.send(message{"before"}).is_done());
         to.close();
         to.close();
@@ -230,7 +230,7 @@ TEST_CASE("several threads send through one publisher, and nothing is lost or co
 
 TEST_CASE("coroutines of any executor send, receive and commit; a cancelled one ends soon and loses nothing") {
     bridge b = opened(with_plugins());
-    publisher to = got(b.open_publisher(channel("publisher_coroutine")));
+    publisher to = got(b.open_publisher(channel("publisher_coroutine").set("ack", false)));
     consumer from = got(b.open_consumer(channel("publisher_coroutine")));
     boost::asio::io_context mine;
     const auto here = std::this_thread::get_id();
@@ -279,12 +279,12 @@ TEST_CASE("coroutines of any executor send, receive and commit; a cancelled one 
     mine.run();
 }
 
-TEST_CASE("N09: a send after a failure opens the output again, unless the publisher is closed") {
+TEST_CASE("a send after a failure opens the output again, unless the publisher is closed") {
     const own::scratch folder;
-    const std::filesystem::path path = folder / "out";
+    const std::filesystem::path path = folder / "out.txt";
     std::filesystem::create_directory(path);
     bridge host = opened(with_plugins());
-    publisher output = got(host.open_publisher(endpoint{"file", R"({"format": "raw", "path": ")" + path.string() + "\"}"}));
+    publisher output = got(host.open_publisher(endpoint{"file"}.set("path", path)));
     CHECK(output.send(message{"early"}).text.starts_with("the endpoint has failed"));
     std::filesystem::remove(path);
     const auto deadline = std::chrono::steady_clock::now() + long_enough;

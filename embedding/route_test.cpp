@@ -9,7 +9,7 @@ using namespace mqb::embedding;
 
 TEST_CASE("a route in code is the text of a route file") {
     const route r = route{"orders"}
-                        .input(endpoint{"file", R"({"path": "a \"b\""})"}.with(middleware{"filter", R"("x > 1")"}).with(middleware{"id"}))
+                        .input(endpoint{"file", R"({"path": "a \"b\""})"}.step(middleware{"filter", R"("x > 1")"}).step(middleware{"id"}))
                         .output(endpoint{"switch", R"({"key": "k"})"}.set("default", endpoint{"null"}))
                         .handler("work", R"({"pace": 2})")
                         .set("concurrency", 4)
@@ -18,16 +18,16 @@ TEST_CASE("a route in code is the text of a route file") {
                         .set_json("require", R"(["ordered"])");
     CHECK(r.faults().empty());
     CHECK(r.json() ==
-          R"({"routes": {"orders": {"input": {"file": {"path": "a \"b\""}, "middlewares": [{"filter": "x > 1"}, {"id": null}]}, )"
+          R"({"routes": {"orders": {"input": {"file": {"path": "a \"b\""}, "steps": [{"filter": "x > 1"}, {"id": null}]}, )"
           R"("output": {"switch": {"key": "k", "default": {"null": null}}}, "handler": {"name": "work", "config": {"pace": 2}}, )"
           R"("concurrency": 4, "exit_on_empty": true, "on_error": "reject", "require": ["ordered"]}}})");
 }
 
-TEST_CASE("endpoints in endpoints stand at a key, in a list, and in middlewares") {
+TEST_CASE("endpoints in endpoints stand at a key, in a list, and in steps") {
     CHECK(endpoint{"fanout"}.add(endpoint{"a"}).add(endpoint{"b", "1"}).json() == R"({"fanout": [{"a": null}, {"b": 1}]})");
     CHECK(endpoint{"fanout", R"([{"a": null} ])"}.add(endpoint{"b"}).json() == R"({"fanout": [{"a": null} , {"b": null}]})");
-    CHECK(endpoint{"a"}.with(middleware{"dlq", " { } "}.set("endpoint", endpoint{"b"})).json() ==
-          R"({"a": null, "middlewares": [{"dlq":  { "endpoint": {"b": null}}}]})");
+    CHECK(endpoint{"a"}.step(middleware{"dlq", " { } "}.set("endpoint", endpoint{"b"})).json() ==
+          R"({"a": null, "steps": [{"dlq":  { "endpoint": {"b": null}}}]})");
 }
 
 TEST_CASE("numbers stay as they were written") {
@@ -37,7 +37,7 @@ TEST_CASE("numbers stay as they were written") {
 
 TEST_CASE("what is no JSON is told with its place, all of it at once") {
     const route r = route{"orders"}
-                        .input(endpoint{"file", "{path: 1}"}.with(middleware{"id", "[1"}))
+                        .input(endpoint{"file", "{path: 1}"}.step(middleware{"id", "[1"}))
                         .output(endpoint{"", "{}"})
                         .handler("work", "}")
                         .set_json("require", "")
@@ -45,7 +45,7 @@ TEST_CASE("what is no JSON is told with its place, all of it at once") {
     const std::vector<std::string> all = r.faults();
     REQUIRE(all.size() == 6);
     CHECK(all[0].starts_with("orders.input.file: the options are not JSON: "));
-    CHECK(all[1].starts_with("orders.input.middlewares[0].id: the options are not JSON: "));
+    CHECK(all[1].starts_with("orders.input.steps[0].id: the options are not JSON: "));
     CHECK(all[2] == "orders.output: the type is empty");
     CHECK(all[3].starts_with("orders.handler.config: is not JSON: "));
     CHECK(all[4] == "orders.require: is not JSON: it is empty");

@@ -42,16 +42,51 @@ test("results are published in order, and messages outlive their batch", async (
   assert.deepEqual([source.commits, source.isClosed], [Array(5).fill("ack"), true]);
 });
 
-test("configure sets the default edition", () => {
-  const program = `const m = require("mqbridge");
-    m.configure({ stateDir: "second", edition: 2 });
-    m.Route.fromConfig({ input: { static: { body: "a", count: 1 } }, output: { file: { path: "edition.txt" } } }).run();`;
-  execFileSync(process.execPath, ["-e", program]);
-  assert.equal(fs.readFileSync("edition.txt", "utf8"), "a\n");
+function program(stateDir, text) {
+  const script = `import { Consumer, Publisher, Route, configure } from "mqbridge"; ${text}`;
+  const options = { env: { ...process.env, MQB_STATE_DIR: stateDir }, encoding: "utf8", timeout: 60_000 };
+  return spawnSync(process.execPath, ["--input-type=module", "-e", script], options);
+}
+
+test("options have the defaults of the manual, unless a mark or configure selects mq-bridge's dialect", async () => {
+  await route("defaults", ["a"], { output: { file: { path: "defaults.txt" } } }).run();
+  assert.equal(fs.readFileSync("defaults.txt", "utf8"), "a\n");
+  await route("marked", ["a"], { output: { file: { path: "marked.txt" }, middlewares: [] } }).run();
+  program("dialect", `configure({ dialect: "mq-bridge" }); await (await Publisher.fromStr("file: {path: dialect.txt}")).send("a");`);
+  for (const file of ["marked.txt", "dialect.txt"]) assert.ok("message_id" in JSON.parse(fs.readFileSync(file)));
 });
 
-test("in edition 2, a send to a channel waits for the commit, unless it sets ack to false", async () => {
-  const queue = (options) => ({ edition: 2, memory: { topic: "edition", ...options } });
+test("errors name the calls of the package", async () => {
+  await assert.rejects(route("plugins", [], { plugins: ["a.so"] }).run(), /use configure\(\{pluginDirs\}\)/);
+  await assert.rejects(route("old", [], { reconnect_interval_ms: 1000 }).run(), /write "reconnect_interval: 1s".*configure\(\{dialect/);
+  assert.match(program(process.env.MQB_STATE_DIR, `await Publisher.fromStr("null: {}");`).stderr, /with configure\(\{stateDir\}\)/);
+});
+
+test("a route that an earlier release has run needs the edition once, and edition 1 is an error that names the step", () => {
+  const run = `await Route.fromStr("{input: {static: {body: a, count: 1}}, output: {file: {path: earlier.txt}}}").run();`;
+  assert.equal(program("earlier", run).status, 0);
+  fs.rmSync("earlier/route-origins", { recursive: true }); // an earlier release leaves no marks
+  assert.match(program("earlier", run).stderr, /an earlier release has run it.*configure\(\{edition: 2\}\)/);
+  assert.match(program("earlier", `configure({ edition: 1 }); ${run}`).stderr, /edition 1 is no longer supported.*0\.5\.0/);
+  for (const first of ["configure({ edition: 2 });", ""]) assert.equal(program("earlier", first + run).status, 0);
+  assert.equal(fs.readFileSync("earlier.txt", "utf8"), "a\n".repeat(3));
+});
+
+test("a route fails if it waits for the reader of a channel and the program can no longer poll", () => {
+  const start = `const queue = { memory: { topic: "unread" } };
+    const consumer = await Consumer.fromConfig(queue);
+    const route = Route.fromConfig({ input: { static: { body: "a", count: 1 } }, output: queue, shutdown_timeout: "100ms" });`;
+  const stuck = program("unread", `${start} await route.run(); await consumer.poll();`);
+  assert.equal(stuck.status, 1);
+  assert.match(stuck.stderr, /BridgeError: route has failed: .*memory channel "unread".*ack: false/);
+  const late = program("unread", `${start} setTimeout(() => consumer.poll().then(() => consumer.commit()), 2500); await route.run();`);
+  assert.deepEqual([late.status, late.stderr], [0, ""]);
+  const slow = program("unread", `${start} route.handlerTimeoutMs = 2500; await route.withHandler(() => new Promise(() => {})).run();`);
+  assert.equal(slow.status, 0, slow.stderr);
+});
+
+test("a send to a channel waits for the commit, unless it sets ack to false", async () => {
+  const queue = (options) => ({ memory: { topic: "awaited", ...options } });
   const consumer = await Consumer.fromConfig(queue());
   const waiting = await Publisher.fromConfig(queue(), { timeoutMs: 1500 });
   await assert.rejects(waiting.sendJson(1), /no reader has settled it.*ack: false/);
@@ -116,8 +151,8 @@ test("a middleware on each side", async () => {
     onReceive: async (messages) => messages.map((one) => (one.text() === "drop" ? null : one.text() + mark)),
     onSend: (messages) => messages.map((one) => new Message(one.payload, { mark })),
   }));
-  const middlewares = [{ marker: { mark: "!" } }];
-  const marking = route("marks", ["a", "drop"], { input: { source: {}, middlewares }, output: { sink: {}, middlewares } });
+  const steps = [{ marker: { mark: "!" } }];
+  const marking = route("marks", ["a", "drop"], { input: { source: {}, steps }, output: { sink: {}, steps } });
   await marking.run();
   assert.deepEqual([sink.texts(), sink.got[0].metadata.mark, marking.status().filtered], [["a!"], "!", 1]);
 });
@@ -133,9 +168,9 @@ test("nothing is acknowledged while the output fails", async () => {
 });
 
 test("mistakes are clear errors", async () => {
-  fs.writeFileSync("routes.yaml", "one: {input: {static: x}}\ntwo: {input: {file: {pth: x}}}\n");
+  fs.writeFileSync("routes.yaml", "routes:\n  one: {input: {static: x}, output: {null: {}}}\n  two: {input: {file: {pth: x}}}\n");
   await assert.rejects(Route.fromFile("routes.yaml").start(), /name one of the routes: one, two/);
-  await assert.rejects(Route.fromFile("routes.yaml", "two").start(), { name: "ConfigError", message: /routes.yaml:2:\d+: .*pth/ });
+  await assert.rejects(Route.fromFile("routes.yaml", "two").start(), { name: "ConfigError", message: /routes.yaml:3:\d+: .*pth/ });
   await assert.rejects(Publisher.fromStr("fil: {}"), mqbridge.ConfigError);
   await assert.rejects(route("backwards", [], { input: { sink: {} } }).run(), /has no method receiveBatch/);
 });
@@ -155,12 +190,12 @@ test("through a real broker, while timers keep running", async () => {
 });
 
 test("an exit while a handler hangs neither acknowledges nor dead-letters its message", () => {
-  fs.writeFileSync("in", "x\n");
+  fs.writeFileSync("in.txt", "x\n");
   const program = `
     const { Route } = require("mqbridge");
-    const input = { file: { path: "in", format: "raw", mode: "group_subscribe", group_id: "g" } };
+    const input = { file: { path: "in.txt" } };
     const exit = (message) => new Promise(() => setImmediate(process.exit, message.payload.length + 6));
-    Route.fromConfig({ input, output: { null: {} }, max_deliveries: 1, exit_on_empty: true }).withHandler(exit).start();`;
+    Route.fromConfig({ input, output: { null: {} }, max_deliveries: 1, exit_on_empty: true }, "exit").withHandler(exit).start();`;
   for (const run of ["first", "redelivered"]) {
     const done = spawnSync(process.execPath, ["-e", program], { env: { ...process.env, MQB_STATE_DIR: "exit" }, timeout: 60_000 });
     assert.equal(done.status, 7, `${run}: ${done.stderr}`);
@@ -168,16 +203,16 @@ test("an exit while a handler hangs neither acknowledges nor dead-letters its me
 });
 
 test("a retry loop ends once the output works again", { timeout: 60_000 }, async () => {
-  fs.mkdirSync("blocked");
-  const publisher = await Publisher.fromConfig({ file: { path: "blocked", format: "raw" } });
+  fs.mkdirSync("blocked.txt");
+  const publisher = await Publisher.fromConfig({ file: { path: "blocked.txt" } });
   await assert.rejects(publisher.send("early"), { name: "RetryableError", message: /the endpoint has failed/ });
-  fs.rmdirSync("blocked");
+  fs.rmdirSync("blocked.txt");
   for (let attempt = 0; attempt < 1000; ++attempt) {
     if (await publisher.send("x").then(() => true, () => false)) break;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   await publisher.close();
-  assert.equal(fs.readFileSync("blocked", "utf8"), "x\n");
+  assert.equal(fs.readFileSync("blocked.txt", "utf8"), "x\n");
 });
 
 test("large integers are exact on request, and a BigInt is written as a number", async () => {
@@ -205,7 +240,7 @@ test("rounding is reported once, unless largeIntegers is set", () => {
 });
 
 test("a commit in a loop covers only what the loop has seen, and close ends the loop", async () => {
-  const queue = { memory: { topic: "iterated" } };
+  const queue = { memory: { topic: "iterated", ack: false } };
   const publisher = await Publisher.fromConfig(queue);
   const consumer = await Consumer.fromConfig(queue);
   await publisher.sendBatch(["a", "b", "c"]);
@@ -226,7 +261,7 @@ test("a commit in a loop covers only what the loop has seen, and close ends the 
 
 test("an input that does not acknowledge is at most once", async () => {
   mqbridge.registerEndpoint("lossy", () => ({ receiveBatch: () => ({ done: true }) }), { acknowledges: false });
-  await assert.rejects(route("lossy", [], { input: { lossy: {} }, required_delivery: "at_least_once" }).run(), /does not acknowledge/);
+  await assert.rejects(route("lossy", [], { input: { lossy: {} }, require: ["at_least_once"] }).run(), /does not acknowledge/);
 });
 
 test("an addon with a second copy of SQLite is reported", () => {

@@ -13,6 +13,7 @@ import servers
 
 HERE = pathlib.Path(__file__).resolve().parent
 TREE = HERE.parents[1]
+PYTHON = os.environ.get("MQB_TEST_PYTHON", "python3")  # this file runs on an older one
 
 
 def examples_in(binding, language):
@@ -54,7 +55,7 @@ class Packages(bridge.Case):
     def test_python_from_this_build(self):
         shutil.copytree(TREE / "bindings/python/mqbridge", self.folder / "mqbridge")
         self.do("cmake", "--install", bridge.BUILD, "--component", "python", "--prefix", self.folder)
-        self.run_cases(os.environ.get("MQB_TEST_PYTHON", sys.executable))
+        self.run_cases(PYTHON)
 
     def test_python_mypy_checks_annotated_configurations(self):
         linters = os.environ.get("MQB_LINTERS", pathlib.Path.home() / ".cache/mqbridge/lint/bin")
@@ -77,14 +78,12 @@ class Packages(bridge.Case):
         for name in ("node_cases.test.mjs", "types.test.mts"):
             shutil.copy(HERE / name, self.folder)
         types = ["--types", "node", "--typeRoots", source / "node_modules/@types"]
-        self.do(
-            source / "node_modules/.bin/tsc", "--strict", "--noEmit", "--module", "node16", "--target", "es2022", *types, "types.test.mts"
-        )
+        self.do(source / "node_modules/.bin/tsc", "--strict", "--noEmit", "--module", "nodenext", *types, "types.test.mts")
         self.do("node", "node_cases.test.mjs")
         self.assertEqual(self.do("node", self.write("example.mjs", examples_in("node", "js"))), "4\n1\n0\n")
 
     def install_with_pip(self, *what):
-        self.do(sys.executable, "-m", "venv", "venv")
+        self.do(PYTHON, "-m", "venv", "venv")
         self.do("venv/bin/pip", "install", "--quiet", *what, timeout=3000)
         self.run_cases("venv/bin/python")
 
@@ -92,7 +91,7 @@ class Packages(bridge.Case):
         self.install_with_pip(TREE / "bindings/python")
 
     def test_pip_installs_a_wheel(self):
-        self.do(sys.executable, "-m", "venv", "builder")
+        self.do(PYTHON, "-m", "venv", "builder")
         self.do("builder/bin/pip", "wheel", "--quiet", TREE / "bindings/python", timeout=3000)
         self.install_with_pip("--no-index", *self.folder.glob("mqbridge-*.whl"))
 

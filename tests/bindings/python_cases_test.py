@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import random
+import shutil
 import signal
 import subprocess
 import sys
@@ -54,8 +55,8 @@ class Case(unittest.TestCase):
     def route(self, values, on_input=(), on_output=(), **keys):
         self.source, self.sink, self.name = Source(values), Sink(), self.id().rsplit(".", 1)[1]
         ends = {
-            "input": self.register("source", self.source) | {"middlewares": list(on_input)},
-            "output": self.register("sink", self.sink) | {"middlewares": list(on_output)},
+            "input": self.register("source", self.source) | {"steps": list(on_input)},
+            "output": self.register("sink", self.sink) | {"steps": list(on_output)},
         }
         return Route.from_config(ends | keys, self.name)
 
@@ -124,18 +125,15 @@ class Handlers(Case):
         self.assertIn("SystemExit", exited)
 
     def test_dead_letters_are_replayed_only_with_a_handler(self):
-        name, config = (
-            "masking",
-            {"input": {"file": {"path": "cards", "format": "raw"}}, "output": {"file": {"path": "masked", "format": "raw"}}},
-        )
-        pathlib.Path("cards").write_text("4111\nbad\n")
+        name, config = "masking", {"input": {"file": {"path": "cards.txt"}}, "output": {"file": {"path": "masked.txt"}}}
+        pathlib.Path("cards.txt").write_text("4111\nbad\n")
         Route.from_config(config | {"exit_on_empty": True}, name).with_handler(lambda _: 1 / 0).run()
         with self.assertLogs("mqbridge", "WARNING") as logged:
             self.assertEqual(Route.from_config(config, name).replay()["received"], 0)
             self.until(lambda: "which this replay would bypass" in "".join(logged.output))
         status = Route.from_config(config, name).with_handler(lambda message: int(message.text()) % 100).replay()
         self.name = name
-        self.assertEqual((status["delivered"], status["rejected"], pathlib.Path("masked").read_text()), (1, 1, "11\n"))
+        self.assertEqual((status["delivered"], status["rejected"], pathlib.Path("masked.txt").read_text()), (1, 1, "11\n"))
         self.assertEqual(["invalid literal" in one for one in self.dead_letters()], [True])
 
     def test_by_kind(self):
@@ -321,14 +319,14 @@ class Configuration(Case):
     def test_a_file_with_several_routes_and_named_endpoints(self):
         pathlib.Path("in.csv").write_text("id\n1\n")
         pathlib.Path("routes.yaml").write_text(
-            "endpoints:\n  out: {file: {path: out.jsonl, format: raw}}\nroutes:\n"
-            "  one: {exit_on_empty: true, input: {file: {path: in.csv, format: csv}}, output: {ref: out}}\n"
-            "  two: {input: {file: {pth: x}}}\n"
+            "endpoints:\n  out: {file: {path: out.jsonl}}\nroutes:\n"
+            "  one: {exit_on_empty: true, input: {file: {path: in.csv}}, output: {ref: out}}\n"
+            "  two: {input: {file: {pth: x}}, output: {ref: out}}\n"
         )
         Route.from_file("routes.yaml", "one").run()
         with Publisher.from_file("routes.yaml", "out") as publisher:
             publisher.send_batch(["2", b"3"])
-        with Consumer.from_str("file: {path: out.jsonl, format: raw}", until_empty=True) as consumer:
+        with Consumer.from_str("file: {path: out.jsonl}", until_empty=True) as consumer:
             self.assertEqual([one.text() for one in consumer.poll()], ['{"id":"1"}', "2", "3"])
             consumer.commit()
             self.assertEqual((consumer.poll(), consumer.exhausted), ([], True))
@@ -352,7 +350,7 @@ class Source:
     def commit(self, dispositions): print(dispositions[0], flush=True)
     def close(self): print("closed", flush=True)
 mqbridge.register_endpoint("source", lambda *_: Source())
-route = mqbridge.Route.from_config({"input": {"source": {}}, "output": {"null": {}}, "shutdown_timeout_ms": %d})
+route = mqbridge.Route.from_config({"input": {"source": {}}, "output": {"null": {}}, "shutdown_timeout": "%dms"})
 """
 
     def start(self, rest, timeout_ms=30_000):
@@ -397,20 +395,91 @@ mqbridge._runtime.Runtime.request = interrupted
         self.assertEqual((process.returncode, "ack" in output.split(), "closed" in output.split()), (0, False, True), output)
 
 
-class Editions(unittest.TestCase):
-    def test_a_text_gives_its_edition(self):
-        steps = [{"transform": "{id: id + 1}"}, {"transform": "{id: id * 10}"}]
-        with Publisher.from_config({"edition": 2, "file": {"path": "edition.jsonl"}, "steps": steps}) as publisher:
-            publisher.send_json({"id": 1})
-        route = {"edition": 2, "input": {"file": {"path": "edition.jsonl"}}, "output": {"file": {"path": "edition.csv"}}}
-        for _ in range(2):
-            Route.from_config(route | {"exit_on_empty": True}, "edition").run()
-        self.assertEqual(pathlib.Path("edition.csv").read_text(), "id\n20\n")
-        with self.assertRaisesRegex(mqbridge.ConfigError, "must be 1 or 2"):
-            Publisher.from_config({"edition": 3, "null": {}})
+class Language(Case):
+    def program(self, text):
+        command = [sys.executable, "-c", f"from mqbridge import *\n{text}"]
+        environment = os.environ | {"MQB_STATE_DIR": self.id()}
+        return subprocess.run(command, env=environment, capture_output=True, text=True, timeout=PATIENCE, check=False)
 
+    def test_options_have_the_defaults_of_the_manual(self):
+        steps = [{"transform": "{id: id + 1}"}, {"transform": "{id: id * 10}"}]
+        with Publisher.from_config({"file": {"path": "defaults.jsonl"}, "steps": steps}) as publisher:
+            publisher.send_json({"id": 1})
+        route = {"input": {"file": {"path": "defaults.jsonl"}}, "output": {"file": {"path": "defaults.csv"}}, "exit_on_empty": True}
+        for _ in range(2):
+            Route.from_config(route, "defaults").run()
+        self.assertEqual(pathlib.Path("defaults.csv").read_text(), "id\n20\n")
+        self.assertEqual(self.program("Publisher.from_str('stdout: {}').send_json([1])").stdout, "[1]\n")
+
+    def test_errors_name_the_calls_of_the_package(self):
+        for key, value, text in (
+            ("plugins", ["a.so"], r"use configure\(plugin_dirs="),
+            ("state_dir", "a", r"use configure\(state_dir="),
+            ("log", {"level": "info"}, r"use init_logging"),
+            ("reconnect_interval_ms", 1000, r'write "reconnect_interval: 1s".*configure\(dialect="mq-bridge"\)'),
+        ):
+            with self.subTest(key), self.assertRaisesRegex(mqbridge.ConfigError, text):
+                Route.from_config({"input": {"static": "a"}, "output": {"null": {}}, key: value}).start()
+
+    def test_a_mark_selects_the_dialect_of_mq_bridge(self):
+        middlewares = [{"transform": {"expression": f"$root * 10 + {digit}"}} for digit in (1, 2)]
+        with (
+            self.assertLogs("mqbridge", "INFO") as logged,
+            Publisher.from_config({"file": {"path": "marked.jsonl"}, "middlewares": middlewares}) as publisher,
+        ):
+            publisher.send_json(9)
+            self.until(lambda: "read in mq-bridge's dialect" in "".join(logged.output))
+        ends = {"input": {"file": {"path": "marked.jsonl"}}, "output": {"file": {"path": "marked.txt", "format": "raw"}}}
+        Route.from_config({"marked": ends | {"exit_on_empty": True}}).run()
+        self.assertIn("message_id", json.loads(pathlib.Path("marked.jsonl").read_text()))
+        self.assertEqual(pathlib.Path("marked.txt").read_text(), "921\n")
+
+    def test_configure_selects_the_dialect_of_mq_bridge(self):
+        done = self.program("""
+configure(dialect="mq-bridge")
+document = {
+    "publishers": {"first": {"memory": {"topic": "orders", "capacity": "${SIZE:-5}"}}},
+    "consumers": {"last": {"file": {"path": "dialect.jsonl"}}},
+    "routes": {"copy": {"input": {"memory": {"topic": "orders"}}, "output": {"file": {"path": "dialect.jsonl"}}, "startup_timeout_ms": 9000}},
+}
+with Route.from_config(document, "copy"), Publisher.from_config(document, "first") as publisher:
+    publisher.send_json(1, {"kind": "order"})
+with Consumer.from_config(document, "last") as consumer:
+    print(consumer.poll()[0].metadata["kind"])
+""")
+        self.assertEqual(done.stdout, "order\n", done.stderr)
+        self.assertIn('ValueError: dialect must be "mq-bridge"', self.program("configure(dialect='bento')").stderr)
+
+    def test_the_dialect_takes_a_default_from_the_name_of_a_lone_route(self):
+        url = json.loads(os.environ["MQB_TEST_ENDS"])[0]["nats"]["url"]
+        with Consumer.from_config({"nats": {"url": url, "subject": "lone", "jetstream": False}}) as consumer:
+            output = {"nats": {"url": url, "no_jetstream": True}, "middlewares": []}
+            with Route.from_config({"input": {"static": "a"}, "output": output, "batch_size": 1}, "lone"):
+                self.assertEqual(len(consumer.poll(1, PATIENCE * 1000)), 1)
+
+    def test_what_an_earlier_release_has_run_needs_the_edition_once(self):
+        route = "Route.from_config({'input': {'static': {'body': 'a', 'count': 1}}, 'output': {'stdout': {}}, %s}, 'orders').run()"
+        publisher = "Publisher.from_config({'stdout': {}, %s}).send('a')"
+        for call in (route, publisher):
+            for stated in ("configure(edition=2)\n" + call % "", call % "'edition': 2"):
+                with self.subTest(stated):
+                    self.assertEqual(self.program(call % "").stdout, "a\n")
+                    shutil.rmtree(pathlib.Path(self.id(), "route-origins"))  # an earlier release leaves no marks
+                    refused = self.program(call % "")
+                    self.assertEqual(refused.stdout, "")
+                    self.assertRegex(refused.stderr, r"ConfigError: .*an earlier release has run it.*configure\(edition=2\)")
+                    self.assertEqual([self.program(text).stdout for text in (stated, call % "")], ["a\n"] * 2)
+            shutil.rmtree(self.id())
+
+    def test_edition_1_is_an_error_that_names_the_step(self):
+        self.assertRegex(self.program("configure(edition=1)").stderr, r"ValueError: edition 1 is no longer supported.*0\.5\.0")
+        with self.assertRaisesRegex(mqbridge.ConfigError, r"edition: 1 is no longer supported.*0\.5\.0"):
+            Publisher.from_config({"edition": 1, "null": {}})
+
+
+class Channels(unittest.TestCase):
     def test_one_thread_sends_to_a_channel_and_then_polls_it(self):
-        queue = {"edition": 2, "memory": {"topic": "edition"}}
+        queue = {"memory": {"topic": "own"}}
         with Publisher.from_config(queue) as publisher, Consumer.from_config(queue) as consumer:
             publisher.send_json(1)
             self.assertEqual([message.json() for message in consumer.poll(timeout_ms=PATIENCE * 1000)], [1])
@@ -418,15 +487,15 @@ class Editions(unittest.TestCase):
 
     def test_a_send_waits_for_a_route_that_starts_after_its_publisher(self):
         queue, handled = {"memory": {"topic": "later"}}, []
-        route = Route.from_config({"edition": 2, "input": queue, "output": {"null": {}}}, "later").with_handler(handled.append)
-        publisher = Publisher.from_config({"edition": 2} | queue)
+        route = Route.from_config({"input": queue, "output": {"null": {}}}, "later").with_handler(handled.append)
+        publisher = Publisher.from_config(queue)
         with route, publisher:
             for count in range(1, 101):
                 publisher.send("a")
                 self.assertEqual(len(handled), count)
 
     def test_a_send_waits_for_a_consumer_on_another_thread(self):
-        queue = {"edition": 2, "memory": {"topic": "threads"}}
+        queue = {"memory": {"topic": "threads"}}
         with Consumer.from_config(queue) as consumer, Publisher.from_config(queue, timeout_ms=1500) as publisher:
             reader = threading.Thread(target=consumer.poll, kwargs={"timeout_ms": 0})
             reader.start()
@@ -434,23 +503,32 @@ class Editions(unittest.TestCase):
             with self.assertRaisesRegex(mqbridge.RetryableError, "no reader has settled it.*ack: false"):
                 publisher.send("a")
 
-    def test_an_asynchronous_send_waits_for_a_consumer_on_its_thread(self):
-        queue = {"edition": 2, "memory": {"topic": "tasks"}}
+    def test_an_asynchronous_send_waits_while_another_task_could_poll(self):
+        async def main():
+            await asyncio.create_task(publisher.send_async("a"))
+
+        queue = {"memory": {"topic": "tasks"}}
         with (
             Consumer.from_config(queue),
             Publisher.from_config(queue, timeout_ms=1500) as publisher,
             self.assertRaisesRegex(mqbridge.RetryableError, "no reader has settled it"),
         ):
-            asyncio.run(publisher.send_async("a"))
+            asyncio.run(main())
+
+    def test_the_only_task_sends_to_a_channel_and_then_polls_it(self):
+        async def main():
+            await publisher.send_json_async(1)
+            return await consumer.poll_async(timeout_ms=PATIENCE * 1000)
+
+        queue = {"memory": {"topic": "task"}}
+        with Consumer.from_config(queue) as consumer, Publisher.from_config(queue) as publisher:
+            self.assertEqual([message.json() for message in asyncio.run(main())], [1])
+            consumer.commit()
 
     def test_a_consumer_does_not_name_a_position_after_its_label(self):
         source = json.loads(os.environ["MQB_TEST_ENDS"])[0]["nats"]
         with self.assertRaisesRegex(mqbridge.ConfigError, "has no name"):
-            Consumer.from_config({"edition": 2, "nats": {"url": source["url"], "stream": "edition", "subject": "edition.a"}})
-
-    def test_configure_sets_the_default(self):
-        program = "import mqbridge as m; m.configure(state_dir='second', edition=2); m.Publisher.from_str('stdout: {}').send_json([1])"
-        self.assertEqual(subprocess.check_output([sys.executable, "-c", program], timeout=PATIENCE), b"[1]\n")
+            Consumer.from_config({"nats": {"url": source["url"], "stream": "label", "subject": "label.a"}})
 
 
 if __name__ == "__main__":

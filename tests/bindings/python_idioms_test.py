@@ -34,7 +34,7 @@ mqbridge.configure(state_dir="child-state")
 signal.signal(signal.SIGINT, signal.default_int_handler)
 closed_port = socket.socket()
 closed_port.bind(("127.0.0.1", 0))
-output = {"nats": {"url": f"nats://127.0.0.1:{closed_port.getsockname()[1]}", "subject": "a"}}
+output = {"nats": {"url": f"nats://127.0.0.1:{closed_port.getsockname()[1]}", "subject": "a", "jetstream": False}}
 publisher = mqbridge.Publisher.from_config(output, timeout_ms=600_000)
 async def send():
     async with publisher:
@@ -198,7 +198,7 @@ class Endpoints(Case):
             self.route([], input=self.register("undeclared", source)).run()
         self.assertIn("at most once", str(log.output))
         mqbridge.register_endpoint("lossy", lambda *_: source, acknowledges=False)
-        route = Route.from_config({"input": {"lossy": {}}, "output": {"sink": {}}, "required_delivery": "at_least_once"})
+        route = Route.from_config({"input": {"lossy": {}}, "output": {"sink": {}}, "require": ["at_least_once"]})
         self.assertRaisesRegex(mqbridge.ConfigError, "does not acknowledge", route.run)
 
 

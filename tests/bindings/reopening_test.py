@@ -22,7 +22,7 @@ def succeeds(call):
 
 table = {"url": sys.argv[1], "table": "orders"}
 with (
-    Publisher.from_config({"sqlx": table | {"columns": "auto"}}) as publisher,
+    Publisher.from_config({"sqlx": table}) as publisher,
     Consumer.from_config({"sqlx": table | {"cursor_column": "id"}}) as consumer,
 ):
     calls = (lambda: publisher.send_json({"id": 7}), consumer.poll)

@@ -11,7 +11,7 @@ route: RouteConfig = {
 }
 file: RouteFileConfig = {"routes": {"orders": route}}
 Route.from_config(file)
-Route.from_config({"orders": {"input": {"third_party": {"x": 1}}}})
+Route.from_config({"routes": {"orders": {"input": {"third_party": {"x": 1}}}}})
 
 misspelt_key: RouteConfig = {"inptu": {"file": {"path": "a"}}}  # type: ignore[typeddict-item]
 misspelt_option: InputConfig = {"file": {"path": "a", "fromat": "raw"}}  # type: ignore[typeddict-unknown-key]
