@@ -437,10 +437,11 @@ class Language(Case):
     def test_configure_selects_the_dialect_of_mq_bridge(self):
         done = self.program("""
 configure(dialect="mq-bridge")
+ends = {"input": {"memory": {"topic": "orders"}}, "output": {"file": {"path": "dialect.jsonl"}}}
 document = {
     "publishers": {"first": {"memory": {"topic": "orders", "capacity": "${SIZE:-5}"}}},
     "consumers": {"last": {"file": {"path": "dialect.jsonl"}}},
-    "routes": {"copy": {"input": {"memory": {"topic": "orders"}}, "output": {"file": {"path": "dialect.jsonl"}}, "startup_timeout_ms": 9000}},
+    "routes": {"copy": ends | {"startup_timeout_ms": 9000}},
 }
 with Route.from_config(document, "copy"), Publisher.from_config(document, "first") as publisher:
     publisher.send_json(1, {"kind": "order"})

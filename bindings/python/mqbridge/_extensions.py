@@ -20,7 +20,7 @@ UNFINISHED = (Awaitable, Generator, AsyncGenerator, Future)
 
 _factories: dict[tuple[str, str], Factory | None] = {}  # by kind and name; None once it is unregistered
 _acknowledges: dict[tuple[str, str], bool] = {}  # as declared to the bridge, which never removes a type
-_instances: dict[int, "Instance"] = {}
+_instances: dict[int, Instance] = {}
 _watchers: dict[str, Callable[[str], None]] = {}  # by the name of a route
 
 

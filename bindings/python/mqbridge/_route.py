@@ -18,7 +18,7 @@ from ._runtime import Header, StrPath, runtime
 CLOSE_SECONDS = 5  # for the `close` methods of a route's endpoints and middlewares
 DEPLOY_SECONDS = 5  # how long Ctrl-C waits for a route that is still starting
 
-_running: dict[int, "Route"] = {}  # by handle
+_running: dict[int, Route] = {}  # by handle
 _shutdown = threading.Event()
 
 

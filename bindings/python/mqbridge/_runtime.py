@@ -39,7 +39,7 @@ on_tick: list[Callable[[], None]] = []
 
 _options: Header = {"log_level": LEVELS["info"], "plugin_dirs": [], "spellings": SPELLINGS}
 _starting = threading.RLock()
-_started: list["Runtime"] = []  # at most one
+_started: list[Runtime] = []  # at most one
 
 
 class Closable(Protocol):
