@@ -4,9 +4,8 @@
 
 #include <mqb/base/text.hpp>
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <utility>
 
 namespace mqb::config {
@@ -31,7 +30,7 @@ std::string double_quoted(std::string_view text) {
             continue;
         }
         if (is_c1_control || byte < 0x20 || byte == 0x7f)
-            result += fmt::format("\\x{:02x}", byte);
+            result += std::format("\\x{:02x}", byte);
         else
             result += text.front();
         text.remove_prefix(1);
@@ -85,7 +84,7 @@ void append_block(std::string& to, const node& value, std::size_t indent) {
         to.append(&member == &value.entries.front() ? 0 : indent, ' ');
         const std::string key = can_be_plain(member.key) ? member.key : double_quoted(member.key);
         constexpr std::size_t longest_implicit_key = 1000;
-        to += key.size() > longest_implicit_key ? fmt::format("? {}\n{:{}}:", key, "", indent) : key + ':';
+        to += key.size() > longest_implicit_key ? std::format("? {}\n{:{}}:", key, "", indent) : key + ':';
         if (is_block(*member.value))
             append_block(to.append("\n").append(indent + 2, ' '), *member.value, indent + 2);
         else

@@ -11,13 +11,12 @@
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <boost/json/value.hpp>
 
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <optional>
 #include <set>
@@ -47,7 +46,7 @@ bool is_blank(const node& value) {
     return value.what == shape::scalar ? value.text.empty() || read_bool(value.text) == false : is_unset(value);
 }
 
-std::string item_path(const std::string& list, std::size_t index) { return fmt::format("{}[{}]", list, index); }
+std::string item_path(const std::string& list, std::size_t index) { return std::format("{}[{}]", list, index); }
 
 // Keeps what protects a secret, and what lets it be read again.
 void append_scalar(node& text, const node& part) {
@@ -59,11 +58,11 @@ void append_scalar(node& text, const node& part) {
 
 // The program runs a route under the hex digits of a UUID of version 8, which it derives from the route's name.
 std::string internal_route_name(std::string_view route) {
-    const std::string seed = fmt::format("mq-bridge-app:consumer:{}", base::trim(route));
+    const std::string seed = std::format("mq-bridge-app:consumer:{}", base::trim(route));
     core::sha256_sum sum;
     sum.add(seed.data(), seed.size());
     const std::string digest = sum.finish();
-    const std::string uuid = fmt::format("{}-{}-8{}-{:x}{}-{}", digest.substr(0, 8), digest.substr(8, 4), digest.substr(13, 3),
+    const std::string uuid = std::format("{}-{}-8{}-{:x}{}-{}", digest.substr(0, 8), digest.substr(8, 4), digest.substr(13, 3),
                                          8 + base::hex_value(digest[16]) % 4, digest.substr(17, 3), digest.substr(20, 12));
     return "ui_collector_route_" + base::to_hex(uuid);
 }
@@ -315,11 +314,11 @@ private:
 
     void refuse_key(const entry& member, const std::string& owner, const std::vector<std::string>& known) {
         to_.error(member.at, joined(owner, member.key),
-                  fmt::format("unknown key in mq-bridge's dialect{}; {}", did_you_mean(member.key, known), options_.advice));
+                  std::format("unknown key in mq-bridge's dialect{}; {}", did_you_mean(member.key, known), options_.advice));
     }
 
     void drop(const entry& member, const option_map& map, std::string_view where) {
-        if (!is_blank(*member.value)) to_.warning(member.at, joined(map.path, member.key), fmt::format("has no effect{}", where));
+        if (!is_blank(*member.value)) to_.warning(member.at, joined(map.path, member.key), std::format("has no effect{}", where));
     }
 
     void convert(const entry& member, const option& known, option_map& map) {
@@ -352,7 +351,7 @@ private:
         const bool has_variable = options_.expand && count->text.find("${") != std::string::npos;
         if (!has_variable && (!is_json_integer(count->text) || count->text.starts_with('-'))) {
             to_.error(count->at, path,
-                      fmt::format("must be a whole number of {}, without a unit", unit_ms == 1 ? "milliseconds" : "seconds"));
+                      std::format("must be a whole number of {}, without a unit", unit_ms == 1 ? "milliseconds" : "seconds"));
             return nullptr;
         }
         const auto result = std::make_shared<node>(*count);
@@ -380,10 +379,9 @@ private:
                 put_entry(map.result, std::string{ours.key()}, {{}, member.at, node_of_json(ours.value(), member.value->at)});
             return;
         }
-        std::vector<std::string> names;
-        for (const auto& choice : choices) names.emplace_back(choice.key());
-        to_.error(member.value->at, path,
-                  fmt::format("must be one of {} in mq-bridge's dialect; {}", fmt::join(names, ", "), options_.advice));
+        std::string names;
+        for (const auto& choice : choices) names.append(names.empty() ? "" : ", ").append(choice.key());
+        to_.error(member.value->at, path, std::format("must be one of {} in mq-bridge's dialect; {}", names, options_.advice));
     }
 
     // The value with its variables expanded. Null after an error.
@@ -438,7 +436,7 @@ private:
             const std::string_view pattern = value.get_string();
             to_.warning(
                 at, joined(map.path, name),
-                fmt::format(R"(is not set, so it is "{}", as in mq-bridge's program; set it to "{}{}" if the file is for its library)",
+                std::format(R"(is not set, so it is "{}", as in mq-bridge's program; set it to "{}{}" if the file is for its library)",
                             written->text, pattern.substr(0, pattern.find('{')), *route_));
         }
         put_entry(map.result, name, {{}, at, written});
@@ -480,7 +478,7 @@ private:
         if (!route_) return nullptr;
         return scalar_node(options_.form == mq_bridge_form::library ? *route_ : internal_route_name(*route_), map.at);
     } catch (const std::runtime_error& failure) {
-        to_.error(map.at, map.path, fmt::format("cannot derive mq-bridge's name of the route: {}", failure.what()));
+        to_.error(map.at, map.path, std::format("cannot derive mq-bridge's name of the route: {}", failure.what()));
         return nullptr;
     }
 

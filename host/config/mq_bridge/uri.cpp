@@ -8,9 +8,8 @@
 
 #include <mqb/base/url.hpp>
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <format>
 #include <optional>
 #include <ranges>
 #include <utility>
@@ -75,10 +74,10 @@ std::string address_of(const scheme& known, std::string_view head, core::side si
     if (known.type == "ibmmq") {
         const std::size_t colon = hosts.rfind(':');
         return colon == std::string_view::npos ? std::string{hosts}
-                                               : fmt::format("{}({})", hosts.substr(0, colon), hosts.substr(colon + 1));
+                                               : std::format("{}({})", hosts.substr(0, colon), hosts.substr(colon + 1));
     }
     if (!known.path_option.empty()) head = base::split_url(head).origin;
-    return known.url_prefix.empty() ? std::string{head} : fmt::format("{}{}", known.url_prefix, after_scheme(head));
+    return known.url_prefix.empty() ? std::string{head} : std::format("{}{}", known.url_prefix, after_scheme(head));
 }
 
 class uri_parser {
@@ -122,7 +121,7 @@ private:
 
     // A null value is that of an error.
     void put(node& map, std::string key, node_ptr value) {
-        if (map.find(key)) fail(fmt::format("\"{}\" is set twice", key));
+        if (map.find(key)) fail(std::format("\"{}\" is set twice", key));
         if (value && !map.find(key)) map.entries.push_back({std::move(key), uri_.at, std::move(value)});
     }
 
@@ -136,12 +135,12 @@ private:
     }
 
     void refuse(std::string_view type, const query_parameter& given, const std::vector<std::string>& known) {
-        fail(fmt::format("mq-bridge's \"{}\" has no parameter \"{}\"{}; for the options of mqbridge, use `mqbridge transfer`", type,
+        fail(std::format("mq-bridge's \"{}\" has no parameter \"{}\"{}; for the options of mqbridge, use `mqbridge transfer`", type,
                          given.name, did_you_mean(given.name, known)));
     }
 
     node_ptr nested_endpoint(const query_parameter& given) {
-        if (depth_ == max_uri_depth) return fail(fmt::format("URIs are nested more than {} levels deep", max_uri_depth));
+        if (depth_ == max_uri_depth) return fail(std::format("URIs are nested more than {} levels deep", max_uri_depth));
         ++depth_;
         node_ptr result = endpoint(given.value, core::publisher_side);
         --depth_;
@@ -151,11 +150,11 @@ private:
     node_ptr leaf_endpoint(std::string_view text, core::side side) {
         const uri_parts parts = split_query(text);
         if (parts.head == "-" || parts.head == "stdio:")
-            return leaf_endpoint(fmt::format("file:///dev/{}?{}", side == core::consumer_side ? "stdin" : "stdout", parts.query), side);
+            return leaf_endpoint(std::format("file:///dev/{}?{}", side == core::consumer_side ? "stdin" : "stdout", parts.query), side);
         const std::string name = scheme_of(parts.head);
         if (text.empty()) return fail("the URI is empty");
         if (name.empty())
-            return fail(fmt::format(
+            return fail(std::format(
                 "\"{}\" is not a URI; copy takes only URIs, as mq-bridge does, and `mqbridge transfer` takes file paths", parts.head));
         if (const scheme* const known = find_scheme(name))
             return map_with(std::string{known->type}, shared(built_in_options(*known, parts, side)));
@@ -188,7 +187,7 @@ private:
         findings of_json;
         const node_ptr value = read_document("value.json", given.value, of_json);
         if (value && !of_json.has_errors()) return placed(*value);
-        return fail(fmt::format("parameter \"{}\" is not valid JSON: {}", given.name, of_json.sorted().front().text));
+        return fail(std::format("parameter \"{}\" is not valid JSON: {}", given.name, of_json.sorted().front().text));
     }
 
     // A copy in which everything has the position of the URI.
@@ -209,7 +208,7 @@ private:
             if (is_option || known.form != address_form::driver_url)
                 own.push_back(given);
             else
-                driver_query += fmt::format("{}{}", driver_query.empty() ? '?' : '&', given.written);
+                driver_query += std::format("{}{}", driver_query.empty() ? '?' : '&', given.written);
         }
         node result = options(known.type, own, table);
         if (known.form == address_form::path) {
@@ -356,7 +355,7 @@ std::string with_braced_variables(std::string_view uri) {
         if (base::take_character(uri, '$')) {
             result += '$';
         } else if (!name.empty() && !base::is_digit(name.front())) {
-            result += fmt::format("{{{}}}", name);
+            result += std::format("{{{}}}", name);
             uri.remove_prefix(name.size());
         }
     }
@@ -373,15 +372,15 @@ node_ptr read_uri(const node& uri, core::side side, const plugin_uri_reader& of_
 void require_position(const node& input, findings& to) {
     const entry& endpoint = input.entries.front();
     const std::string name = position_option(input);
-    if (name.empty()) return to.error(input.at, "", fmt::format("--resume is not supported for \"{}\", as in mq-bridge", endpoint.key));
+    if (name.empty()) return to.error(input.at, "", std::format("--resume is not supported for \"{}\", as in mq-bridge", endpoint.key));
     if (!find_entry(*endpoint.value, name))
         return to.error(input.at, "",
-                        fmt::format("--resume needs {}=NAME in the source; to continue a copy that mq-bridge has run, use the name that "
+                        std::format("--resume needs {}=NAME in the source; to continue a copy that mq-bridge has run, use the name that "
                                     "it generated, which starts with \"{}\"",
                                     name, name == "slot_name" ? "mqb_copy_" : "copy-"));
     const std::string store = name.substr(0, name.rfind('.') + 1) + "checkpoint_store";
     if (find_endpoint(endpoint.key)->needs_store && !find_entry(*endpoint.value, store))
-        to.error(input.at, "", fmt::format("--resume needs {} in the source, as in mq-bridge", store));
+        to.error(input.at, "", std::format("--resume needs {} in the source, as in mq-bridge", store));
 }
 
 node_ptr without_cursor(const node_ptr& input) {
