@@ -123,11 +123,11 @@ route_outline outline_of(const config::planned_route& route, const config::known
     std::vector<station> all = by.chain(d.input, true);
     std::ranges::reverse(all);
     // A failure goes back along the input, and becomes a dead letter as the source gave it.
-    if (d.on_error == core::error_policy::dead_letter)
-        all.front().branches.push_back({"dead letters", flow::failure,
-                                        d.dead_letters.endpoint
-                                            ? by.chain(*d.dead_letters.endpoint, false)
-                                            : std::vector<station>{{station::kind::store, "state directory", "dead_letters", ""}}});
+    if (d.on_error == core::error_policy::dead_letter) {
+        std::vector<station> store{{station::kind::store, "state directory", "dead_letters", ""}};
+        if (d.dead_letters.endpoint) store = by.chain(*d.dead_letters.endpoint, false);
+        all.front().branches.push_back({"dead letters", flow::failure, std::move(store)});
+    }
     for (station& one : by.chain(d.output, false)) all.push_back(std::move(one));
     return {&route, {"", flow::away, std::move(all)}};
 }

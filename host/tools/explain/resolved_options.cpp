@@ -17,7 +17,7 @@ namespace json = boost::json;
 
 // A missing factory and a malformed schema give a schema without properties.
 template <class Factory>
-const config::schema& options_of(const std::shared_ptr<Factory>& factory) {
+const config::schema& options_of(const Factory* factory) {
     const auto options = config::read_schema(factory ? factory->schema() : "{}");
     return options ? **options : **config::read_schema("{}");
 }
@@ -105,17 +105,17 @@ public:
         result["output"] = endpoint(route_->output);
         if (route_->dead_letters.endpoint) result["dead_letters"] = endpoint(*route_->dead_letters.endpoint);
         for (const core::middleware_definition& step : route_->output.middlewares)
-            if (step.made_by) result["handler"] = component(step, options_of(step.made_by), true);
+            if (step.made_by) result["handler"] = component(step, options_of(step.made_by.get()), true);
         return result;
     }
 
 private:
     json::object endpoint(const core::endpoint_definition& definition) {
-        const config::schema& schema = options_of(types_.endpoints.find(definition.type));
+        const config::schema& schema = options_of(types_.endpoints.find(definition.type).get());
         json::object result = component(definition, schema, !built_in_.endpoints.find(definition.type));
         json::array& steps = result["steps"].as_array();
         for (const core::middleware_definition& step : definition.middlewares) {
-            const config::schema& options = options_of(types_.middlewares.find(step.type));
+            const config::schema& options = options_of(types_.middlewares.find(step.type).get());
             if (step.made_by) continue;
             const bool has_surface = options.appearance && options.appearance->is_declared;
             steps.insert(steps.begin(), component(step, options, !has_surface && !built_in_.middlewares.find(step.type)));
@@ -129,7 +129,7 @@ private:
 
     json::object nested_part(const core::nested_definition& part) {
         if (!part.store) return endpoint(part.endpoint);
-        return component(part.endpoint, options_of(part.store), false);
+        return component(part.endpoint, options_of(part.store.get()), false);
     }
 
     // Only plugins receive their identity and its directory, so built-in components keep no state under it.
