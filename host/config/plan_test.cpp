@@ -104,11 +104,11 @@ TEST_CASE("a shutdown timeout beside the routes is that of routes without one") 
     CHECK(out.lines.empty());
     CHECK(out.routes.at(0).definition.shutdown_timeout.count() == 70);
     CHECK(out.routes.at(1).definition.shutdown_timeout.count() == 3);
-    CHECK(complaints("shutdown_timeout: -1s\n") == lines{"f.yaml:1:19: shutdown_timeout: must be at least 0s"});
+    CHECK(complaints("shutdown_timeout: -1s\n") == lines{"f.yaml:1:1: shutdown_timeout: must be at least 0s"});
 }
 
 TEST_CASE("the ways to say null") {
-    for (const char* text : {"null", "~", "\"null\"", "{}", "{\"null\": null}", "{null: {}}"}) {
+    for (const char* text : {"null", "~", "\"null\"", "{\"null\": null}", "{null: {}}"}) {
         CAPTURE(text);
         const planned out = plan("{input: {file: {path: x}}, output: " + std::string{text} + "}");
         CHECK(out.lines.empty());
@@ -167,7 +167,7 @@ TEST_CASE("what is wrong in a route") {
     CHECK(complaints("batch_size: 0\ninput: { file: { path: x } }\noutput: null\n") ==
           lines{"f.yaml:1:13: batch_size: must be at least 1"});
     CHECK(complaints("r: 5\n") == lines{"f.yaml:1:1: r: unknown key; a route is a map with an input and an output"});
-    CHECK(complaints("routs:\n  r: {input: {file: {path: x}}}\n") == lines{R"(f.yaml:1:1: routs: unknown key (did you mean "routes"?))"});
+    CHECK(complaints("routs:\n  r: {input: {file: {path: x}}}\n") == lines{R"(f.yaml:1:1: routs: named routes go under the key "routes")"});
     CHECK(complaints("routes: {r: {input: {file: {path: x}}, output: null}}\ns: {input: {file: {path: y}}}\n") ==
           lines{"f.yaml:2:1: s: this file has a \"routes\" key, so every route must be under it"});
     CHECK(complaints("batch_siz: 5\ninput: {file: {path: x}}\noutput: null\n") ==
@@ -266,7 +266,7 @@ TEST_CASE("promises that a plugin cannot give break the route, and are no error 
 
 TEST_CASE("numbers that would not fit are refused") {
     CHECK(complaints("startup_timeout: 366d\ninput: {file: {path: x}}\noutput: null\n") ==
-          lines{"f.yaml:1:18: startup_timeout: must be at most 365d"});
+          lines{"f.yaml:1:1: startup_timeout: must be at most 365d"});
     CHECK(complaints("max_deliveries: 4294967296\ninput: {file: {path: x}}\noutput: null\n") ==
           lines{"f.yaml:1:17: max_deliveries: must be at most 4294967295"});
     CHECK(complaints("dead_letters: {stop_after: -1}\ninput: {file: {path: x}}\noutput: null\n") ==
@@ -329,7 +329,7 @@ TEST_CASE("each unknown or misplaced key is told with its place, its path and wh
 }
 
 TEST_CASE("wrong types in every place are one clear error each") {
-    CHECK(complaints("{input: [1]}").at(0).find("not a list; put several outputs under \"fanout\"") != std::string::npos);
+    CHECK(complaints("{input: [1], output: null}").at(0).find("not a list; put several outputs under \"fanout\"") != std::string::npos);
     CHECK(complaints("{input: 1, output: null}") == lines{"f.yaml:1:9: input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
     CHECK(complaints("{input: {file: 5}, output: null}") == lines{"f.yaml:1:16: input.file: \"5\" is not valid here; expected map"});
     CHECK(complaints("{input: {file: [5]}, output: null}") == lines{"f.yaml:1:16: input.file: a list is not valid here; expected map"});
@@ -373,8 +373,8 @@ TEST_CASE("every error of a file is told at once, in the order of the file") {
 TEST_CASE("an omitted output is an error, unless null is spelled out or a handler takes the messages") {
     const std::string text = R"(.output: is missing or empty; name an endpoint, or write "null: {}" to discard the messages)";
     CHECK(complaints("routes:\n  a: {input: {queue: {}}}\n  b: {input: {queue: {}}, output: }\n  c: {input: {queue: {}}, output: null}\n"
-                     "  d: {input: {queue: {}}, handler: {name: work}}\n") ==
-          lines{"f.yaml:2:3: routes.a" + text, "f.yaml:3:27: routes.b" + text});
+                     "  d: {input: {queue: {}}, handler: {name: work}}\n  e: {input: {queue: {}}, output: {}}\n") ==
+          lines{"f.yaml:2:3: routes.a" + text, "f.yaml:3:27: routes.b" + text, "f.yaml:6:27: routes.e" + text});
 }
 
 TEST_CASE("an endpoint type may be named steps") {

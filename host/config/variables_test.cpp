@@ -20,7 +20,7 @@ namespace {
 
 // The JSON that the endpoint gets for `password: VALUE`.
 std::string password(const std::string& yaml, const environment& from) {
-    const planned out = plan("r:\n  input:\n    login:\n      password: " + yaml + "\n      user: u\n", from);
+    const planned out = plan("input:\n  login:\n    password: " + yaml + "\n    user: u\noutput: null\n", from);
     CHECK(out.lines == lines{});
     const std::string& config = out.routes.at(0).definition.input.config;
     const std::string front = R"({"user":"u","password":)";
@@ -29,7 +29,7 @@ std::string password(const std::string& yaml, const environment& from) {
 }
 
 std::string user(const std::string& yaml, const environment& from = {}) {
-    const planned out = plan("r: {input: {login: {user: " + yaml + "}}}", from);
+    const planned out = plan("{output: null, input: {login: {user: " + yaml + "}}}", from);
     CHECK(out.lines == lines{});
     return out.routes.at(0).definition.input.config;
 }
@@ -50,7 +50,7 @@ struct scratch_file {
 
 }  // namespace
 
-TEST_CASE("C089: a value reaches the endpoint byte for byte and as text, wherever it stands") {
+TEST_CASE("a value reaches the endpoint byte for byte and as text, wherever it stands") {
     for (const char* value :
          {"a#b", "p$ss${HOME}", "\"q'", "\\Cx", "> x", "- y", "{z: 1}", ": ", "two\nlines", "", "0123", "true", "null", "$$"}) {
         const environment from{{"PASS", value}, {"HOME", "/nowhere"}};
@@ -62,18 +62,17 @@ TEST_CASE("C089: a value reaches the endpoint byte for byte and as text, whereve
         CHECK(password("|-\n        ${PASS}", from) == expected);
         CHECK(password("${env:PASS}", from) == expected);
         const environment number{{"PASS", value}};
-        const planned any = plan("r: {input: {login: {any: [\"${PASS}\"]}}}", number);
+        const planned any = plan("{output: null, input: {login: {any: [\"${PASS}\"]}}}", number);
         CHECK(any.routes.at(0).definition.input.config == "{\"any\":[" + expected + "]}");
     }
 }
 
-TEST_CASE("C089: a name that is not set is an error that shows no value, unless it has a default") {
+TEST_CASE("a name that is not set is an error that shows no value, unless it has a default") {
     CHECK(
-        complaints("r:\n  input:\n    login:\n      password: x${PASS}\n") ==
-        lines{
-            "f.yaml:4:17: r.input.login.password: the variable PASS is not set and has no default; export it, or write ${PASS:-DEFAULT}"});
-    CHECK(complaints("r: {input: {login: {user: '${env:PAS}'}}}", {{"PASS", "secret"}}) ==
-          lines{"f.yaml:1:27: r.input.login.user: the variable PAS is not set and has no default (did you mean \"PASS\"?)"});
+        complaints("input:\n  login:\n    password: x${PASS}\noutput: null\n") ==
+        lines{"f.yaml:3:15: input.login.password: the variable PASS is not set and has no default; export it, or write ${PASS:-DEFAULT}"});
+    CHECK(complaints("{output: null, input: {login: {user: '${env:PAS}'}}}", {{"PASS", "secret"}}) ==
+          lines{"f.yaml:1:38: input.login.user: the variable PAS is not set and has no default (did you mean \"PASS\"?)"});
     CHECK(user("'${PASS:-d e}'") == R"({"user":"d e"})");
     CHECK(user("'${PASS:-}'") == R"({"user":""})");
     CHECK(user("'${env:PASS:-d}'") == R"({"user":"d"})");
@@ -88,38 +87,39 @@ TEST_CASE("what came out is never looked at again, and a dollar can be written")
     CHECK(user("'$${A}'", from) == R"({"user":"${A}"})");
     CHECK(user("'$$${A}'", from) == R"({"user":"$${B}"})");
     CHECK(user("'a$$b$'", from) == R"({"user":"a$b$"})");
-    const planned tokens = plan("r: {input: {login: {user: '$${payload:x} $$${payload:x} ${gen:uuid}'}}}", from);
+    const planned tokens = plan("{output: null, input: {login: {user: '$${payload:x} $$${payload:x} ${gen:uuid}'}}}", from);
     CHECK(tokens.routes.at(0).definition.input.config == R"({"user":"${payload:x} $${payload:x} ${gen:uuid}"})");
-    CHECK(tokens.lines == lines{"f.yaml:1:27: warning: r.input.login.user: looks like a template, but this field is used as literal text"});
-    CHECK(complaints("r: {input: {login: {user: '${A:-${B}}'}}}")
+    CHECK(tokens.lines == lines{"f.yaml:1:38: warning: input.login.user: looks like a template, but this field is used as literal text"});
+    CHECK(complaints("{output: null, input: {login: {user: '${A:-${B}}'}}}")
               .at(0)
               .ends_with("the default of a variable cannot contain another variable"));
 }
 
 TEST_CASE("what is meant as a variable and is none is told") {
-    CHECK(complaints("r: {input: {login: {user: 'x${A'}}}", {{"A", "1"}}) ==
-          lines{"f.yaml:1:27: r.input.login.user: \"${\" has no closing \"}\"; write \"$${\" for a literal \"${\""});
-    CHECK(complaints("r: {input: {login: {user: '${a b}'}}}") ==
-          lines{"f.yaml:1:27: r.input.login.user: \"${a b}\" is not a valid variable reference; write \"$${\" for a literal \"${\""});
-    CHECK(complaints("r: {input: {login: {user: '${}'}}}").size() == 1);
-    CHECK(complaints("r: {input: {login: {user: '${env:}'}}}").size() == 1);
-    CHECK(complaints("r: {input: {login: {user: 'a$A'}}}", {{"A", "1"}}) ==
-          lines{"f.yaml:1:27: warning: r.input.login.user: \"$A\" is not expanded, although A is set; write \"${A}\" to use the variable"});
+    CHECK(complaints("{output: null, input: {login: {user: 'x${A'}}}", {{"A", "1"}}) ==
+          lines{"f.yaml:1:38: input.login.user: \"${\" has no closing \"}\"; write \"$${\" for a literal \"${\""});
+    CHECK(complaints("{output: null, input: {login: {user: '${a b}'}}}") ==
+          lines{"f.yaml:1:38: input.login.user: \"${a b}\" is not a valid variable reference; write \"$${\" for a literal \"${\""});
+    CHECK(complaints("{output: null, input: {login: {user: '${}'}}}").size() == 1);
+    CHECK(complaints("{output: null, input: {login: {user: '${env:}'}}}").size() == 1);
+    CHECK(complaints("{output: null, input: {login: {user: 'a$A'}}}", {{"A", "1"}}) ==
+          lines{"f.yaml:1:38: warning: input.login.user: \"$A\" is not expanded, although A is set; write \"${A}\" to use the variable"});
     CHECK(user("'$A $1 $'") == R"({"user":"$A $1 $"})");
 }
 
 TEST_CASE("a number may come from a variable where a number is wanted, a structure never") {
-    const planned out = plan("r: {batch_size: '${N}', input: {login: {port: '${P}'}}}", {{"N", "7"}, {"P", "80"}});
+    const planned out = plan("{output: null, batch_size: '${N}', input: {login: {port: '${P}'}}}", {{"N", "7"}, {"P", "80"}});
     CHECK(out.lines.empty());
     CHECK(out.routes.at(0).definition.batch_size == 7);
     CHECK(out.routes.at(0).definition.input.config == R"({"port":80})");
-    CHECK(complaints("r: {input: '${X}'}", {{"X", "{file: {path: x}}"}}) ==
-          lines{"f.yaml:1:12: r.input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
+    CHECK(complaints("{output: null, input: '${X}'}", {{"X", "{file: {path: x}}"}}) ==
+          lines{"f.yaml:1:23: input: an endpoint must be a map such as \"TYPE: {…}\", or null"});
 }
 
 TEST_CASE("keys are not expanded") {
-    CHECK(
-        complaints("r: {input: {login: {'${A}': 1}}}", {{"A", "user"}}).at(0).starts_with("f.yaml:1:21: r.input.login.${A}: unknown key"));
+    CHECK(complaints("{output: null, input: {login: {'${A}': 1}}}", {{"A", "user"}})
+              .at(0)
+              .starts_with("f.yaml:1:32: input.login.${A}: unknown key"));
 }
 
 TEST_CASE("env_vars is the second source of names") {
@@ -130,39 +130,41 @@ TEST_CASE("env_vars is the second source of names") {
           lines{"f.yaml:1:15: env_vars.A: the variable B is not set and has no default; export it, or write ${B:-DEFAULT}",
                 "f.yaml:1:29: env_vars.a-b: is not a valid variable name", "f.yaml:1:39: env_vars.C: must be a string"});
     // Each file has its own.
-    CHECK(plan({{"a.yaml", "envVars: {A: x}\n"}, {"b.yaml", "r: {input: {login: {user: '${A}'}}}"}}).lines.size() == 1);
+    CHECK(plan({{"a.yaml", "envVars: {A: x}\n"}, {"b.yaml", "{output: null, input: {login: {user: '${A}'}}}"}}).lines.size() == 1);
 }
 
 TEST_CASE("the text of a file is a secret wherever it stands, without the end of its line") {
     const scratch_file file{"S3cr3t!\n"};
-    const planned out = plan("r: {input: {login: {user: 'u-${file:" + file.name + "}'}}}");
+    const planned out = plan("{output: null, input: {login: {user: 'u-${file:" + file.name + "}'}}}");
     CHECK(out.lines.empty());
     CHECK(out.routes.at(0).definition.input.config == R"({"user":"u-S3cr3t!"})");
     CHECK(out.secrets == std::vector<std::string>{"S3cr3t!"});
-    const planned wrong = plan("r: {input: {login: {port: '${file:" + file.name + "}'}}}");
-    CHECK(wrong.lines == lines{"f.yaml:1:27: r.input.login.port: the value is not valid here; expected integer"});
-    CHECK(complaints("r: {input: {login: {user: '${file:/nowhere/x}'}}}") ==
-          lines{"f.yaml:1:27: r.input.login.user: /nowhere/x cannot be read: No such file or directory"});
-    CHECK(complaints("r: {input: {login: {user: '${file:/}'}}}") ==
-          lines{"f.yaml:1:27: r.input.login.user: / cannot be read: is not a file"});
+    const planned wrong = plan("{output: null, input: {login: {port: '${file:" + file.name + "}'}}}");
+    CHECK(wrong.lines == lines{"f.yaml:1:38: input.login.port: the value is not valid here; expected integer"});
+    CHECK(complaints("{output: null, input: {login: {user: '${file:/nowhere/x}'}}}") ==
+          lines{"f.yaml:1:38: input.login.user: /nowhere/x cannot be read: No such file or directory"});
+    CHECK(complaints("{output: null, input: {login: {user: '${file:/}'}}}") ==
+          lines{"f.yaml:1:38: input.login.user: / cannot be read: is not a file"});
     const scratch_file binary{"\xff\xfe"};
-    CHECK(complaints("r: {input: {login: {user: '${file:" + binary.name + "}'}}}").at(0).ends_with("cannot be read: is not UTF-8"));
+    CHECK(complaints("{output: null, input: {login: {user: '${file:" + binary.name + "}'}}}")
+              .at(0)
+              .ends_with("cannot be read: is not UTF-8"));
     const scratch_file large{std::string(largest_secret_file + 1, 'x')};
-    CHECK(complaints("r: {input: {login: {user: '${file:" + large.name + "}'}}}")
+    CHECK(complaints("{output: null, input: {login: {user: '${file:" + large.name + "}'}}}")
               .at(0)
               .ends_with("cannot be read: is larger than 1048576 bytes"));
 }
 
 TEST_CASE("long values that are named often are bounded") {
-    std::string text = "r: {input: {login: {any: [";
+    std::string text = "{output: null, input: {login: {any: [";
     for (int i = 0; i < 200; ++i) text += "'${LONG}',";
     const planned out = plan(text + "]}}}", {{"LONG", std::string(100'000, 'x')}});
     REQUIRE_FALSE(out.lines.empty());
-    CHECK(out.lines.at(0).ends_with("r.input.login.any[167]: the values of variables are larger than 16 MiB together"));
+    CHECK(out.lines.at(0).ends_with("input.login.any[167]: the values of variables are larger than 16 MiB together"));
 }
 
 TEST_CASE("a secret of a schema is collected, and not shown, when it comes from a variable") {
-    const planned out = plan("r: {input: {login: {password: ['${P}']}}}", {{"P", "S3cr3t"}});
-    CHECK(out.lines == lines{"f.yaml:1:31: r.input.login.password: a list is not valid here; expected string"});
+    const planned out = plan("{output: null, input: {login: {password: ['${P}']}}}", {{"P", "S3cr3t"}});
+    CHECK(out.lines == lines{"f.yaml:1:42: input.login.password: a list is not valid here; expected string"});
     CHECK(out.secrets == std::vector<std::string>{"S3cr3t"});
 }

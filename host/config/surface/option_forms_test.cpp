@@ -11,7 +11,7 @@ const fakes::extra_type broker{"broker", R"json({"type": "object", "properties":
   "topic": {"type": "string", "x-mqb-aliases": ["source"], "x-mqb-consumer-alias": "source"},
   "request_timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 5, "maximum": 3600000},
   "lease": {"type": "string", "x-mqb-duration": 1000},
-  "field": {"type": "string", "x-mqb-field-name": true},
+  "field": {"type": "string", "x-mqb-template": true, "x-mqb-field-name": true},
   "pages": {"type": "array", "items": {"type": "object", "properties": {
     "wait": {"type": "string", "x-mqb-duration": 1, "x-mqb-aliases": ["pause"]}}}},
   "tls": {"type": "object", "properties": {"required": {"type": "boolean"}}}},
