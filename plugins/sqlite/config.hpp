@@ -36,7 +36,10 @@ struct config {
                 .at_least(65536)
                 .at_most(1e12)
                 .doc("The size of the page cache in memory."),
-            option("mode", &config::mode).value("rwc").value("rw").doc("Accepted for compatibility with mq-bridge and has no effect."));
+            option("mode", &config::mode)
+                .value("rwc")
+                .value("rw")
+                .doc("Has no effect. It is accepted so that an `sqlite://` URL of the `sqlx` endpoint also names a store."));
     }
 };
 

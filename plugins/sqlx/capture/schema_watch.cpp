@@ -147,7 +147,6 @@ void schema_watch::respond(const table_id& table, const schema_change& change, s
     if (policy != schema_change_action::warn)
         throw sdk::bad_config(problem, "The position is kept: continue once with on_schema_change: warn, then ", repair);
     host_.warning(problem, "To deliver them again, ", repair);
-    if (!settings_.on_schema_change) engine.doubt(table, change.description);
 }
 
 void schema_watch::check_removed(std::span<const published_table> captured) {

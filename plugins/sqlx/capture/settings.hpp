@@ -57,7 +57,7 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                        .by_default("beside_changes")
                        .value("before_changes", snapshot_timing::before_changes)
                        .value("beside_changes", snapshot_timing::beside_changes)
-                       .warns(R"([{"with":{"create_slot":"false"},"text":"has no effect without start: earliest"}])")
+                       .warns(R"([{"with":{"start":"latest"},"text":"has no effect without start: earliest"}])")
                        .doc("When the existing rows are first read. `before_changes` reads them in one transaction while the changes wait. "
                             "`beside_changes` reads them in short transactions while changes are delivered. An interrupted snapshot always "
                             "resumes beside the changes."),
@@ -133,6 +133,7 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
     // An element of `tables` may hold several names, separated by commas.
     std::vector<std::string> listed_tables() const;
     bool names_tables() const noexcept { return (create_publication || has_table_option) && !tables.empty(); }
+    std::string_view slot_option() const noexcept { return has_table_option ? "slot_name" : "group"; }
     capture_mode mode() const noexcept { return consume.value_or(start); }
     schema_change_action schema_change_policy() const noexcept {
         const bool can_reload = mode() == capture_mode::capture_all;

@@ -29,7 +29,7 @@ void create_publication(const capture_config& with, postgres& database) {
         throw sdk::bad_config("the publication ", broker::quoted(with.publication),
                               " does not exist; create it, or set create_publication");
     if (!database.rows(database.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = ") << value{type::text, with.slot_name}).empty())
-        throw sdk::bad_config("slot_name: the slot ", broker::quoted(with.slot_name),
+        throw sdk::bad_config(with.slot_option(), ": the slot ", broker::quoted(with.slot_name),
                               " is in use for another publication; give each route a slot of its own");
     std::vector<std::string> tables;
     for (const std::string& table : with.listed_tables()) tables.push_back(database.require_table(table).sql_name);
@@ -58,7 +58,7 @@ std::shared_ptr<const std::string> claim_slot(const std::string& place, const ca
     std::shared_ptr<const std::string> claim = publications[place].lock();
     if (!claim) publications[place] = claim = std::make_shared<const std::string>(with.publication);
     if (*claim != with.publication)
-        throw sdk::bad_config("slot_name: another route reads the publication ", broker::quoted(*claim), " from the slot ",
+        throw sdk::bad_config(with.slot_option(), ": another route reads the publication ", broker::quoted(*claim), " from the slot ",
                               broker::quoted(with.slot_name), "; give each route a slot of its own");
     return claim;
 }
@@ -89,7 +89,8 @@ std::optional<replication_slot::listing> replication_slot::find(postgres& databa
                                           << value{type::text, name});
     if (found.empty()) return {};
     if (found[0][0] != "true")
-        throw sdk::bad_config("slot_name: the slot ", broker::quoted(name), " belongs to another database or does not use pgoutput");
+        throw sdk::bad_config(config_.slot_option(), ": the slot ", broker::quoted(name),
+                              " belongs to another database or does not use pgoutput");
     const bool is_invalidated = found[0][2] == "lost";
     const std::optional<lsn> position = parse_lsn(found[0][1]);
     if (!position && !is_invalidated) throw sdk::disconnected("the slot ", broker::quoted(name), " is still being created");
@@ -147,8 +148,8 @@ replication_slot::state replication_slot::open(postgres& database, postgres& rep
         out.is_resumed = used_in_ == place;
         if (config_.slot_name == "mq_bridge_slot" && used_in_ != place &&
             database.rows(database.sql("SELECT 1 FROM pg_publication")).size() > 1)
-            host_.warning(
-                "the default slot exists already; if it belongs to another publication, set slot_name, or that one's changes are lost");
+            host_.warning("the default slot exists already; if it belongs to another publication, set ", config_.slot_option(),
+                          ", or that one's changes are lost");
         out.needs_snapshot = !finished && config_.mode() == capture_mode::capture_all;
         if (!finished && !out.needs_snapshot) finish_snapshot(database, replication);
     } else {

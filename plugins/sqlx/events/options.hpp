@@ -70,8 +70,8 @@ struct format_settings {
                 .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
             option("encoding_warnings", &self::encoding_warnings)
                 .by_default(false)
-                .doc("Warns of columns that an output may misread: timestamps without a time zone that get the suffix `Z`, and Debezium's "
-                     "intervals and bits."),
+                .doc("Set by the host if the output may misread a timestamp without a time zone, or Debezium's intervals and bits. The "
+                     "input then warns of such columns. A route file may not contain it."),
             option("id_hash", &self::id_hash)
                 .by_default("fnv1a")
                 .value("fnv1a", hash_algorithm::fnv1a)

@@ -57,7 +57,6 @@ void schema_changes::follow(const binlog::table_effect& change, stream_context& 
         case rewritten:
             report_former_columns(change, host_);
             if (policy_ == schema_change_action::snapshot) return snapshot_.read_again({change.name.database, change.name.table});
-            if (has_default_policy_) snapshot_.doubt({change.name.database, change.name.table}, "ALTER TABLE may have changed values");
             return warn_unless_failing("ALTER TABLE may have changed rows of " + name +
                                        " without logging them; `mqbridge snapshot` reads them");
         case dropped: return warn_unless_failing(name + " was dropped or renamed; a copy keeps its rows");

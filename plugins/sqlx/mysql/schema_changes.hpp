@@ -9,8 +9,7 @@ class schema_changes {
 public:
     schema_changes(sdk::host_ref host, const capture_settings& settings, session& link, snapshots::engine& snapshot)
         : host_(host), snapshot_(snapshot), policy_(settings.schema_change_policy()),
-          copies_all_(settings.mode() == capture_mode::capture_all), announces_keys_(settings.column_types && !settings.is_debezium()),
-          has_default_policy_(!settings.on_schema_change) {
+          copies_all_(settings.mode() == capture_mode::capture_all), announces_keys_(settings.column_types && !settings.is_debezium()) {
         if (settings.repair) migrations_.emplace(link, snapshot);
     }
 
@@ -30,7 +29,7 @@ private:
     sdk::host_ref host_;
     snapshots::engine& snapshot_;
     schema_change_action policy_;
-    bool copies_all_, announces_keys_, has_default_policy_;
+    bool copies_all_, announces_keys_;
     std::optional<migrations> migrations_;
 };
 

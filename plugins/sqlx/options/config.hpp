@@ -162,7 +162,8 @@ struct config : server_settings {
                 .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
             option("encoding_warnings", &config::encoding_warnings)
                 .by_default(false)
-                .doc("Warns of columns without a time zone, whose values get the suffix `Z` with `timestamps: rfc3339`."),
+                .doc("Set by the host if a timestamp without a time zone may reach the output with the suffix `Z` and without its type. "
+                     "The endpoint then warns of such columns. A route file may not contain it."),
             option("bits", &config::bits)
                 .by_default("number")
                 .value("base64", bit_format::base64)

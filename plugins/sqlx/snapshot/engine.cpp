@@ -142,15 +142,6 @@ public:
         replan();
     }
 
-    void doubt(const table_id& table, const std::string& event) override {
-        if (!options_.copies_all) return;
-        list_tables();
-        const std::string reason =
-            event + ", which the delivered rows do not show; run `mqbridge snapshot`, and set on_schema_change: snapshot";
-        for (const std::string& name : parts_of(table)) schedule_.amend(name, [&](table_progress& state) { state.doubt = reason; });
-        schedule_.save();
-    }
-
     void created(const table_id& table) override {
         if (!options_.copies_all) return;
         list_tables();

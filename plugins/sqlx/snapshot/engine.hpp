@@ -58,8 +58,6 @@ public:
     virtual void read_all_again() {}
     // Likewise for one table, and ignores an unknown one.
     virtual void read_again(const table_id& table) = 0;
-    // A statement has outdated the delivered rows. If all rows are wanted, the table is durably in doubt until it is read again.
-    virtual void doubt(const table_id& /*table*/, const std::string& /*event*/) {}
     // The stream has shown the creation of this table, so it carries all of its rows.
     virtual void created(const table_id& table) = 0;
 

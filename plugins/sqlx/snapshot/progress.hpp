@@ -42,7 +42,7 @@ struct table_progress {
     bool lacks_snapshot = false;   // its existing rows were neither read nor scheduled, because only changes were wanted
     bool is_defined = false;       // a marker with its definition is sent or scheduled
     std::string wanted_pass = {};  // the output's last request
-    std::string doubt = {};        // why its delivered rows are out of date
+    std::string doubt = {};        // why its delivered rows are out of date; only earlier releases set it
     pass_progress pass = {};       // only with unread rows, as are the counts
     std::uint64_t rows_read = 0;
     std::uint64_t rows_expected = 0;
