@@ -19,7 +19,7 @@ public:
 
     // Creates a missing exchange if the configuration gives it a type. An existing one must have that type and exchange_arguments.
     void prepare_exchange(std::string_view name);
-    // Creates a missing queue, unless the configuration has no_declare_queue. An existing one must match queue_type and queue_arguments
+    // Creates a missing queue, unless the configuration has create: false. An existing one must match queue_type and queue_arguments
     // if one of them is set. Returns whether the broker has confirmed that the queue has exactly the configured arguments.
     bool prepare_queue(std::string_view name);
     // Throws unless the queue exists or is hidden.

@@ -55,7 +55,7 @@ struct config : broker::settings, broker::header_settings {
     std::uint32_t max_message_bytes;
     int qos;
     bool resume, ignore_stored, live_only, envelope, overlap_requests;
-    bool clean_session;  // unused
+    bool clean_session;  // of an output, which accepts the option and always has a clean session
     version protocol;
     retention retain;
     std::uint16_t default_window = min_default_window;  // set by in_route()

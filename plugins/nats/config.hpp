@@ -48,8 +48,8 @@ struct config : broker::settings, broker::header_settings {
                        .destination(".*>")
                        .uri_path()
                        .address("name .*>")
-                       .doc("The subject. On an input, it can be a list, and can contain `*` and `>`. On "
-                            "an output, it can be a template."),
+                       .doc("The subject. On an input, it can be a list, and can contain `*` and `>`. On an output, it can be a "
+                            "template."),
                    option("stream", &config::stream)
                        .doc("The JetStream stream, which is created if it does not exist. It is required on a JetStream input. With "
                             "`jetstream: false`, it names the input's queue group instead. An output without it writes to whichever stream "

@@ -63,8 +63,7 @@ struct config : broker::settings {
                        .address("server")
                        .warns(R"([{"listens":true,"with":{"bind":"true"}}])")
                        .doc("The address to connect to, or with `bind` to listen on: `tcp://host:port` or `ipc:///path`. The socket uses "
-                            "all "
-                            "addresses of a list. Under the name `listen`, it implies `bind: true`."),
+                            "all addresses of a list. Under the name `listen`, it implies `bind: true`."),
                    option("socket_type", &config::socket_type)
                        .value("push", pattern::push)
                        .value("pull", pattern::pull)

@@ -22,7 +22,7 @@ void expand_tls_flag(node& map, const schema& against) {
 }
 
 node_ptr field_token(const node_ptr& value) {
-    if (value->what != shape::scalar || value->text.find("${") != std::string::npos) return value;
+    if (value->what != shape::scalar || value->text.empty() || value->text.find("${") != std::string::npos) return value;
     return with_text(value, "${payload:" + value->text + '}');
 }
 

@@ -67,6 +67,7 @@ TEST_CASE("a list is joined with commas where the schema allows it") {
 
 TEST_CASE("a text without tokens names a field of the payload where the schema says so") {
     CHECK(broker.input_options("field: order.id") == R"({"field":"${payload:order.id}"})");
+    CHECK(broker.input_options("field: ''") == R"({"field":""})");
     CHECK(broker.input_options("field: 'x-${metadata:k}'") == R"({"field":"x-${metadata:k}"})");
 }
 

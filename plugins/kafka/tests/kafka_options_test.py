@@ -28,10 +28,12 @@ class Surface(option_routes.Case):
             ("input", {"sasl_mechanism": "plain"}, "needs username and password"),
             ("output", {}, {"partitioner": "murmur2", "on_missing_key": "no_key", "plain_headers": True}),
             ("output", {"key": "user.id"}, {"key": "${payload:user.id}"}),
+            ("output", {"key": ""}, {"key": ""}),
             ("output", {"key": "u-${metadata:user}"}, {"key": "u-${metadata:user}"}),
             ("output", {"partition_key": "id"}, "key_metadata"),
             ("output", {"key": "id", "key_metadata": "id"}, "remove one of them"),
             ("output", {"key": "{{ id }}"}, "another tool"),
+            ("output", {"key": "%{id}"}, "another tool"),
             ("output", {"compression": "zstd", "producer_options": {"compression.type": "lz4"}}, "remove one of them"),
         ]
         self.assert_cases("kafka", TOPIC, cases)

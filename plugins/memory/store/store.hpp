@@ -14,7 +14,7 @@ struct store_config {
         return sdk::options(
             option("table", &store_config::table)
                 .uri_path()
-                .doc("The table name. Middlewares that use the same table share its keys. By default each route and purpose has its own."),
+                .doc("The table name. Steps that use the same table share its keys. By default each route and purpose has its own."),
             option("max_keys", &store_config::max_keys)
                 .by_default(1'000'000)
                 .at_least(1)

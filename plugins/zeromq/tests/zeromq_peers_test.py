@@ -1,4 +1,4 @@
-"""Edition 2 routes between pyzmq peers that use the patterns of the ZeroMQ guide, and know nothing of the bridge."""
+"""Routes between pyzmq peers that use the patterns of the ZeroMQ guide, and know nothing of the bridge."""
 
 import json
 import random
