@@ -259,8 +259,6 @@ struct config : broker::settings, broker::header_settings {
                             "default with `target: jms`, returns the request's correlation id if it has one, and otherwise its MsgId."),
                    option("ccsid", &config::ccsid)
                        .at_least(1)
-                       .warns(R"([{"sides":["publisher"],"without":["format","target","reply_format"],)"
-                              R"("text":"needs format: MQSTR, unless the messages were read from IBM MQ in that format"}])")
                        .doc("The code page (CCSID) to which UTF-8 text in the format MQSTR is converted before it is put."),
                    option("properties", &config::properties)
                        .by_default(true)

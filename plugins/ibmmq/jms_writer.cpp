@@ -58,13 +58,7 @@ void message_writer::choose_format(sdk::metadata_view metadata, sdk::metadata_vi
     }
     if (!jms_field(made_.properties, jms::body_type).empty()) return;
     if (descriptor.CodedCharSetId == ccsid_utf8 && !sdk::is_utf8(made_.data)) return;
-    if (config_.reply_format || config_.targets_jms()) {
-        fill(descriptor.Format, "MQSTR");
-        return;
-    }
-    reply_format_notice_.warn(
-        "the reply to a text request has no format, so JMS reads it as a BytesMessage; "
-        "set reply_format: request to send it as text, or none to keep this");
+    fill(descriptor.Format, "MQSTR");
 }
 
 void message_writer::write_jms_fields(sdk::message_view message, bool is_direct_reply, sdk::metadata_view reply_context) {

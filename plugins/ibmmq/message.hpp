@@ -113,7 +113,7 @@ private:
     wire_message made_;
     converter converter_;
     broker::omissions left_out_{host_};
-    notice ccsid_notice_{host_}, newline_notice_{host_}, correlation_notice_{host_}, reply_format_notice_{host_};
+    notice ccsid_notice_{host_}, newline_notice_{host_}, correlation_notice_{host_};
 };
 
 // Makes a descriptor that of a reply or report, as the report options of its question ask.

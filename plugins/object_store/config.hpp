@@ -45,6 +45,9 @@ struct rolling_config {
 };
 
 struct config : aws::settings, object_properties, formats::format_options {
+    // The surface leaves the format of an output unset if the input has keys, so that the output warns when it drops one.
+    config() { format.set_default("jsonl"); }
+
     std::string url, name_by, date_partition_style, date_partition_unit, on_decode_error, fsync;
     sdk::name_field key_prefix, object_name;
     sdk::template_field date_partition_time;
@@ -59,7 +62,7 @@ struct config : aws::settings, object_properties, formats::format_options {
     std::uint64_t part_bytes;
     int poll_interval_ms, rescan_interval_ms;
     std::optional<change_policy> on_change;  // the consumer fills it in
-    bool date_partition, skip_hidden, warn_of_dropped_keys;
+    bool date_partition, skip_hidden;
     bool remove = false, unique_keys = false, format_by_name = false;
     std::vector<std::string> exclude;
     std::string on_delete;
@@ -75,8 +78,7 @@ struct config : aws::settings, object_properties, formats::format_options {
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
             option("delimiter", &config::delimiter)
                 .doc("The bytes that end a record, as text or as hex after `0x`. Only `format: lines` allows several bytes. The default is "
-                     "a "
-                     "line feed."),
+                     "a line feed."),
             option("encoding", &config::encoding)
                 .consumer_only()
                 .doc("The character encoding of objects without a byte order mark, as for `file`."),
@@ -101,8 +103,8 @@ struct config : aws::settings, object_properties, formats::format_options {
         return sdk::options(
             option("resume", &config::resume)
                 .consumer_only()
-                .doc(
-                    "Whether the input saves its position and continues there after a restart. The default is true, except in `transfer`."),
+                .doc("Whether the input saves its position and continues there after a restart. The default is true, except in "
+                     "`transfer`."),
             option("group", &config::group)
                 .not_empty()
                 .consumer_only()
@@ -180,10 +182,6 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .doc("How the input reads an object that has changed. `continue`, the default, delivers only the new records if the "
                      "object still begins with what was read. `reread` delivers all records again, as `format: whole` always does. `auto` "
                      "continues only Azure's append blobs and unchanged blobs."),
-            option("warn_of_dropped_keys", &config::warn_of_dropped_keys)
-                .by_default(false)
-                .publisher_only()
-                .doc("Warns once that the metadata `key` of a message is not stored. An envelope format stores it, and causes no warning."),
             option("on_decode_error", &config::on_decode_error)
                 .by_default("dead_letter")
                 .value("dead_letter")

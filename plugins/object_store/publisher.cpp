@@ -96,8 +96,8 @@ void publisher::escape_prefix() {
 
 void publisher::report_dropped_key(sdk::message_view message) {
     const std::optional<sdk::metadata_entry> key = message.metadata().get("key");
-    if (!key || key->is_null() || formats::is_envelope(config_.format)) return;
-    config_.warn_of_dropped_keys = false;
+    if (!key || key->is_null()) return;
+    has_reported_key_ = true;
     host().warn(
         "the objects hold only payloads, so the keys and headers of messages are dropped; set `format: envelope` to keep them, "
         "or `format: jsonl` to confirm this");
@@ -268,7 +268,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         object.newest_ms = std::max(object.newest_ms, at->created_ms);
     }
     if (object.tickets.empty() && !object.positions.empty()) object.takeover_ms = takeover_ms_;
-    if (config_.warn_of_dropped_keys) report_dropped_key(message);
+    if (config_.format.is_default() && !has_reported_key_) report_dropped_key(message);
     if (object.tickets.empty()) report_date_fields(message.text());
     object.index = index_;
     object.tickets.push_back(number);

@@ -113,7 +113,7 @@ private:
     std::optional<std::int64_t> takeover_ms_;
     std::size_t held_bytes_ = 0, gaps_ = 0;
     bool uses_positions_, has_reported_duplicate_ = false, has_reported_limit_ = false;
-    bool has_reported_escape_ = false, has_reported_date_field_ = false;
+    bool has_reported_escape_ = false, has_reported_date_field_ = false, has_reported_key_ = false;
 };
 
 }  // namespace mqb::object_store

@@ -103,18 +103,17 @@ class Surfaces(bridge.Case):
             server,
             ("input", {"topic": "t"}, {"group": "a.b"}),
             ("input", {"topic": "t", "resume": False}, {"group": None}),
-            ("input", {"queue": "Q", "target": "mq"}, {"ebcdic_newline": "nel", "byte_order_mark": "keep"}),
-            ("input", {"queue": "Q", "target": "mq", "convert": False}, {"ebcdic_newline": None, "reply_correlation": "report_options"}),
-            ("input", {"queue": "Q", "target": "jms"}, {"reply_correlation": "correlation_id"}),
-            ("output", {"queue": "Q", "target": "mq"}, {"reply_format": "request", "ebcdic_newline": None}),
+            ("input", {"topic": "t", "subscription": "s"}, {"group": "s"}),
+            ("output", {"queue": "Q", "target": None}, 'write "target: mq"'),
+            ("output", {"queue": "Q", "target": "mq", "reply_format": None}, 'write "reply_format: none"'),
             ("output", {"queue": "Q"}, "target: is missing"),
             ("input", {}, "name the queue"),
         )
         self.assert_rows(
             "ibmmq_rpc",
             server | {"output_queue": "Q"},
-            ("output", {"fields": [{"name": "a", "length": 4}]}, {"length_unit": "bytes"}),
-            ("output", {"request_timeout": "2s"}, {"length_unit": None, "request_timeout": 2000}),
+            ("output", {"fields": [{"name": "a", "length": 4}], "length_unit": None}, 'write "length_unit: characters"'),
+            ("output", {"request_timeout": "2s"}, {"request_timeout": 2000}),
         )
 
     def test_messageq(self):

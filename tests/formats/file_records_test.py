@@ -144,15 +144,32 @@ class Binary(Files):
         self.assertIn("record 2, at byte 5: the record descriptor word is invalid", self.log)
 
     def test_a_position_is_never_inside_a_record(self):
-        for source, content in ((FIXED, b"abcdefgh"), (RDW, with_rdw([b"abcd", b"efgh"]))):
-            for number, (options, first) in enumerate((({}, b"abcd\n"), ({"read_from_tail": True}, b""), ({"path": "i?"}, b"abcd\n"))):
-                with self.subTest(source=source, options=options):
-                    group = source | GROUP | options | {"group": f"{source['format']}{number}"}
-                    self.assertEqual(self.drain(content[:-1], group), first)
-                    self.assert_warns("partial record")
-                    self.assertEqual(self.drain(content, group), b"efgh\n")
-            self.assertEqual(self.drain(content[:-1], source | {"delete": True}), b"abcd\n")
-            self.assertEqual((self.folder / "in").read_bytes(), content[len(content) // 2 : -1])
+        content = with_rdw([b"abcd", b"efgh"])
+        for number, (options, first) in enumerate((({}, b"abcd\n"), ({"read_from_tail": True}, b""), ({"path": "i?"}, b"abcd\n"))):
+            with self.subTest(options=options):
+                group = RDW | options | {"group": f"g{number}"}
+                self.assertEqual(self.drain(content[:-1], group), first)
+                self.assert_warns("partial record")
+                self.assertEqual(self.drain(content, group), b"efgh\n")
+        self.assertEqual(self.drain(content[:-1], RDW | {"delete": True}), b"abcd\n")
+        self.assertEqual((self.folder / "in").read_bytes(), content[len(content) // 2 : -1])
+
+    def test_a_followed_file_of_fixed_records_has_no_position_inside_a_record(self):
+        """A drain would refuse this file, because of its size."""
+        for options in ({"group": "one"}, {"group": "many", "path": "i?"}, {"delete": True}):
+            with self.subTest(options=options):
+                self.write("in", "abcdefg")
+                self.write("out", "")
+                running = self.start("run", self.routes(FIXED | options))
+                self.until(self.output)
+                running.process.terminate()
+                self.assertEqual((running.end(), self.output()), (0, b"abcd\n"))
+                rest = (self.folder / "in").read_bytes()
+                self.assertEqual(rest, b"efg" if "delete" in options else b"abcdefg")
+                self.assertEqual(self.drain(rest + b"h", FIXED | options), b"efgh\n")
+        tail = FIXED | {"group": "tail", "read_from_tail": True}
+        self.assertEqual(self.drain(b"abcdefg", tail), b"")
+        self.assertEqual(self.drain(b"abcdefgh", tail), b"efgh\n")
 
     def test_each_file_of_a_pattern_keeps_its_partial_record(self):
         (self.folder / "iz").write_bytes(with_rdw([b"z"]))

@@ -266,14 +266,13 @@ class Replies(Case):
             self.stop(host)
 
     def test_the_reply_of_an_association_has_the_format_of_its_request(self):
-        for options, text in (({}, "done"), ({"reply_format": "none"}, b"done"), ({"target": "jms"}, "done"), ({"target": None}, b"done")):
+        for options, text in (({}, "done"), ({"reply_format": "none"}, b"done"), ({"target": "jms"}, "done")):
             host = self.start_association({}, **options)
             for request, reply, expected in (("text", b"done", text), (b"bytes", b"done", b"done"), ("text", b"\xff", b"\xff")):
                 self.request(request, correlation_id=None)
                 self.program.put(REPLIES, reply, correlation=self.get()["correlation"])
                 self.assertEqual(self.get_jms(BACK)["body"], expected)
             self.stop(host)
-            self.assertEqual("reply_format: request" in host.text, options == {"target": None})
 
 
 class Text(Case):
@@ -306,7 +305,6 @@ class Text(Case):
             self.assertEqual(self.get_jms()["body"], "a\nb")
 
     def test_ccsid_without_a_format_is_reported(self):
-        self.assertIn("needs format: MQSTR", self.check({"static": "x"}, self.server.output(OUT, ccsid=37, target=None)).stderr)
         self.assertIn("is sent unconverted", self.publish("ü", ccsid=37).text)
         self.assertEqual(pick(self.get(), "ccsid", "data"), (1208, "ü".encode()))
         self.assertNotIn("needs format", self.publish("ü", ccsid=37, format="MQSTR").text)
