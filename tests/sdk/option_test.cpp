@@ -194,10 +194,11 @@ struct timeouts {
 }  // namespace
 
 TEST_CASE("a duration is a string with a unit, or an integer if its name ends with _ms") {
-    CHECK(
-        sdk::schema_of<timeouts>() ==
-        R"({"type":"object","additionalProperties":false,"properties":{"timeout":{"type":"string","default":"90s"},)"
-        R"("linger_ms":{"type":"integer","minimum":0,"default":2000},"lease":{"type":"string","default":"2m"},"pause":{"type":"string"}}})");
+    CHECK(sdk::schema_of<timeouts>() == R"({"type":"object","additionalProperties":false,"properties":{)"
+                                        R"("timeout":{"type":"string","x-mqb-duration":1,"minimum":10,"maximum":3600000,"default":"90s"},)"
+                                        R"("linger_ms":{"type":"integer","minimum":0,"default":2000},)"
+                                        R"("lease":{"type":"string","x-mqb-duration":1000,"minimum":0,"default":"2m"},)"
+                                        R"("pause":{"type":"string","x-mqb-duration":1,"minimum":0}}})");
     CHECK(sdk::docs_table<timeouts>().find("| `timeout` | duration | `\"90s\"` |") != std::string::npos);
 
     const auto defaults = sdk::parse_config<timeouts>("{}");
@@ -211,6 +212,25 @@ TEST_CASE("a duration is a string with a unit, or an integer if its name ends wi
     CHECK(given.linger.count() == 7);
     CHECK(given.lease.count() == 172'800);
     CHECK(given.pause.value().count() == 315'360'000'000'000'000);
+}
+
+TEST_CASE("an option declares its other forms to the host, and takes a duration as the host's milliseconds") {
+    struct forms {
+        std::uint32_t wait_ms = 0;
+        std::string url, group;
+        sdk::template_field key;
+        static constexpr auto options() {
+            return sdk::options(option("wait", &forms::wait_ms).duration().by_default(2000), option("url", &forms::url).comma_list(),
+                                option("group", &forms::group).consumer_alias("durable"), option("key", &forms::key).or_field_name());
+        }
+    };
+    const std::string_view schema = sdk::schema_of<forms>();
+    for (const char* keyword : {R"("wait":{"type":"string","x-mqb-duration":1,)", R"("default":"2s")", R"("x-mqb-comma-list":true)",
+                                R"("x-mqb-aliases":["durable"])", R"("x-mqb-consumer-alias":"durable")", R"("x-mqb-field-name":true)"})
+        CHECK_MESSAGE(schema.contains(keyword), schema);
+    CHECK(sdk::parse_config<forms>("{}").wait_ms == 2000);
+    CHECK(sdk::parse_config<forms>(R"({"wait":90000})").wait_ms == 90'000);
+    CHECK(sdk::parse_config<timeouts>(R"({"lease":5000})").lease.count() == 5);
 }
 
 TEST_CASE("a duration without a unit, out of range or finer than its member is refused") {

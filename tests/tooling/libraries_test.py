@@ -83,10 +83,11 @@ build() {{ {step}; echo "$version" >>'{self.folder}/builds'; cp content "$1/lib/
         self.write("plugins/demo/manifest", "Build-Depends: libdemo-dev | libother-dev\n")
         tools = self.folder / "tools"
         tools.mkdir()
-        for name in ("awk", "basename", "bash", "c++", "cmake", "dirname", "echo", "fold", "python3", "sed", "tr", "xargs"):
+        for name in ("awk", "basename", "bash", "c++", "cmake", "dirname", "echo", "fold", "grep", "sed", "sort", "tr", "xargs"):
             (tools / name).symlink_to(shutil.which(name))
+        self.write("tools/python3", "#!/bin/sh\necho Python 3.15.0\n").chmod(0o755)  # a version manager would need more of the PATH
         environment = {"PATH": str(tools), "CXX": ""}
-        self.assert_ends(self.start_setup(**environment), 1, r"no apt, and lacks: ninja\..*run the command again:\n  bash libdemo-dev\n")
+        self.assert_ends(self.start_setup(**environment), 1, r"no apt, and lacks ninja\..*run the command again:\n  bash libdemo-dev\n")
         (tools / "ninja").symlink_to(shutil.which("ninja"))
         self.assert_ends(self.start_setup(**environment), 0, r"no apt, so nothing is installed.*\n  bash libdemo-dev\n")
 
