@@ -5,6 +5,7 @@
 
 #include <doctest/doctest.h>
 
+#include <atomic>
 #include <chrono>
 #include <fstream>
 #include <string>
@@ -173,6 +174,20 @@ TEST_CASE("the end of a file is told when all of it is committed, and a named co
     }
     CHECK(next == 500);
     CHECK(got(from.receive(long_enough)).is_end);
+}
+
+TEST_CASE("an input that refuses to be read is asked once, and its failure is logged once") {
+    const scratch dir;
+    std::ofstream{dir / "in.txt"} << "a\n";
+    std::atomic<int> errors = 0;
+    bridge_options options = with_plugins();
+    options.lowest = core::log_level::error;
+    options.log = [&](core::log_level, std::string_view, std::string_view, std::string_view) { ++errors; };
+    bridge b = opened(options);
+    consumer from = got(b.open_consumer(endpoint{"file"}.set("path", dir / "in.txt")));
+    CHECK(from.receive(long_enough).error().text.contains("without a state directory"));
+    from.close();
+    CHECK(errors == 1);
 }
 
 TEST_CASE("closing ends a receive that waits, and gives back what was not committed to the next consumer") {

@@ -76,6 +76,7 @@ protected:
     boost::asio::awaitable<void> until_mail();
     // It ends, and whoever asks is told why.
     void fail(std::string why);
+    [[nodiscard]] bool is_stop_requested() const noexcept { return stop_requested_; }
     void on_state(bool connected, std::string_view cause) override;
     void on_link_state(std::string_view path, core::link_state state, std::string_view cause) override {
         outages_.record(path, state, cause);

@@ -111,7 +111,9 @@ void open_consumer::go_on() {
 }
 
 void open_consumer::receive() {
-    while (is_ready_ && !is_closing_ && !receive_.pending && !poll_.pending && !receives_.empty() && uncommitted_ < most_uncommitted_) {
+    // A failure requests the stop, and leaves its request in receives_ until the next look.
+    while (is_ready_ && !is_stop_requested() && !receive_.pending && !poll_.pending && !receives_.empty() &&
+           uncommitted_ < most_uncommitted_) {
         if (has_ended_ && !chain_->book->has_due() && !links_.hold_messages()) {
             const auto asked = receives_.front();
             if (!chain_->book->is_empty()) return;  // what is given back comes again
