@@ -78,7 +78,9 @@ TEST_CASE("plugins that are named by their files carry messages from a file thro
     for (int i = 0; i < 2000; ++i) lines += "line " + std::to_string(i) + '\n';
     std::ofstream{dir / "in.txt", std::ios::binary} << lines;
     const auto path = [&](const char* name) { return R"({"path": ")" + (dir / name).string() + "\"}"; };
-    bridge b = opened(with_plugins());
+    bridge_options options = with_plugins();
+    options.state_dir = dir / "state";
+    bridge b = opened(options);
     deployment reading = deployed(
         b, route{"reading"}.input(endpoint{"memory", R"({"topic": "embedding_lines"})"}).output(endpoint{"file", path("out.txt")}));
     const auto end = b.run(route{"writing"}

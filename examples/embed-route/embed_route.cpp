@@ -43,7 +43,7 @@ int main() {
     if (!opened) return std::cerr << opened.error().text << '\n', 1;
 
     // All that is wrong with a route is told before anything runs.
-    const auto wrong = opened->check(route{"orders"}.input(endpoint{"static"}.set("boddy", "x")));
+    const auto wrong = opened->check(route{"orders"}.input(endpoint{"static"}.set("boddy", "x")).output(endpoint{"null"}));
     if (!wrong) std::cout << wrong.error().text << '\n';
 
     auto orders = opened->deploy(large_orders(folder));

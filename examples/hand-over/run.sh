@@ -17,11 +17,15 @@ for ((i = 2; i <= 400; i++)); do echo "{\"id\":\"$i\",\"customer\":\"Customer $i
 
 echo "== the routes ($here)"
 cat producer.yaml consumer.yaml
+"$program" check producer.yaml consumer.yaml
 "$program" run producer.yaml --state-dir state-producer 2>producer.log &
 first=$!
 "$program" run consumer.yaml --state-dir state-consumer 2>consumer.log &
 second=$!
-until [[ -s imported.jsonl ]]; do sleep 0.01; done
+until [[ -s imported.jsonl ]]; do
+  kill -0 $second 2>/dev/null || [[ -s imported.jsonl ]] || { cat consumer.log >&2 && exit 1; }
+  sleep 0.01
+done
 kill -9 $first $second 2>/dev/null || true
 wait $first $second 2>/dev/null || true
 echo "== killed both, with $(wc -l <imported.jsonl) customers imported and $(find spool -name '*.bin' | wc -l) in the spool"

@@ -516,15 +516,16 @@ class Channels(unittest.TestCase):
         ):
             asyncio.run(main())
 
-    def test_the_only_task_sends_to_a_channel_and_then_polls_it(self):
+    def test_the_only_task_sends_through_a_route_and_then_polls(self):
         async def main():
-            await publisher.send_json_async(1)
-            return await consumer.poll_async(timeout_ms=PATIENCE * 1000)
+            first, last = {"memory": {"topic": "first"}}, {"memory": {"topic": "last"}}
+            route = Route.from_config({"input": first, "output": last}, "double").with_handler(lambda one: asyncio.sleep(0, 2 * one.json()))
+            async with route, Publisher.from_config(first) as publisher, Consumer.from_config(last) as consumer:
+                await publisher.send_json_async(21)
+                self.assertEqual([message.json() for message in await consumer.poll_async(timeout_ms=PATIENCE * 1000)], [42])
+                await consumer.commit_async()
 
-        queue = {"memory": {"topic": "task"}}
-        with Consumer.from_config(queue) as consumer, Publisher.from_config(queue) as publisher:
-            self.assertEqual([message.json() for message in asyncio.run(main())], [1])
-            consumer.commit()
+        asyncio.run(main())
 
     def test_a_consumer_does_not_name_a_position_after_its_label(self):
         source = json.loads(os.environ["MQB_TEST_ENDS"])[0]["nats"]
