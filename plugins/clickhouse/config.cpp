@@ -127,11 +127,11 @@ http_sink::server config::server() const {
     for (const std::string& host : http_sink::parse_servers(url).other_hosts)
         destination.other_hosts.push_back(parsed_url(sdk::join(scheme, scheme.empty() ? "" : "://", host)).address());
     if (username || password || parts.user) {
-        const std::string login =
+        const std::string user_and_password =
             sdk::join(username.value_or(parts.user.value_or("default")), ':', password.value_or(parts.password.value_or("")));
         std::string& header = destination.credentials["authorization"];
         header = "Basic ";
-        sdk::append_base64(header, login);
+        sdk::append_base64(header, user_and_password);
     }
     return destination;
 }

@@ -36,6 +36,7 @@ class Options(Case):
             (table(cursor_column="id", resume=False, group="g"), "cannot be combined"),
             (table(url=MYSQL, read_once=True), {"bits": "number", "group": None}),
             (table(read_once=True, connect_record="with_schema"), {"encoding_warnings": False}),
+            (table(read_once=True, encoding_warnings=False), "is set by the host"),
             (table(), "delete_after_read"),
             (table(publication="p"), "postgres_cdc"),
             (postgres_cdc(tables=["t"]), snapshot | {"group": "mqb_r", "publication": "mqb_r", "create_publication": True}),
