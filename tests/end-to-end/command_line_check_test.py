@@ -106,7 +106,7 @@ class Check(bridge.Case):
         self.assertNotIn("\x1b", self.colours(TERM="dumb"))
         self.assertNotIn("\x1b", self.bridge("check", "f.yaml").stdout)
         self.write_routes("r: {input: {file: {pth: x}}}\n", "f.yaml")
-        self.assertIn("\x1b[31mf.yaml:1:", self.colours())
+        self.assertIn("\x1b[31mf.yaml:2:", self.colours())
 
 
 if __name__ == "__main__":

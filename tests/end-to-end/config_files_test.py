@@ -74,9 +74,9 @@ class Files(bridge.Case):
 
     def test_an_override_that_addresses_nothing_is_an_error(self):
         self.write_routes("orders: " + ROUTE % "o", "f.yaml")
-        done = self.check("f.yaml", MQB__ROUTES__ORDRES__BATCH_SIZE="5")
+        done = self.check("f.yaml", MQB__ORDRES__BATCH_SIZE="5")
         self.assertEqual(done.returncode, 2)
-        self.assertEqual(done.stderr, 'MQB__ROUTES__ORDRES__BATCH_SIZE: matches no setting: there is no route and no key "ordres" (did you mean "orders"?)\n')
+        self.assertEqual(done.stderr, 'MQB__ORDRES__BATCH_SIZE: matches no setting: there is no route and no key "ordres" (did you mean "orders"?)\n')
 
     def test_a_file_of_variables_in_the_working_directory(self):
         self.write_routes("r: {batch_size: '${N}', input: {file: {path: '${IN}'}}, output: {null: {}}}\n", "f.yaml")

@@ -53,7 +53,7 @@ class RandomPanic(dead_letters.Letters):
         counts = self.run_route(f"{{{DLQ}}}, {{retry: {{max_attempts: 2, initial_interval: 1ms}}}}, {{random_panic: {{mode: timeout}}}}")
         self.assertEqual(counts, {"dead_lettered": 5})
         for row in self.rows("dead.jsonl"):
-            self.assertRegex(bridge.without_step(row["metadata"]["mq_bridge.dlq.error"]), r"^retryable error: Retries exhausted after 2 attempts: retryable error: random_panic: timeout at send \d+$")
+            self.assertRegex(bridge.without_step(row["metadata"]["mq_bridge.dlq.error"]), r"^non-retryable error: Retries exhausted after 2 attempts: retryable error: random_panic: timeout at send \d+$")
         self.assertEqual(self.rows("out.jsonl"), [])
 
     def test_a_dlq_below_retry_never_sees_what_is_exhausted(self):

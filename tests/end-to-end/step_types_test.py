@@ -48,7 +48,7 @@ class Case(bridge.Case):
     def assert_types(self, step, cases):
         """Each case has the options of the step, and the types that it makes of TYPES."""
         self.give((ROW, TYPES))
-        outputs = [{"file": {"path": f"out{n}", "format": "text"}} for n in range(len(cases))]
+        outputs = [{"file": {"path": f"out{n}", "format": "envelope_text"}} for n in range(len(cases))]
         log = self.drain({f"r{n}": {"input": SOURCE, "steps": [{step: case[0]}], "output": outputs[n]} for n, case in enumerate(cases)})
         self.assertNotIn("dead letter", log)
         for n, (options, expected) in enumerate(cases):

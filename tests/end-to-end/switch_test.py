@@ -77,8 +77,8 @@ class Switch(dead_letters.Letters):
       - dlq:
           endpoint:
             switch:
-              when: [{if: "startsWith(meta['mq_bridge.dlq.error'], 'non-retryable error: unmatched')", to: {file: {path: unmatched.txt}}}]
-              default: {file: {path: wrong.txt}}
+              when: [{if: "startsWith(meta['mq_bridge.dlq.error'], 'non-retryable error: unmatched')", to: {file: {path: unmatched.txt, format: lines}}}]
+              default: {file: {path: wrong.txt, format: lines}}
 """)
         self.assertEqual(counts, {"delivered": 1, "dead_lettered": 3})
         self.assertEqual(self.out("unmatched.txt"), [b'{"n":1}', b'{"n":0}'])

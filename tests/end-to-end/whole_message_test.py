@@ -176,9 +176,9 @@ class Templates(Case):
         self.assertIn("write $root", self.check({"aggregate": aggregate}, code=0))
 
     def test_check_warns_of_a_mistyped_token(self):
-        for prefix, meant in (("meta", "metadata"), ("exp", "expr"), ("paylod", "payload")):
+        for prefix, meant in (("metdata", "metadata"), ("exp", "expr"), ("paylod", "payload")):
             self.assertIn(f'did you mean "{meant}"', self.check({"metadata": {"set": {"k": "${" + prefix + ":b}"}}}, code=0))
-        self.assertNotIn("not a token", self.check({"metadata": {"set": {"k": "${other:b} $$${meta:b} ${metadata:b}"}}}, code=0))
+        self.assertNotIn("not a token", self.check({"metadata": {"set": {"k": "${other:b} $$${metdata:b} ${metadata:b}"}}}, code=0))
 
     def test_check_marks_the_error_inside_the_token(self):
         self.assertIn("\n  a ${expr:lowr(b)}\n           ^^^^", self.check({"id": "a ${expr:lowr(b)}"}))

@@ -1,8 +1,6 @@
 #include "core/text/controls.hpp"
 #include "host/config/document.hpp"
 #include "host/config/route_sources.hpp"
-#include "host/config/surface/option_forms.hpp"
-#include "host/config/test_schema.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/loaded_routes.hpp"
@@ -96,8 +94,7 @@ private:
         if (has_only_tests && !root->find("tests")) found_.error(root->at, "tests", "missing");
         for (const config::entry& one : root->entries) {
             if (one.key == "tests" && one.value->what == config::shape::list)
-                lists_.push_back(
-                    {one.key, one.at, config::normalised_options(one.value, config::test_schema(), {one.at, one.key}, found_)});
+                lists_.push_back(one);
             else if (has_only_tests && one.key == "env_vars" && one.value->what == config::shape::map)
                 for (const config::entry& variable : one.value->entries) variables_[variable.key] = variable.value->text;
             else if (has_only_tests)

@@ -4,6 +4,7 @@
 #include "core/route/component_description.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/surface/option_forms.hpp"
 #include "host/config/test_schema.hpp"
 #include "host/tools/test/mocks.hpp"
 
@@ -224,10 +225,11 @@ std::vector<test_case> read_tests(const config::entry& tests, const std::vector<
     config::validation checks{to, secrets};
     std::vector<test_case> out;
     for (std::size_t i = 0; i < tests.value->items.size(); ++i) {
-        const node& one = *tests.value->items[i];
         const std::size_t before = to.error_count();
-        (void)checks.check(one, *config::test_schema().items, {one.at, item_path(tests.key, i)});
-        if (to.error_count() == before) out.push_back(test_reader{one, item_path(tests.key, i), to}.read(routes, types));
+        const config::place where{tests.value->items[i]->at, item_path(tests.key, i)};
+        const config::node_ptr one = config::normalised_options(tests.value->items[i], *config::test_schema().items, where, to);
+        (void)checks.check(*one, *config::test_schema().items, where);
+        if (to.error_count() == before) out.push_back(test_reader{*one, where.path, to}.read(routes, types));
     }
     return out;
 }
