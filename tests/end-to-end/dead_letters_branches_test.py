@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import sqlite3
 
 import bridge
@@ -111,9 +112,9 @@ class Branches(Letters):
         self.assert_files(a=ORDERS, b=ORDERS)
 
     def test_branches_with_one_address_are_told_apart_by_their_steps(self):
-        self.fail_all(fanout(branch("a", requiring("n")), broken("a")))
-        self.replay(fanout(branch("a", requiring("n")), branch("a")))
-        self.assert_files(a=sorted(ORDERS * 2))
+        first, second = (branch("-", {"transform": {"expression": f"'{name}' + string(n)"}}) for name in ("first", "second"))
+        self.fail_all(fanout(first, broken("-")))
+        self.assertEqual(re.findall(r"(?:first|second)\d", self.replay(fanout(first, second)).stdout), ["second1", "second2"])
 
     def test_a_letter_whose_receipts_match_no_branch_needs_force(self):
         self.fail_all(fanout(branch("a"), broken("b")))

@@ -155,7 +155,7 @@ class Replay(Route):
         self.assertEqual(self.output(), CARD)
 
     def test_a_replay_to_an_output_that_the_running_route_has_locked_fails_and_resumes_the_route(self):
-        for options in ("path: a, format: json_array", "path: b, compression: gzip", 'path: "${payload:id}", format: json_array'):
+        for options in ("path: a, format: json_array", "path: b.jsonl.gz", 'path: "${payload:id}", format: json_array'):
             with self.subTest(options):
                 self.configure(output=TINY)
                 self.drain(CARD)

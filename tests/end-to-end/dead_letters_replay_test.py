@@ -116,7 +116,7 @@ class BesideAHost(Letters):
         self.answers([REFUSED])
         self.write_routes(self.route())
         self.run_to_end()
-        self.write("other.yaml", self.route("invoices", drain=False))
+        self.write_routes(self.route("invoices", drain=False), "other.yaml")
         self.lines([], "invoices")
         self.answers([], "invoices")
         running = self.start("run", "other.yaml")

@@ -43,8 +43,9 @@ class Store(Letters):
         self.answers([])
         self.run_to_end("--strict", code=0)
         self.answers([REFUSED])
-        self.run_to_end("--strict", code=3)
-        self.run_to_end(code=0)
+        self.run_to_end("--strict", "--state-dir", "strict", code=3)
+        self.run_to_end("--state-dir", "lenient", code=0)
+        self.assertEqual(len(self.dlq("list", "--state-dir", "lenient")), 1)
 
     def test_what_a_dlq_takes_counts_and_is_not_in_the_store(self):
         self.lines([b"one", b"two"])
@@ -67,9 +68,8 @@ class Store(Letters):
         letters = {letter["route"]: (letter["class"], letter["error"]) for letter in self.dlq("list")}
         self.assertEqual(letters["orders"], ("refused", REFUSED["text"]))
         self.assertEqual(letters["often"], ("max_deliveries", "busy"))
-        # Without a dlq what retry gives up comes again from the ledger, and is done then.
-        self.assertNotIn("retried", letters)
-        self.assertEqual(self.sent("retried"), ["row of retried"] * 4)
+        self.assertEqual(letters["retried"], ("refused", "Retries exhausted after 3 attempts: retryable error: busy"))
+        self.assertEqual(self.sent("retried"), ["row of retried"] * 3)
         self.assertEqual([letter["route"] for letter in self.dlq("list", "--class", "max_deliveries")], ["often"])
 
     def test_the_times_are_those_of_the_first_and_of_the_last_failure(self):

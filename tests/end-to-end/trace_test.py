@@ -12,6 +12,7 @@ import uuid
 import bridge
 
 OUTPUT = {"file": {"path": "out", "format": "lines"}}
+ENVELOPES = {"file": {"path": "in", "format": "envelope_json"}}
 
 
 class Case(bridge.Case):
@@ -70,7 +71,7 @@ class Outcomes(Case):
         for journal in (False, {}):
             self.drain(
                 journal=journal,
-                input={"file": {"path": "in"}},
+                input={"file": {"path": "in", "format": "envelope_json", "resume": False, "source_metadata": False}},
                 steps=[{"transform": {"expression": "[meta.a, meta['mqb.src.file_record']]"}}],
             )
         self.assertEqual((self.folder / "out").read_text(), '["b",null]\n' * 2)
@@ -78,8 +79,8 @@ class Outcomes(Case):
 
     def test_branches_workers_and_messages_with_one_id(self):
         self.feed(*({"message_id": "same", "payload": {"n": n}} for n in (1, 2, 3)))
-        branches = [OUTPUT, {"file": {"path": "out-${payload:n}"}, "steps": [{"filter": "n == 1"}]}]
-        self.drain(input={"file": {"path": "in"}}, concurrency=2, output={"fanout": branches, "steps": [{"filter": "n < 3"}]})
+        branches = [OUTPUT, {"file": {"path": "out-${payload:n}", "format": "lines"}, "steps": [{"filter": "n == 1"}]}]
+        self.drain(input=ENVELOPES, concurrency=2, output={"fanout": branches, "steps": [{"filter": "n < 3"}]})
         self.assertCountEqual(self.destinations(1), [("out", 1, 0), ("out-1", 1, 0)])
         self.assertEqual(self.destinations(2), [("out", 1, 0)])
         self.assertEqual(self.outcomes(3), [("filtered", "output.steps[0]")])
@@ -128,6 +129,7 @@ class Outcomes(Case):
     def test_a_missing_key_and_a_wrong_route_are_named(self):
         self.feed({"n": 1})
         self.assertIn("trace_key gave no", self.bridge("run", "--drain", self.routes(trace_key="typo")).stderr)
+        self.feed({"n": 1})
         self.assertNotIn("trace_key", self.bridge("run", "--drain", self.routes()).stderr)
         self.assertRegex(self.bridge("trace", 1, "--route", "zz").stdout, r'(?s)of the route "zz".*entries for it: r\.')
 
@@ -208,6 +210,7 @@ class Storage(Case):
         self.drain()
         (self.folder / "state/journal/journal.db").write_bytes(os.urandom(8192))
         self.assertIn("is damaged", self.gaps())
+        self.feed({"n": 1})
         self.drain()
         self.assertEqual(self.outcomes(1), [("delivered", None)])
         self.assertIn("has been replaced", self.gaps())

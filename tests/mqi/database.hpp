@@ -4,6 +4,7 @@
 #include "plugins/ibmmq/field.hpp"
 
 #include <sqlite3.h>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <span>
