@@ -97,7 +97,7 @@ class Fanout(dead_letters.Letters):
     def test_a_dlq_at_a_branch_takes_what_that_one_refuses(self):
         self.answers([{"answer": "refused", "text": "no"}] * 3, "b")
         counts = self.run_through("    fanout: [{file: {path: a.txt}}, {scripted: {script: b.json, log: b.log},"
-                                  " steps: [{dlq: {endpoint: {file: {path: dead.txt}}}}]}]\n")
+                                  " steps: [{dlq: {endpoint: {file: {path: dead.txt, format: lines}}}}]}]\n")
         self.assertEqual(counts, {"delivered": COUNT - 3, "dead_lettered": 3})
         self.assertEqual(self.out("a.txt"), LINES)
         self.assertEqual(self.out("dead.txt"), LINES[:3])
@@ -146,8 +146,8 @@ class Fanout(dead_letters.Letters):
       - dlq:
           endpoint:
             fanout:
-              - file: {path: x.txt}
-              - fanout: [{file: {path: y.txt}}, {scripted: {script: c.json, log: c.log}}]
+              - file: {path: x.txt, format: lines}
+              - fanout: [{file: {path: y.txt, format: lines}}, {scripted: {script: c.json, log: c.log}}]
 """)
         self.assertEqual(counts, {"dead_lettered": COUNT})
         self.assertEqual(sorted(self.out("x.txt")), sorted(LINES))

@@ -198,7 +198,7 @@ responder:
             payload = row["payload"] if isinstance(row["payload"], dict) else json.loads(row["payload"])
             self.assertEqual(payload, {"n": n} if n in late else {"answer": n})
             self.assertEqual(row["metadata"]["correlation_id"], f"c{n}")
-            self.assertEqual(row["metadata"].get("mqb.request.error"), "no response within request_timeout (2500ms)" if n in late else None)
+            self.assertEqual(row["metadata"].get("mqb.request.error"), "no response within request_timeout (2500 ms)" if n in late else None)
         self.assertEqual(self.said.count("a response arrived after its request had timed out or been cancelled, and is dropped"), 1, self.said)
         self.assertIn('topic "questions": 10 responses arrived too late', self.said)
         self.assertEqual(self.said.count("accepted a message without responding"), 1, self.said)

@@ -155,7 +155,7 @@ class WhatOnlyThisProcessHas(bridge.Case):
 
     def test_a_channel_that_nobody_reads(self):
         self.write("in.txt", "".join(f"{n}\n" for n in range(40)))
-        for output in ("memory: {topic: t, ack: false}", "memory: {topic: t, subscribe_mode: true}"):
+        for output in ("memory: {topic: t, ack: false}", "memory: {topic: t, ack: false, subscribe_mode: true}"):
             with self.subTest(output):
                 self.write_routes(f"fill: {{input: {{file: {{path: in.txt, resume: false}}}}, output: {{{output}}}}}")
                 running = self.start("run", "routes.yaml", "--drain")

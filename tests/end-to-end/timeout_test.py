@@ -45,7 +45,7 @@ class Timeout(bridge.Case):
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (0, 1))
         letter = json.loads((self.folder / "dead.jsonl").read_text())
         self.assertEqual(bridge.without_step(letter["metadata"]["mq_bridge.dlq.error"]),
-                         "retryable error: Retries exhausted after 2 attempts: retryable error: timeout: the send did not complete within 30 ms; the message may have been delivered")
+                         "non-retryable error: Retries exhausted after 2 attempts: retryable error: timeout: the send did not complete within 30 ms; the message may have been delivered")
         self.assertEqual(self.sent(), ["m0", "m0"])
 
     def test_a_late_answer_is_told_and_changes_nothing(self):
