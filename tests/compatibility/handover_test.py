@@ -26,9 +26,13 @@ COMMANDS = {
 ROWS_PER_STAGE = 200
 
 
-def row(number, message_id=None):
-    message_id = message_id or uuid.UUID(int=0x0189_0A5D_AC96_774B_BCCE << 48 | number)
-    return json.dumps({"message_id": str(message_id), "payload": f'{{"n":"row-{number}"}}', "metadata": {"tenant": "a"}})
+def id_of(number):
+    return str(uuid.UUID(int=0x0189_0A5D_AC96_774B_BCCE << 48 | number))
+
+
+def rows(first, count):
+    envelopes = ({"message_id": id_of(n), "payload": f'{{"n":"row-{n}"}}', "metadata": {"tenant": "a"}} for n in range(first, first + count))
+    return "".join(json.dumps(envelope) + "\n" for envelope in envelopes)
 
 
 class Handover:
@@ -43,8 +47,7 @@ class Handover:
         return []
 
     def define(self, source, target):
-        rows = {"file": {"path": "in", "mode": "group_subscribe", "group_id": "g"}}
-        self.write("writer.json", json.dumps({self.name: {"input": rows, "output": target}}))
+        self.write("writer.json", json.dumps({self.name: {"input": {"file": {"path": "in"}}, "output": target}}))
         self.write("reader.json", json.dumps({self.name: {"input": source, "output": {"file": {"path": "out.jsonl"}}}}))
         self.sent = 0
 
@@ -65,7 +68,7 @@ class Handover:
         self.assertEqual(process.wait(bridge.PATIENCE), 0, self.log())
 
     def add_rows(self):
-        self.append(row(self.sent + number) for number in range(ROWS_PER_STAGE))
+        self.write("in", rows(self.sent, ROWS_PER_STAGE))
         self.sent += ROWS_PER_STAGE
 
     def row_numbers(self):
@@ -89,7 +92,11 @@ class Handover:
     def run_stage(self, reader, writer):
         self.add_rows()
         self.finish(self.launch(writer, "writer", "--drain"))
-        self.stop_after_all_rows(self.launch(reader, "reader"))
+        if reader == OURS:
+            return self.stop_after_all_rows(self.launch(OURS, "reader"))
+        # After a signal, mq-bridge may exit before it has committed what it wrote last.
+        self.finish(self.launch(PEER, "reader", "--drain"))
+        return self.stop_after_all_rows()
 
     def test_nothing_is_missing_or_repeated(self):
         self.define(*self.ends())
@@ -105,7 +112,7 @@ class Handover:
         self.assert_same_ids(records)
 
     def assert_same_ids(self, records):
-        self.assertEqual(sorted(record["message_id"] for record in records), [json.loads(row(n))["message_id"] for n in range(self.sent)])
+        self.assertEqual(sorted(record["message_id"] for record in records), [id_of(n) for n in range(self.sent)])
 
     def test_mq_bridge_reads_what_mqbridge_writes(self):
         self.define(*self.ends())
@@ -113,8 +120,8 @@ class Handover:
         self.run_stage(PEER, PEER)
         self.run_stage(PEER, OURS)
         records = [json.loads(line) for line in self.lines("out.jsonl")]
-        self.assertEqual(len({(re.sub(r"\d", "", one["payload"]), *sorted(one.get("metadata", {}))) for one in records[:: ROWS_PER_STAGE]}), 1,
-                         records[::ROWS_PER_STAGE])
+        first, second = ((list(json.loads(one["payload"])), sorted(one.get("metadata", {}))) for one in records[::ROWS_PER_STAGE])
+        self.assertEqual(second, first)
         self.assert_same_ids(records)
 
 
@@ -142,7 +149,7 @@ class SeenByClient(OnServer):
         next_message = self.watch()
         seen = {}
         for program in (PEER, OURS):
-            self.append(row(number) for number in range(20))
+            self.write("in", rows(0, 20))
             self.finish(self.launch(program, "writer", "--drain"))
             seen[program] = sorted((next_message() for _ in range(20)), key=repr)
         self.assertEqual(seen[OURS], seen[PEER])
@@ -190,6 +197,12 @@ class Kafka(SeenByClient, routes.Case):
         self.assertEqual(len(self.partitions()), 6)
 
 
+def monitored(nats, page):
+    monitor = re.search("MONITOR=(.*)", (nats.folder / "env").read_text())[1]
+    with urllib.request.urlopen(f"{monitor}/{page}", timeout=bridge.PATIENCE) as response:
+        return json.load(response)
+
+
 class Nats(SeenByClient, routes.Case):
     create_server = servers.Nats
 
@@ -197,9 +210,7 @@ class Nats(SeenByClient, routes.Case):
         return self.on_server(stream=self.name, subject=f"{self.name}.new")
 
     def positions(self):
-        monitor = re.search("MONITOR=(.*)", (self.server.folder / "env").read_text())[1]
-        with urllib.request.urlopen(f"{monitor}/jsz?consumers=true", timeout=bridge.PATIENCE) as response:
-            (account,) = json.load(response)["account_details"]
+        (account,) = monitored(self.server, "jsz?consumers=true")["account_details"]
         (stream,) = (stream for stream in account["stream_detail"] if stream["name"] == self.name)
         (consumer,) = stream["consumer_detail"]
         return [consumer["name"], consumer["created"]]
@@ -219,6 +230,23 @@ class Nats(SeenByClient, routes.Case):
             return message[int(header_size) : -2], subject, sorted(message[: int(header_size)].splitlines())
 
         return next_message
+
+
+class CoreNats(OnServer, routes.Case):
+    """It keeps no backlog, but the readers of both programs must share the messages."""
+
+    create_server = servers.Nats
+    test_nothing_is_missing_or_repeated = test_mq_bridge_reads_what_mqbridge_writes = None
+
+    def queue_groups(self):
+        return [one.get("qgroup") for one in monitored(self.server, "subsz?subs=1").get("subscriptions_list", []) if one["subject"] == self.name]
+
+    def test_both_programs_join_one_queue_group(self):
+        self.define(*self.on_server(stream="a.b", subject=self.name, no_jetstream=True))
+        for program in (PEER, OURS):
+            self.launch(program, "reader")
+        self.until(lambda: len(self.queue_groups()) == 2)
+        self.assertEqual(self.queue_groups(), ["mq-bridge-a-b"] * 2)
 
 
 class Amqp(SeenByClient, routes.Case):
@@ -254,8 +282,7 @@ class Mqtt(SeenByClient, routes.Case):
         return self.on_server(topic=self.name, protocol=self.protocol)
 
     def positions(self):
-        (session,) = {name for name in re.findall(r" as (\S+) \(p\d, c0", self.server.log()[self.earlier_log :]) if "-out" not in name}
-        return session
+        return sorted(set(re.findall(r" as (\S+) \(p\d, c0", self.server.log()[self.earlier_log :])))
 
     def watch(self):
         from paho.mqtt import client as mqtt
@@ -296,7 +323,11 @@ class MongoDbQueue(SeenByClient, routes.Case):
         return self.on_server({"consume": "consumer"}, database=self.name, collection=self.name)
 
     def watch(self):
-        return lambda: self.database[self.name].find_one_and_delete({"payload": {"$exists": True}})
+        def next_message():
+            document = self.database[self.name].find_one_and_delete({})
+            return document | {name: type(document[name]) for name in ("insert_order", "created_at")}
+
+        return next_message
 
 
 class MongoDbCapture(OnServer, routes.Case):
@@ -319,6 +350,13 @@ class MongoDbCapture(OnServer, routes.Case):
 
     def assert_same_ids(self, records):
         """A capture derives its ids from the changes."""
+
+    def test_a_reset_removes_the_position_that_mq_bridge_has_saved(self):
+        self.define(*self.ends())
+        self.run_stage(PEER, PEER)
+        self.assertEqual(len(self.positions()), 1)
+        done = self.bridge("checkpoint", "reset", self.name, "reader.json")
+        self.assertEqual((done.returncode, self.positions()), (0, []), done.stderr)
 
 
 class Local(Handover):

@@ -9,7 +9,7 @@ import textwrap
 import yaml
 
 import bridge
-from config_golden_test import GOLDEN
+from config_golden_test import DIALECT, GOLDEN, without_dialect_note
 
 INPUTS = ["in.jsonl", "more.jsonl", "env.jsonl", "semi.csv", "semi-head.csv", "schema20.json"]
 IN, MORE, ENVELOPES = ((GOLDEN / name).read_text().splitlines() for name in INPUTS[:3])
@@ -57,7 +57,7 @@ class Scratch(bridge.Case):
     def command(self, *arguments):
         done = subprocess.run([bridge.BINARY, *arguments], cwd=self.folder, env=self.environment, stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, timeout=bridge.PATIENCE)
-        self.output, self.log = done.stdout, bridge.without_edition_note(done.stderr)
+        self.output, self.log = done.stdout, without_dialect_note(done.stderr)
         self.transcript += textwrap.indent(f"$ mqbridge {shlex.join(arguments)}\n{self.log}", "    ")
         return Ended(done.returncode, self.log)
 
@@ -68,8 +68,7 @@ class Scratch(bridge.Case):
         """Drains the routes of a route file, however that ends."""
         self.write("routes.yaml", text)
         self.transcript += textwrap.indent(f"$ cat routes.yaml\n{text.rstrip()}\n", "    ")
-        self.assertIn(self.command("upgrade", "routes.yaml").code, (0, 2), "a valid file must resolve as before in edition 2")
-        return self.command("run", "routes.yaml", "--drain", "--summary", "summary.json")
+        return self.command("run", "routes.yaml", *DIALECT, "--drain", "--summary", "summary.json")
 
     def attempt(self, source, target, **keys):
         """Drains the route `r`, however that ends."""
@@ -84,7 +83,7 @@ class Scratch(bridge.Case):
     def golden(self, name):
         """Runs a golden route file as it is; it has to end by itself, with exit code 0."""
         shutil.copy(GOLDEN / name, self.folder)
-        self.assertEqual(self.command("run", name, "--summary", "summary.json").code, 0, "exit code")
+        self.assertEqual(self.command("run", name, *DIALECT, "--summary", "summary.json").code, 0, "exit code")
         return self
 
     def ledger(self, route="r"):
@@ -104,7 +103,7 @@ class Scratch(bridge.Case):
     def through(self, middleware, payload):
         """What a middleware of an input makes of one message: its payload, None if it is filtered, or ("error", reason)."""
         self.write("out", "")
-        self.drain(file(self.put("in", [payload]), middleware), file("out"), dead_letters={"endpoint": file("dead", format="normal")})
+        self.drain(file(self.put("in", [payload]), middleware), file("out"))
         if self.ledger() == {"delivered": 1}:
             (line,) = self.lines()
             return line
@@ -112,4 +111,4 @@ class Scratch(bridge.Case):
         if self.ledger() == {"filtered": 1}:
             return None
         self.assertEqual(self.ledger(), {"dead_lettered": 1})
-        return "error", self.records("dead")[-1]["metadata"]["mq_bridge.dlq.error"]
+        return "error", self.dead_letters()[-1]

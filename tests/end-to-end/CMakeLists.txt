@@ -18,14 +18,14 @@ foreach(entry IN ITEMS
         config_golden:all
         config_mistakes:all
         cookie_jar
-        copy
-        copy_paths:all
+        copy:all
         dead_letters_branches
         dead_letters_broken
         dead_letters_commands
         dead_letters_replay
         dead_letters_store
         describe:redis_streams
+        dialect:all
         eval
         expression_places
         fanout
@@ -63,6 +63,8 @@ foreach(entry IN ITEMS
         switch
         templates
         timeout
+        transfer_paths:all
+        transfer_uris
         try
         try_plugins:split,otel,schema_registry,memory
         whole_message

@@ -19,7 +19,7 @@ class CliCase(bridge.Case):
         return (self.folder / name).read_text()
 
     def pipe(self, data, *arguments):
-        done = subprocess.run([bridge.BINARY, "copy", *arguments], cwd=self.folder, env=bridge.environment(), input=data, text=True,
+        done = subprocess.run([bridge.BINARY, "transfer", *arguments], cwd=self.folder, env=bridge.environment(), input=data, text=True,
                               capture_output=True, timeout=bridge.PATIENCE, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout

@@ -7,6 +7,7 @@ import shutil
 import bridge
 
 GOLDEN = pathlib.Path(os.environ["MQB_TEST_GOLDEN"])
+DIALECT = ("--dialect", "mq-bridge")
 
 # Of each file: "first", it loads; "later", it lacks a plugin; "never", it is of another form.
 WHEN = dict(line.split("\t")[:2] for line in (GOLDEN / "EXPECT.tsv").read_text().splitlines() if not line.startswith("#"))
@@ -128,6 +129,10 @@ BAD = {
 }
 
 
+def without_dialect_note(text):
+    return re.sub(r"\A.*: read in mq-bridge's dialect, because .*\n", "", text)
+
+
 def files_of(when):
     return [name for name in WHEN if WHEN[name] == when]
 
@@ -162,8 +167,8 @@ class Golden(bridge.Case):
             shutil.copy(file, self.folder)
 
     def check(self, name):
-        done = self.bridge("check", name)
-        return done.returncode, done.stderr
+        done = self.bridge("check", name, *DIALECT)
+        return done.returncode, without_dialect_note(done.stderr)
 
     def assert_as_expected(self, when):
         for name in files_of(when):

@@ -1,324 +1,185 @@
-"""mqbridge copy: two URIs are one route; what it says, how it ends, and what it says of a URI that is wrong."""
+"""`copy` takes the URIs and flags of mq-bridge's command, and exits with its codes."""
+
+import gzip
+import http.server
 import json
-import os
-import pty
-import re
-import signal
 import subprocess
-import time
+import threading
 
 import bridge
 
-# Source, target, and what has to be said of them.
-BAD = [
-    ("file:in.txt", "switch:?when=true", 'TARGET: "switch" takes when and to in pairs'),
-    ("file:in.txt", "fanout:?too=null:", 'TARGET: "fanout" has no parameter "too"'),
-    ("nowhere.txt", "null:", 'SOURCE: cannot read "nowhere.txt": No such file or directory'),
-    ("", "null:", "SOURCE: the URI is empty"),
-    ("fiel:in.txt", "null:", 'SOURCE: no plugin offers the endpoint "fiel"; did you mean file?'),
-    ("file:in.txt?formt=raw", "null:", 'SOURCE: "file" has no parameter "formt" (did you mean "format"?)'),
-    ("file:in.txt?format", "null:", 'SOURCE: the parameter "format" has no value'),
-    ("file:in.txt?format=row", "null:", "SOURCE: input.file.format: "),
-    ("file:in.txt?format=raw&format=raw", "null:", 'SOURCE: "format" is set twice'),
-    ("file:in.txt?path=other.txt", "null:", 'SOURCE: "path" is set twice'),
-    ("file:in%2", "null:", 'SOURCE: "%2" is not a valid escape'),
-    ("file:${MQB_NOT_SET}", "null:", "SOURCE: input.file.path: the variable MQB_NOT_SET is not set"),
-    ("file:in.txt", "null:x", 'TARGET: "null" does not accept a path; remove "x"'),
-    ("file:in.txt", "file:o|rety?max_attempts=1", 'TARGET: no plugin offers the middleware "rety"'),
-    ("file:in.txt", "file:o|rety?max_attempts=1", '(did you mean "retry"?)'),
-    ("file:in.txt", "file:o|retry?max_attempts=many", 'TARGET: output.middlewares[0].retry.max_attempts: "many" is not valid here; expected integer'),
-    ("file:in.txt", "file:o|?x=1", "TARGET: the middleware \"\" after | has no valid name"),
-    ("file:in.txt", "file:o|dlq?endpoint=nowhere", 'TARGET: "nowhere" has no scheme'),
-    ("file:in.txt", "file:o?csv={", 'TARGET: parameter "csv" is not valid JSON'),
-    ("file:in.txt", "file:in.txt", '"in.txt" is read by the same route'),
-    ("null:", "file:o", '"null" cannot be used on an input'),
-]
+ROWS = "".join(f'{{"n":{number}}}\n' for number in range(1, 7))
+SOURCE, TARGET = "file://in?format=raw", "file://out?format=raw"
 
 
-class Copy(bridge.Case):
+class CopyCase(bridge.Case):
     def setUp(self):
         super().setUp()
-        self.write("in.txt", "a\nb\nc\n")
+        self.write("in", ROWS)
 
-    def copy(self, *words, data=None, **extra):
-        return subprocess.run([bridge.BINARY, "copy", *words], cwd=self.folder, env=bridge.environment() | extra, input=data,
-                              stdin=None if data is not None else subprocess.DEVNULL, capture_output=True, timeout=bridge.PATIENCE)
+    def copy(self, *arguments, data="", **variables):
+        return subprocess.run([bridge.BINARY, "copy", *arguments], cwd=self.folder, env=bridge.environment() | variables, input=data,
+                              capture_output=True, text=True, timeout=bridge.PATIENCE, check=False)
 
-    def ledger(self):
-        return json.loads((self.folder / "s.json").read_text())["routes"]["copy"]
+    def drain(self, *arguments, **how):
+        done = self.copy(*arguments, "--drain", **how)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
 
-    def text(self, name):
+    def refuse(self, expected, *arguments, code=1):
+        done = self.copy(*arguments)
+        self.assertEqual(done.returncode, code, done.stderr)
+        self.assertIn(expected, done.stderr)
+
+    def text(self, name="out"):
         return (self.folder / name).read_text()
 
-    def test_an_openssl_without_digests_stops_only_a_route_that_uses_one(self):
-        self.write("openssl.cnf", "openssl_conf = init\n[init]\nproviders = providers\n[providers]\nbase = on\n[on]\nactivate = 1\n")
-        words = ("file:in.txt?format=raw", "file:out.txt?format=raw", "--drain")
-        done = self.copy(*words, "--filter", 'sha256($text) != ""', OPENSSL_CONF="openssl.cnf")
-        self.assertEqual(done.returncode, 2, done.stderr)
-        self.assertIn(b"OpenSSL cannot compute sha256", done.stderr)
-        done = self.copy(*words, OPENSSL_CONF="openssl.cnf")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(self.text("out.txt"), "a\nb\nc\n")
+    def numbers(self, name="out"):
+        return [json.loads(line)["n"] for line in self.text(name).splitlines()]
 
-    def test_a_file_to_a_file(self):
-        done = self.copy("file:in.txt?format=raw", "file:out.txt?format=raw", "--drain", "--summary", "s.json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(self.text("out.txt"), "a\nb\nc\n")
-        self.assert_delivered(self.ledger(), 3)
-        self.assertRegex(done.stdout.decode(), r"^copied 3 messages in [0-9.]+ s \(\d+ messages/s\)\n$")
-        self.assertRegex(done.stderr.decode(), r"(?m)^copy +completed +3 +3 +0 ")
 
-    def test_forms_of_a_path(self):
-        for number, uri in enumerate(["file:in.txt", "file://in.txt", f"file:{self.folder}/in.txt", f"file://{self.folder}/in.txt", "file:i%6e.txt",
-                                      "file:${NAME}.txt", "file:${NAME:-x}.txt", "file:${OTHER:-in.txt}", "file:${env:NAME}.txt"]):
-            with self.subTest(uri):
-                done = self.copy(uri + "?format=raw", f"file:out{number}?format=raw", "--drain", NAME="in")
-                self.assertEqual(done.returncode, 0, done.stderr)
-                self.assertEqual(self.text(f"out{number}"), "a\nb\nc\n")
+class Uris(CopyCase):
+    def test_a_file_holds_envelopes_whatever_its_extension(self):
+        self.drain(SOURCE, "file://out.csv")
+        self.assertEqual([json.loads(line)["payload"] for line in self.text("out.csv").splitlines()], ROWS.splitlines())
+        self.assertEqual(self.drain("file:out.csv", "-?format=raw"), ROWS)
+        self.assertEqual(json.loads(self.drain("-?format=raw", "-", data="plain\n"))["payload"], "plain")
 
-    def test_a_value_cannot_change_the_parts(self):
-        self.write("a?b|c&d=e%20", "x\n")
-        done = self.copy("file:${NAME}?format=raw", "file:out.txt?format=raw", "--drain", NAME="a?b|c&d=e%20")
-        self.assertEqual((done.returncode, self.text("out.txt")), (0, "x\n"), done.stderr)
-        done = self.copy("file:a%3Fb%7Cc&d=e%2520?format=raw", "file:out%24%7BX%7D?format=raw", "--drain")
-        self.assertEqual((done.returncode, self.text("out${X}")), (0, "x\n"), done.stderr)
+    def test_a_suffix_selects_the_compression(self):
+        self.drain(SOURCE, "file://out.gz?format=raw")
+        self.assertEqual(gzip.decompress((self.folder / "out.gz").read_bytes()).decode(), ROWS)
+        self.assertEqual(self.drain("file://out.gz?format=raw", "-?format=raw"), ROWS)
 
-    def test_standard_streams_carry_data_and_nothing_else(self):
-        for source, target in (("-?format=raw", "-?format=raw"), ("stdio:?format=raw", "stdio:?format=raw|retry?max_attempts=2"),
-                               ("file:-?format=raw", "file:-?format=raw")):
-            done = self.copy(source, target, data=b"x\ny\n")
-            self.assertEqual((done.returncode, done.stdout), (0, b"x\ny\n"), done.stderr)
-            self.assertIn(b"copied 2 messages", done.stderr)
-        self.assertEqual(self.copy("file:in.txt", "-", "--summary", "-").returncode, 2)
+    def test_a_path_is_not_decoded_and_a_plus_in_a_parameter_is_a_space(self):
+        self.drain("static:?body=a+b%2B", "file://a%20b+?format=raw", "--limit", "1")
+        self.assertEqual(self.text("a%20b+"), "a b+\n")
 
-    def test_standard_streams_in_a_route_file(self):
-        self.write("r.yaml", 'r: {exit_on_empty: true, input: {file: {path: "-", format: csv}}, output: {file: {path: "-", format: csv, csv: {separator: tab}}}}\n')
-        for before in ("", "x\ty\n0\t0\n"):
-            with open(self.folder / "out.txt", "w") as out:
-                out.write(before)
-                out.flush()
-                done = subprocess.run([bridge.BINARY, "run", "r.yaml"], cwd=self.folder, env=bridge.environment(), input=b"x,y\n1,2\n3,\n",
-                                      stdout=out, stderr=subprocess.PIPE, timeout=bridge.PATIENCE)
-            self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertEqual(self.text("out.txt"), (before or "x\ty\n") + "1\t2\n3\t\n")
-        self.assertEqual(sorted(path.name for path in self.folder.glob("*.writing")), [])
+    def test_a_variable_can_hold_a_whole_uri_and_needs_no_braces(self):
+        self.drain("${SOURCE}", "file://$NAME?format=raw", SOURCE=SOURCE, NAME="out")
+        self.assertEqual(self.text(), ROWS)
+        self.refuse("SOURCE: the variable MQB_NOT_SET is not set", "file://$MQB_NOT_SET", TARGET)
 
-    def test_a_standard_output_that_its_reader_closes_ends_the_copy(self):
-        """Before the first message, and in the middle of a batch; what nobody took is not acknowledged."""
-        for size, wanted in ((3, 0), (100_000, 4)):
-            with self.subTest(size):
-                self.write("many.txt", "".join(f"{i:09}\n" for i in range(size)))
-                reading, writing = os.pipe()
-                if not wanted:
-                    os.close(reading)
-                process = subprocess.Popen([bridge.BINARY, "copy", "file:many.txt?format=raw", "-?format=raw", "--summary", "s.json"],
-                                           cwd=self.folder, env=bridge.environment(), stdin=subprocess.DEVNULL, stdout=writing,
-                                           stderr=subprocess.PIPE, text=True)
-                self.addCleanup(process.kill)
-                os.close(writing)
-                if wanted:
-                    os.read(reading, wanted)
-                    os.close(reading)
-                errors = process.communicate(timeout=bridge.PATIENCE)[1]
-                self.assertEqual(process.returncode, 1, errors)
-                self.assertIn("cannot write to file target '/dev/stdout': standard output was closed by its reader", errors)
-                ledger = self.ledger()
-                self.assert_exact(ledger)
-                self.assertEqual(ledger["state"], "failed")
-                self.assertLess(ledger["delivered"], size)
-
-    def test_the_middlewares_and_the_endpoint_in_one(self):
-        done = self.copy("static:?body=%7B%7D&count=5", "file:out.txt?format=raw|dlq?endpoint=file%3Adead.txt|retry?max_attempts=2", "--summary", "s.json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assert_delivered(self.ledger(), 5)
-        self.assertEqual(self.text("out.txt"), "{}\n" * 5)
-        self.assertTrue((self.folder / "dead.txt").exists())
+    def test_other_parameters_of_static_are_metadata(self):
+        self.write("body", "$x")
+        record = json.loads(self.drain("static:?body_file=body&tenant=a", "-", "--limit", "1"))
+        self.assertEqual((record["payload"], record["metadata"]), ("$x", {"tenant": "a"}))
 
     def test_a_map_is_json(self):
-        self.write("in.csv", "a;b\n1;2\n")
-        done = self.copy('file:in.csv?format=csv&csv={"separator":";"}', "-?format=raw", "--drain")
-        self.assertEqual((done.returncode, json.loads(done.stdout)), (0, {"a": "1", "b": "2"}), done.stderr)
+        self.write("in", "a;b\n1;2\n")
+        self.assertEqual(self.drain('file://in?format=csv&csv={"separator":";"}', "-?format=raw"), '{"a":"1","b":"2"}\n')
 
-    def test_a_limit_is_exact_and_an_end(self):
-        for limit in (1, 2, 3):
-            with self.subTest(limit):
-                (self.folder / "out.txt").unlink(missing_ok=True)
-                done = self.copy("file:in.txt?format=raw", "file:out.txt?format=raw", "--limit", str(limit), "--batch-size", "2", "--summary", "s.json")
-                self.assertEqual(done.returncode, 0, done.stderr)
-                self.assert_delivered(self.ledger(), limit)
-                self.assertEqual(self.text("out.txt"), "a\nb\nc\n"[:2 * limit])
-        done = self.copy("static:?body=x", "null:", "--limit", "100001", "--concurrency", "4", "--summary", "s.json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assert_delivered(self.ledger(), 100001)
-
-    def test_waiting_ends_when_nothing_comes(self):
-        began = time.monotonic()
-        done = self.copy("file:in.txt?format=raw", "file:out.txt?format=raw", "--wait", "0.5", "--summary", "s.json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertGreaterEqual(time.monotonic() - began, 0.5)
-        self.assert_delivered(self.ledger(), 3, "stopped")
-
-    def test_time_in_which_the_copy_is_suspended_is_not_idle_time(self):
-        began = time.monotonic()
-        running = self.start("copy", "file:in.txt?format=raw", "-?format=raw", "--wait", "1")
-        self.assertTrue(running.wait_until(lambda: running.output_size > 0), running.text)
-        time.sleep(0.3)  # into the idle period; a longer delay cannot fail the test
-        running.process.send_signal(signal.SIGSTOP)
-        time.sleep(1)
-        running.process.send_signal(signal.SIGCONT)
-        self.assertEqual(running.end(), 0, running.text)
-        self.assertGreaterEqual(time.monotonic() - began, 1.8)
-
-    def test_without_drain_it_goes_on_until_a_signal(self):
-        running = self.start("copy", "file:in.txt?format=raw", "-?format=raw")
-        self.assertTrue(running.wait_until(lambda: running.output_size == 6))
-        running.process.send_signal(signal.SIGTERM)
-        self.assertEqual(running.end(), 0, running.text)
-        self.assert_delivered(running.ledgers()["copy"], 3, "stopped")
-
-    def test_what_is_wrong_is_named(self):
-        for source, target, expected in BAD:
-            with self.subTest(source=source, target=target):
-                done = self.copy(source, target)
-                self.assertEqual(done.returncode, 2, done.stderr)
-                self.assertIn(expected, done.stderr.decode())
-                self.assertEqual(len(done.stderr.splitlines()), 1, done.stderr)
-        done = self.copy("file:in.txt", "null:", "--filter", "a >")
-        self.assertEqual((done.returncode, done.stderr.decode().splitlines()),
-                         (2, ["--filter: input.middlewares[0].filter: expected a value, but the expression ends", "  a >", "     ^"]))
-        for words in (["--limit", "0"], ["--wait", "0"], ["--concurrency", "0"], ["--batch-size", "0"]):
-            self.assertEqual(self.copy("file:in.txt", "null:", *words).returncode, 2, words)
-
-    def test_a_filter_lets_through_what_it_holds_of(self):
-        self.write("in.jsonl", '{"a":1,"k":"x"}\n{"a":2,"k":"x"}\n{"a":3,"k":"y"}\n')
-        done = self.copy("file:in.jsonl?format=raw|filter?expression=a%20%3E%201", "file:out.jsonl?format=raw", "--filter", "`${k}!` == 'x!'",
-                         "--drain", "--summary", "s.json")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual((self.folder / "out.jsonl").read_text(), '{"a":2,"k":"x"}\n')
-        ledger = json.loads((self.folder / "s.json").read_text())["routes"]["copy"]
-        self.assertEqual((ledger["received"], ledger["delivered"], ledger["filtered"]), (3, 1, 2))
-        # It is taken as it is, whatever a route file would make of it.
-        self.write("price.jsonl", '{"p":"$$x"}\n{"p":"$x"}\n')
-        done = self.copy("file:price.jsonl?format=raw", "file:price.out?format=raw", "--filter", 'p == "$$x"', "--drain")
-        self.assertEqual((done.returncode, (self.folder / "price.out").read_text()), (0, '{"p":"$$x"}\n'), done.stderr)
-        done = self.copy("file:price.jsonl?format=raw", "null:", "--filter", "", "--drain")
-        self.assertEqual(done.returncode, 2, done.stderr)
-
-    def test_what_is_refused_is_kept_or_ends_the_copy(self):
-        self.write("in.txt", "a\ntoo long\nb\n")
-        target = "file:out.txt?format=raw&max_message_bytes=3"
-        done = self.copy("file:in.txt?format=raw", target, "--drain", "--summary", "s.json")
-        self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertEqual(self.ledger()["state"], "failed")
-        self.assertEqual(self.ledger()["dead_lettered"], 0)
-        for words, more, code in (("--strict", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Draw", 3), ("--quiet", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Draw", 0),
-                                  ("--strict", "", 3)):
-            with self.subTest(words + more):
-                for name in ("out.txt", "dead.txt"):
-                    (self.folder / name).unlink(missing_ok=True)
-                done = self.copy("file:in.txt?format=raw", target + more, "--drain", "--summary", "s.json", "--state-dir", str(self.folder / "state"), words)
-                self.assertEqual(done.returncode, code, done.stderr)
-                self.assert_exact(self.ledger())
-                self.assertEqual((self.ledger()["received"], self.ledger()["delivered"], self.ledger()["dead_lettered"]), (3, 2, 1))
-                self.assertEqual(self.text("out.txt"), "a\nb\n")
-                if more:
-                    self.assertEqual(self.text("dead.txt"), "too long\n")
-        self.assertEqual([letter["route"] for letter in json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)], ["copy"])
-
-    def test_a_source_that_is_not_there_fails(self):
-        done = self.copy("file:nowhere.txt", "null:", "--drain")
-        self.assertEqual(done.returncode, 1)
-        self.assertIn(b"nowhere.txt", done.stderr)
-
-    def test_secrets_of_files_are_not_told(self):
-        self.write("secret", "hunter2-hunter2")
-        done = self.copy("file:${file:" + str(self.folder / "secret") + "}", "null:", "--drain")
-        self.assertEqual(done.returncode, 1)
-        self.assertNotIn(b"hunter2", done.stdout + done.stderr)
-
-    def test_the_password_of_a_uri_is_never_told(self):
-        uri = "//me:pw1@h:5/q"
-        for words in (["file:" + uri, "null:"], ["nothing:" + uri, "null:"], ["null:" + uri, "null:"], ["file:in.txt", "file:" + uri],
-                      ["file:in.txt", "null:", "spare:" + uri], ["file:in.txt", "null:", "--limit", "x:" + uri], ["x:" + uri],
-                      ["file:in.txt?format=x:" + uri, "null:"], ["file:in.txt?x:" + uri, "null:"], ["file:x:" + uri, "null:", "--drain"],
-                      ["static:?body=x&count=x:" + uri, "null:"], ["file:in.txt", "null:|dlq?endpoint=file%3A%2F%2Fme%3Apw1%40h"],
-                      ["file:in.txt", "null:", "--state-dir", "/dev/null/x:" + uri]):
-            with self.subTest(words):
-                done = self.copy(*words)
-                self.assertNotEqual(done.returncode, 0)
-                self.assertTrue(done.stderr)
-                self.assertNotIn(b"pw1", done.stdout + done.stderr)
-
-    def copy_on_terminal(self, *words):
-        """Runs with a terminal for standard error; what it showed."""
-        ours, theirs = pty.openpty()
-        process = subprocess.Popen([bridge.BINARY, "copy", *words], cwd=self.folder, env=bridge.environment() | {"TERM": "xterm"},
-                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=theirs)
-        os.close(theirs)
-        shown = bridge.shown_on(ours)
-        output = process.stdout.read()
-        process.stdout.close()
-        self.assertEqual(process.wait(timeout=bridge.PATIENCE), 0, shown)
-        return shown, output
-
-    def test_progress_is_for_terminals(self):
-        words = ["file:in.txt?format=raw", "file:out.txt?format=raw", "--wait", "0.5"]
-        shown, _ = self.copy_on_terminal(*words)
-        lines = re.findall(r"\r\x1b\[K([^\r\x1b]+)", shown)
-        self.assertRegex(shown, r"\r\x1b\[K3 messages, 3 B; \d+ messages/s, \d+ B/s")
-        self.assertRegex(shown, r" messages/s, \d+ B/s; 0 B to go")
-        self.assertLessEqual(len(lines), 20)  # at most ten a second
-        self.assertNotIn("\x1b", self.copy_on_terminal(*words, "--quiet")[0])
-        piped, output = self.copy_on_terminal("file:in.txt?format=raw", "-?format=raw", "--wait", "0.5")
-        self.assertNotIn("\x1b", piped)
-        self.assertEqual(output, b"a\nb\nc\n")
-        self.assertNotIn(b"\x1b", self.copy(*words).stderr)
-
-
-class ClosedStreams(bridge.Case):
-    """No file of the host gets the number of a standard stream that was closed, so nothing is written into it by mistake."""
-    def copy_with(self, closed, *arguments):
-        return subprocess.run(["sh", "-c", f'exec "$0" "$@" {closed}', bridge.BINARY, "copy", *arguments, "--drain"], cwd=self.folder,
-                              env=bridge.environment(), capture_output=True, text=True, timeout=bridge.PATIENCE)
-
-    def test_an_output_that_is_closed_takes_nothing_from_the_source(self):
-        self.write("in.txt", "1234567\n")
-        done = self.copy_with(">&-", "file:in.txt?format=raw&delete=true", "-?format=raw")
-        self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertIn("standard output is closed, or not for writing", done.stderr)
-        self.assertEqual((self.folder / "in.txt").read_text(), "1234567\n")
-
-    def test_an_input_that_is_closed_is_told(self):
-        done = self.copy_with("<&-", "-?format=raw", "file:out.txt?format=raw")
-        self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertIn("standard input is closed, or not for reading", done.stderr)
-
-    def test_without_the_others_a_file_is_copied_all_the_same(self):
-        self.write("in.txt", "".join(f"{n}\n" for n in range(1000)))
-        done = self.copy_with("<&- 2>&-", "file:in.txt?format=raw", "file:out.txt?format=raw")
-        self.assertEqual(done.returncode, 0)
-        self.assertEqual((self.folder / "out.txt").read_text(), (self.folder / "in.txt").read_text())
-
-
-class ShortForms(bridge.Case):
-    def copy(self, target):
-        """What the files a and b get."""
-        self.write("in", "".join(json.dumps({"message_id": n, "payload": f'{{"n":{n}}}', "metadata": {"k": f"v{n}"}}) + "\n" for n in (1, 2)))
-        files = [self.write(name, "") for name in "ab"]
-        done = self.bridge("copy", "file:in?format=text", target.format(*(f"file%3A{name}%3Fformat%3Draw" for name in "ab")), "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        return [[json.loads(line)["n"] for line in one.read_text().splitlines()] for one in files]
+    def test_middlewares_run_from_the_last_to_the_first_and_after_the_filter(self):
+        source = SOURCE + "|transform?expression={n: n * 10}|delay?delay_ms=1|transform?expression={n: n - 1}|filter?n>2|metrics"
+        self.drain(source, TARGET, "--filter", "n < 5")
+        self.assertEqual(self.numbers(), [20, 30])
 
     def test_outputs_that_are_made_of_outputs(self):
-        self.assertEqual(self.copy("fanout:?to={}&mirror={}"), [[1, 2], [1, 2]])
-        self.assertEqual(self.copy("fanout:?to={}&mirror={}%26max_message_bytes%3D1"), [[1, 2], []])
-        self.assertEqual(self.copy("switch:?when=n>1&to={}&when=true&to={}"), [[2], [1]])
-        self.assertEqual(self.copy("switch:?metadata_key=k&case.v1={}&default={}"), [[1], [2]])
-        self.assertEqual(self.copy("request:?to={}"), [[1, 2], []])
+        for target, expected in (
+            ("fanout:?to={}&mirror={}", [6, 6]),
+            ("switch:?when=n>4&to={}&default={}", [2, 4]),
+            ("switch:?metadata_key=mq_bridge.original_format&case.other={}&case.raw={}", [0, 6]),
+            ("request:?to={}", [6, 0]),
+        ):
+            with self.subTest(target):
+                for name in "ab":
+                    self.write(name, "")
+                self.drain(SOURCE, target.format(*(f"file%3A{name}%3Fformat%3Draw" for name in "ab")))
+                self.assertEqual([len(self.numbers(name)) for name in "ab"], expected)
 
-    def test_a_socket(self):
-        self.start("copy", f"unix://{self.folder}/s?ack=true", "file:a?format=raw", "--state-dir", "other")
-        self.assertEqual(self.copy(f"ipc://{self.folder}/s?ack=true"), [[1, 2], []])
+    def test_a_connection_url_keeps_the_parameters_that_are_not_options(self):
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_PUT(self):
+                requests.append((self.path, self.headers["X-A"], self.rfile.read(int(self.headers["Content-Length"]))))
+                self.send_response_only(204)
+                self.end_headers()
+
+        requests = []
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.addCleanup(server.shutdown)
+        options = 'method=PUT&request_timeout_ms=9000&custom_headers={"X-A":"b"}'
+        self.drain(SOURCE, f"http://127.0.0.1:{server.server_port}/p?format=csv&{options}&tls=false", "--limit", "1")
+        self.assertEqual(requests, [("/p?format=csv&tls=false", "b", b'{"n":1}')])
+
+    def test_each_scheme_gives_a_valid_endpoint(self):
+        """The batch size is invalid, so that nothing connects."""
+        host = "127.0.0.1:9"
+        sources = [f"kafka://{host},{host}?topic=t&group_id=g", f"nats://{host}/a.b?stream=s", f"rabbitmq://u:p@{host}/v?queue=q&heartbeat=5",
+                   f"mqtt://{host}?topic=t", f"valkey://{host}/0?stream=s", f"ibm-mq://{host}?queue_manager=m&channel=c&queue=q",
+                   f"aws://_/?queue_url=http://{host}/1/q&region=r", f"zmq://{host}?socket_type=pull", f"zeromq://tcp://{host}?socket_type=sub",
+                   f"postgres://u@{host}/d?table=t&cursor_column=id&sslmode=disable", "sqlite://a.db?table=t", f"pgcdc://u@{host}/d?publication=p",
+                   f"mongodb://{host}?database=d&collection=c&directConnection=true", f"clickhouse://{host}?table=t&cursor_column=id",
+                   "spool://spool", f"local-store://{self.folder}/objects", "s3://bucket/prefix?format=raw", f"http://{host}", f"ws://{host}",
+                   f"grpc://{host}?topic=t", "memory://channel?capacity=5", f"meilisearch://{host}?index=i", f"qdrant://{host}/c"]
+        targets = [f"elasticsearch+https://{host}/i", f"typesense://{host}/c", f"mongodb://_/?url=mongodb%3A%2F%2F{host}&database=d&collection=c",
+                   f"http-bulk:?url=http://{host}&config={{http_bulk: {{upsert: {{path: /p}}}}}}", f"mariadb://u@{host}/d?table=t&columns=auto"]
+        for ends in [*((source, "null:") for source in sources), *((SOURCE, target) for target in targets)]:
+            with self.subTest(ends):
+                errors = [line for line in self.copy(*ends, "--batch-size", "0").stderr.splitlines() if "warning: " not in line]
+                self.assertEqual([line.partition(":")[0] for line in errors], ["--batch-size"], errors)
+
+
+class Flags(CopyCase):
+    def test_the_ends_can_be_options(self):
+        self.drain("--from", SOURCE, "--to", TARGET, "--color", "never", "-v")
+        self.assertEqual(self.text(), ROWS)
+
+    def test_the_limit_counts_the_messages_that_pass_the_filter(self):
+        self.write("in", ROWS * 500)
+        done = self.copy(SOURCE, TARGET, "--filter", "n > 4", "--limit", "3")
+        self.assertEqual((done.returncode, self.numbers()), (0, [5, 6, 5]), done.stderr)
+
+    def test_wait_drains_as_soon_as_a_message_has_come(self):
+        self.write("in", "")
+        running = self.start("copy", SOURCE, TARGET, "--wait", "3600", "-v")
+        self.assertTrue(running.wait_for("file to file"), running.text)
+        self.until(lambda: running.wait_a_moment() and (self.folder / "out").exists())
+        with open(self.folder / "in", "a") as to:
+            to.write(ROWS)
+        self.assertEqual((running.end(), self.text()), (0, ROWS), running.text)
+
+    def test_wait_ends_without_a_message(self):
+        self.write("in", "")
+        for seconds in ("0", "1"):
+            self.assertEqual(self.copy(SOURCE, TARGET, "--wait", seconds).returncode, 0)
+
+    def test_a_cursor_is_resumed_unless_no_resume_is_passed(self):
+        self.drain(SOURCE, "sqlite://a.db?table=t&auto_create_table=true")
+        source = "sqlite://a.db?table=t&cursor_column=id&cursor_id=c"
+        counts = [len(self.drain(source, "-?format=raw", flag).splitlines()) for flag in ("--resume", "--resume", "--no-resume")]
+        self.assertEqual(counts, [6, 0, 6])
+
+    def test_resume_needs_a_position_with_a_name(self):
+        self.refuse("SOURCE: --resume needs group_id=NAME in the source", "kafka://127.0.0.1:9?topic=t", TARGET, "--resume")
+        self.refuse("SOURCE: --resume needs checkpoint_store", f"local-store://{self.folder}?cursor_id=c", TARGET, "--resume")
+        self.refuse('SOURCE: --resume is not supported for "file"', SOURCE, TARGET, "--resume")
+
+
+class Mistakes(CopyCase):
+    def test_a_plain_path_is_left_to_transfer(self):
+        for ends in (("in", TARGET), (SOURCE, "./out")):
+            self.refuse("`mqbridge transfer` takes file paths", *ends, "--drain")
+        self.assertFalse((self.folder / "out").exists())
+
+    def test_an_option_of_mqbridge_is_left_to_transfer(self):
+        for source in ("file://in?format=lines", "file://in?max_message_bytes=5", SOURCE + "|delay?delay=1s"):
+            self.refuse("use `mqbridge transfer`", source, TARGET)
+
+    def test_only_an_invalid_flag_exits_with_2(self):
+        self.refuse("--nope", SOURCE, TARGET, "--nope", code=2)
+        self.refuse("needs SOURCE and TARGET", SOURCE)
+        self.refuse('has no parameter "formt" (did you mean "format"?)', SOURCE + "&formt=raw", TARGET)
+        self.refuse('no plugin offers the endpoint "nope"', "nope://x", TARGET)
+        self.refuse('no plugin offers the middleware "rety"', SOURCE, TARGET + "|rety")
+        self.refuse('parameter "csv" is not valid JSON', SOURCE + "&csv={", TARGET)
+        self.refuse("none", "file://none", TARGET, "--drain")
+
+    def test_a_password_is_never_shown(self):
+        for source in ("kafka://me:pw1@127.0.0.1:9?nope=1", "nope://me:pw1@h", "file://in?format=x://me:pw1@h", "file://in?x://me:pw1@h", "//me:pw1@h"):
+            with self.subTest(source):
+                done = self.copy(source, "null:")
+                self.assertEqual(done.returncode, 1)
+                self.assertNotIn("pw1", done.stdout + done.stderr)
 
 
 if __name__ == "__main__":

@@ -76,6 +76,7 @@ std::string address_of(const scheme& known, std::string_view head, core::side si
         return colon == std::string_view::npos ? std::string{hosts}
                                                : std::format("{}({})", hosts.substr(0, colon), hosts.substr(colon + 1));
     }
+    if (known.type == "mongodb" && !rest.contains('/')) return fmt::format("{}/", head);  // our driver needs it before parameters
     if (!known.path_option.empty()) head = base::split_url(head).origin;
     return known.url_prefix.empty() ? std::string{head} : std::format("{}{}", known.url_prefix, after_scheme(head));
 }
@@ -153,9 +154,7 @@ private:
             return leaf_endpoint(std::format("file:///dev/{}?{}", side == core::consumer_side ? "stdin" : "stdout", parts.query), side);
         const std::string name = scheme_of(parts.head);
         if (text.empty()) return fail("the URI is empty");
-        if (name.empty())
-            return fail(std::format(
-                "\"{}\" is not a URI; copy takes only URIs, as mq-bridge does, and `mqbridge transfer` takes file paths", parts.head));
+        if (name.empty()) return fail("is not a URI; copy takes only URIs, as mq-bridge does, and `mqbridge transfer` takes file paths");
         if (const scheme* const known = find_scheme(name))
             return map_with(std::string{known->type}, shared(built_in_options(*known, parts, side)));
         if (name == "null") return map_with(name, shared(collection()));

@@ -27,7 +27,10 @@ config::node_ptr uri_reader::fanout(const uri_endpoint& from, std::size_t depth)
         if (name != "to" && name != "mirror") return complain("\"fanout\" has no parameter \"" + name + "\"; use to or mirror"), nullptr;
         config::node_ptr one = branch(raw, name, depth);
         if (!one) return nullptr;
-        if (name == "mirror") one = map_of({{"request", at_, map_of({{"to", at_, one}, {"forward_to", at_, text("null")}})}});
+        if (name == "mirror") {
+            const config::node_ptr request = map_of({{"to", at_, one}, {"forward_to", at_, text("null")}, {"on_error", at_, text("pass")}});
+            one = map_of({{"request", at_, request}});
+        }
         out->items.push_back(std::move(one));
     }
     return out;

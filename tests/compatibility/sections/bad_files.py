@@ -3,7 +3,7 @@ import re
 import shutil
 
 import observations
-from config_golden_test import BAD, GOLDEN, finding_of
+from config_golden_test import BAD, DIALECT, GOLDEN, finding_of
 from rows import Like, Line, Row, Section
 
 
@@ -15,7 +15,7 @@ def line_of(place, path, mistake, _peer):
 
     def observe(s):
         shutil.copy(GOLDEN / "bad" / name, s.folder)
-        return s.command("check", name), s.command("run", name)
+        return s.command("check", name, *DIALECT), s.command("run", name, *DIALECT)
 
     row = Row(name, observe, ((2, Like(finding_of(name))), (2, at_its_place)))
     return Line(f"[{name}](../tests/golden/bad/{name}):{numbers}", f"`{path}`: {mistake}" if key else mistake, row)

@@ -5,7 +5,7 @@ import math
 import shutil
 import statistics
 
-from config_golden_test import GOLDEN, MISSING, WHEN, expected_of, said
+from config_golden_test import DIALECT, GOLDEN, MISSING, WHEN, expected_of, said
 from rows import MARKED_RAW, Like, Line, Row, Section, envelope
 from scratch import IN, KEY, MORE, file
 from sections import tables
@@ -114,7 +114,7 @@ def line_of(name):
         shutil.copy(GOLDEN / name, s.folder)
         if number in (29, 30):
             tables.prepare(s)
-        return said(*s.command("check", name)), look(s.golden(name)) if is_run else None
+        return said(*s.command("check", name, *DIALECT)), look(s.golden(name)) if is_run else None
 
     row = Row(name, observe, (expected_of(name), written), DIFFERS.get(number, ""), ", ".join(sorted(MISSING.get(name, []))))
     return Line(f"[{name}](../tests/golden/{name})", "checked and run" if is_run else "checked", row)
