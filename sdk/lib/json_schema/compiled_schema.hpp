@@ -3,8 +3,8 @@
 
 #include "document.hpp"
 #include "keywords.hpp"
+#include "valijson_adapter.hpp"
 
-#include <valijson/adapters/nlohmann_json_adapter.hpp>
 #include <valijson/schema.hpp>
 #include <valijson/validation_results.hpp>
 
