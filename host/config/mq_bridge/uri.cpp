@@ -76,7 +76,7 @@ std::string address_of(const scheme& known, std::string_view head, core::side si
         return colon == std::string_view::npos ? std::string{hosts}
                                                : std::format("{}({})", hosts.substr(0, colon), hosts.substr(colon + 1));
     }
-    if (known.type == "mongodb" && !rest.contains('/')) return fmt::format("{}/", head);  // our driver needs it before parameters
+    if (known.type == "mongodb" && !rest.contains('/')) return std::format("{}/", head);  // our driver needs it before parameters
     if (!known.path_option.empty()) head = base::split_url(head).origin;
     return known.url_prefix.empty() ? std::string{head} : std::format("{}{}", known.url_prefix, after_scheme(head));
 }
