@@ -37,16 +37,21 @@ std::optional<collection_url> cursor_collection_of(const config& settings) {
     return address;
 }
 
-// The field `last_value`, which mq-bridge writes, is a checkpoint record whose value is a bare resume token.
-std::string position_of_token(std::string_view last_value) {
-    return sdk::join(R"({"token":)", support::checkpoint_record::parse(std::string(last_value)).position, '}');
+// The `_id` under which mq-bridge saves the position of a capture.
+std::string short_key_of(const config& settings) {
+    std::string key = settings.collection;
+    std::ranges::replace_if(
+        key, [](char character) { return !base::is_alphanumeric(character); }, '_');
+    return key + ':' + settings.group.value_or("");
 }
 
 // The document {_id, position, source, identity}. The last two may be missing.
+// A document that mq-bridge has written keeps its `_id`. Until the first save, it has a checkpoint record of a bare token in `last_value`.
 class cursor_document final : public support::checkpoint_storage {
 public:
     cursor_document(sdk::host_ref host, const config& settings, const collection_url& address, std::string key, const client& source)
-        : host_(host), collection_(address.collection), key_(std::move(key)), client_(&source) {
+        : host_(host), collection_(address.collection), source_(settings.name()), short_key_(short_key_of(settings)),
+          own_key_(std::move(key)), client_(&source) {
         if (address.url.empty()) return;
         broker::settings connection;
         connection.connect_timeout_ms = settings.connect_timeout_ms;
@@ -57,17 +62,17 @@ public:
     std::string location() const override { return "the collection " + collection_; }
 
     std::optional<std::string> load() const override {
-        const document stored = document::copy_of(client_->find(collection_, {{"_id", key_}}).next());
+        const document stored = find_stored();
         if (stored.is_empty()) return {};
-        if (!stored["position"].exists() && stored["last_value"].is(BSON_TYPE_UTF8)) return position_of_token(stored["last_value"].bytes());
+        if (stored["last_value"].exists()) return sdk::join(R"({"token":)", record_in_last_value(stored).position, '}');
         if (!stored["position"].is(BSON_TYPE_DOCUMENT)) throw support::damaged_checkpoint("its field \"position\" is not a document");
         const support::checkpoint_source source{std::string(stored["source"].bytes()), std::string(stored["identity"].bytes())};
         return support::checkpoint_record{source, encode_position(document::copy_of(stored["position"]))}.text();
     }
 
     void save(const std::optional<std::string>& text) const override {
-        const document selector{{"_id", key_}};
-        if (!text) return client_->delete_all(collection_, selector);
+        if (!text) return remove();
+        const document selector{{"_id", uses_short_key_ ? short_key_ : own_key_}};
         const auto record = support::checkpoint_record::parse(*text);
         const document stored{
             {"position", decode_position(record.position)}, {"source", record.source.name}, {"identity", record.source.identity}};
@@ -81,11 +86,42 @@ public:
     void require_writable() const { client_->require_actions(collection_, {"find", "insert", "update"}); }
 
 private:
+    static support::checkpoint_record record_in_last_value(const document& stored) {
+        return support::checkpoint_record::parse(std::string(stored["last_value"].bytes()));
+    }
+
+    document find(const std::string& key) const { return document::copy_of(client_->find(collection_, {{"_id", key}}).next()); }
+
+    // The short key lacks the database, so its document can be that of another source.
+    document find_under_short_key() const {
+        document stored = find(short_key_);
+        if (stored.is_empty()) return stored;
+        const bool is_adopted = !stored["last_value"].exists();
+        const std::string source = is_adopted ? std::string(stored["source"].bytes()) : record_in_last_value(stored).source.name;
+        if (!source.ends_with(':' + source_)) return {};
+        return stored;
+    }
+
+    document find_stored() const {
+        document stored = find(own_key_);
+        uses_short_key_ = false;
+        if (!stored.is_empty()) return stored;
+        stored = find_under_short_key();
+        uses_short_key_ = !stored.is_empty();
+        return stored;
+    }
+
+    void remove() const {
+        if (!find_under_short_key().is_empty()) client_->delete_all(collection_, {{"_id", short_key_}});
+        client_->delete_all(collection_, {{"_id", own_key_}});
+        uses_short_key_ = false;
+    }
+
     const sdk::host_ref host_;
-    const std::string collection_, key_;
+    const std::string collection_, source_, short_key_, own_key_;
     std::optional<client> other_deployment_;
     const client* client_;
-    mutable bool has_saved_ = false;
+    mutable bool has_saved_ = false, uses_short_key_ = false;
 };
 
 // Compatible services have tokens of other forms, in which `_data` is not a string.
