@@ -44,7 +44,7 @@ http_pages::listing listing_of(const config& settings) {
     plan.masked_url = http_pages::masked_option(settings.secret_files, "/url", plan.url);
     plan.masked_body = http_pages::masked_option(settings.secret_files, "/pages/body", plan.body.value_or(""));
     plan.method = settings.method;
-    plan.interval = std::chrono::milliseconds(settings.interval_ms);
+    plan.interval = std::chrono::milliseconds(settings.poll_interval_ms);
     plan.follows_redirects = settings.follow_redirects;
     plan.saves_by_default = true;
     return plan;
