@@ -78,6 +78,7 @@ add_library(mqb_engine STATIC
     route/state_path.cpp
     route/table_exchange.cpp
     route/table_report.cpp
+    steps/step_place.cpp
     text/encoding.cpp
     text/lenient_json.cpp
     text/near_match.cpp
@@ -256,7 +257,6 @@ add_library(mqb_builtins STATIC
     steps/output_gate.cpp
     steps/send_merger.cpp
     steps/step_keys.cpp
-    steps/step_place.cpp
     structural/branch.cpp
     structural/branching_publisher.cpp
     structural/fanin.cpp
