@@ -259,7 +259,9 @@ class Live(bridge.Case):
     def test_routes_that_share_a_checkpoint_file_keep_their_own_ticks(self):
         timer = {"interval": "1h", "group": "c", "checkpoint_store": f"file://{self.folder}/positions"}
         for name in "abab":
-            self.bridge("run", self.write("r.yaml", json.dumps({"routes": {name: route(timer | {"body": name})}})), "--drain")
+            routes = self.write("r.yaml", json.dumps({"routes": {name: route(timer | {"body": name})}}))
+            result = self.bridge("run", routes, "--drain", "--state-dir", name)  # in one directory, it would look like a renamed route
+            self.assertEqual(result.returncode, 0, result.stderr)
         self.assertEqual((self.folder / "out").read_text(), "a\nb\n")
 
     def test_bad_options_fail_check(self):
