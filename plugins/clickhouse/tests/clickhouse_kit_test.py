@@ -13,7 +13,7 @@ class Kit(clickhouse_server.Case):
         rows_only = {"keeps_null": False, "keeps_empty": False, "keeps_binary": False, "json_payload": True}
         subject = database_kit_test.Kit.endpoint(self.server, database_kit_test.PAYLOAD_ONLY | rows_only)
         subject["quirks"]["payload"] = '{"n":"message-${N}"}'
-        subject["consumer"]["checkpoint_store"] = "${SCRATCH}/saved.json"
+        subject["consumer"] |= {"group": "c", "checkpoint_store": "${SCRATCH}/saved.json"}  # the suite has no route to name a group
         subject["prepare"] = {"command": f"curl -fsS {self.server.url()} -d '{create}'"}
         subject["skip"] = {"round_trip_large": "it sends a JSON string, which is not a row"}
         self.run_kit("clickhouse", [subject], 30)

@@ -127,15 +127,15 @@ class Deletions(Case):
             self.assertEqual("retained as an envelope" in running.text, envelope)
         self.assertEqual(self.retained(self.name), [self.name + "/2", "end"])
 
-    def test_a_cache_deletes_or_warns(self):
+    def test_a_cache_deletes_unless_it_is_told_to_store(self):
         marked, captured = ("", {"mqb.kafka.tombstone": "true"}), ('{"id":1}', {"mysql.operation": "delete"})
         condition = {"when": "${expr:v != null}", "field": "v"}
-        cases = ((marked, {}, 0), (marked, condition, 0), (captured, {}, 0), (captured, condition, 0), (captured, {"on_delete": None}, 1))
+        cases = ((marked, {}, 0), (marked, condition, 0), (captured, {}, 0), (captured, condition, 0), (captured, {"on_delete": "store"}, 1))
         for (payload, metadata), options, left in cases:
             self.redis.command("SET", self.name + ":1", "old")
             self.write("in", json.dumps({"message_id": 1, "payload": payload, "metadata": metadata | {"key": "1"}}) + "\n")
-            running = self.drain(file("in", format="envelope_text"), None, steps=[self.cache(self.name, **options)])
-            self.assertEqual((self.redis.command("EXISTS", self.name + ":1"), running.text.count("its key stays")), (left, left))
+            self.drain(file("in", format="envelope_text"), None, steps=[self.cache(self.name, **options)])
+            self.assertEqual(self.redis.command("EXISTS", self.name + ":1"), left)
 
 
 if __name__ == "__main__":

@@ -225,7 +225,7 @@ class Changes(Case):
     def test_options_without_an_effect_are_refused(self):
         self.assert_refused(
             [
-                ("input", {"format": "debezium", "consume": "delete"}, "needs a capture"),
+                ("input", {"format": "debezium", "start": None, "consume": "delete"}, "needs a capture"),
                 ("input", {"connect_schema": True}, "needs format: debezium"),
                 ("output", {"on_delete": "delete"}, "needs format: raw"),
                 ("output", {"on_truncate": "delete"}, "needs mirror"),

@@ -60,7 +60,7 @@ class Options(Case):
 
     def test_outputs(self):
         rows = [
-            (table(), {"on_unknown_field": "reject", "on_rounding": "reject", "date_order": "iso", "on_delete": None}),
+            (table(), {"on_rounding": "reject", "date_order": "iso", "on_delete": None}),
             (table(key="id"), {"on_delete": "delete"}),
             (table(columns=None), {"columns": None, "date_order": None}),
             (table(insert_query="INSERT INTO t VALUES (${payload:id})"), {"columns": None}),
