@@ -30,6 +30,14 @@ bool concerns_type(const boost::json::value& row, const std::string& type) {
     });
 }
 
+// Beside one of the options in "unless", a null has always meant none.
+bool is_exempt(const boost::json::value& row, const node& siblings) {
+    return std::ranges::any_of(core::lenient::items(row, "unless"), [&](const boost::json::value& name) {
+        const entry* const sibling = siblings.find(name.as_string());
+        return sibling && sibling->value->what != shape::null;
+    });
+}
+
 // 0 unless the name ends with a unit of time.
 std::int64_t unit_in_name(std::string_view name) {
     if (name.ends_with("_ms")) return 1;
@@ -103,10 +111,11 @@ std::optional<retirement> unit_retirement(const entry& given, const schema& map)
 
 }  // namespace
 
-std::optional<retirement> retirement_of(const entry& given, const schema& map, const std::string& parents, const option_owner& owner) {
+std::optional<retirement> retirement_of(const entry& given, const schema& map, const std::string& parents, const option_owner& owner,
+                                        const node* siblings) {
     if (map.takes_others && !map.find(given.key)) return std::nullopt;
     for (const boost::json::value& row : core::lenient::items(retired_table().at("options"), parents + given.key)) {
-        if (!concerns_type(row, owner.type)) continue;
+        if (!concerns_type(row, owner.type) || (siblings && is_exempt(row, *siblings))) continue;
         if (std::optional<retirement> found = apply_row(row, given, map, owner)) return found;
     }
     return unit_retirement(given, map);

@@ -48,6 +48,13 @@ TEST_CASE("a null that kept an earlier default gives one error with that default
     CHECK(mqtt.input_options("topic: t, envelope: ").starts_with(R"({"topic":"t")"));  // an empty value was never such a pin
 }
 
+TEST_CASE("a null means none beside an option that takes its place") {
+    const fakes::extra_type amqp{"amqp", R"({"type": "object", "properties": {
+      "queue": {"type": "string"}, "routing_key": {"type": "string"}}})"};
+    CHECK(amqp.input_options("queue: null, routing_key: k") == R"({"routing_key":"k"})");
+    CHECK(amqp.input_error("queue: null, routing_key: null").starts_with("queue: null no longer selects the earlier default"));
+}
+
 TEST_CASE("a name is retired only for the types that had it") {
     const fakes::extra_type other{"other", mqtt.schema};
     CHECK(other.input_error("topic: t, clean_session: true").starts_with("clean_session: unknown key"));
