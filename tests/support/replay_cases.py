@@ -30,8 +30,9 @@ class ReplayCases:
         self.write("in", "".join(json.dumps(payload) + "\n" for payload in payloads))
 
     def configure(self, *steps, strict=False, scope="s", **options):
-        definition = route(file("in") | {"steps": steps}, self.ledger(strict, scope), require=["exactly_once"])
-        self.write("r.json", json.dumps({"r": definition | options}))
+        source = file("in", resume=False)  # so that each run redelivers every message
+        definition = route(source | {"steps": steps}, self.ledger(strict, scope), require=["exactly_once"])
+        self.write("r.json", json.dumps({"routes": {"r": definition | options}}))
 
     def invoke(self, *arguments, code=0):
         done = self.bridge(*arguments, "--state-dir", "state")

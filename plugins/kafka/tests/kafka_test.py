@@ -209,7 +209,7 @@ class Kafka(contract.Contract, routes.Case):
     def test_several_topics_source_metadata_and_the_key(self):
         first, second, out = self.topic(), self.topic("-2"), self.topic("-out")
         self.produce(["a"])
-        self.send(["b"], self.server.output(second))
+        self.send(["b"], self.server.output(second, message_id_header="always"))
         self.drain(self.server.input(self.name, topic=[first, second], source_metadata=True), self.server.output(out, key_metadata="mqb.src.kafka_topic"))
         self.assertEqual(sorted((one[1], one[0].decode(), "mq_bridge.message_id" in dict(one[3] or [])) for one in self.records(out)),
                          [(b"a", first, False), (b"b", second, True)])

@@ -72,7 +72,7 @@ class StreamBuffer(bridge.Case):
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
         self.assertIn("routes.yaml:3:13: routes.r.input.stream_buffer: correlation_id: is required on an input", done.stderr)
-        self.write("routes.yaml", "routes:\n  r:\n    input: {file: {path: in.jsonl}}\n    output: {stream_buffer: {topic: s, correlation_id: a}}\n")
+        self.write("routes.yaml", "routes:\n  r:\n    input: {file: {path: in.jsonl, resume: false}}\n    output: {stream_buffer: {topic: s, correlation_id: a}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual((done.returncode, done.stderr), (0, ""))
 
