@@ -27,7 +27,7 @@ class Packages(bridge.Case):
         self.environment = {key: value for key, value in os.environ.items() if key != "PYTHONPATH"} | {
             "MQB_PLUGIN_PATH": str(bridge.PLUGINS),
             "MQB_STATE_DIR": str(self.folder / "state"),
-            "MQB_TEST_ENDS": json.dumps([self.server.input("orders"), self.server.output("orders")]),
+            "MQB_TEST_ENDS": json.dumps([self.server.input("orders", group="application"), self.server.output("orders")]),
         }
 
     def do(self, *command, cwd=None, timeout=600, **environment):

@@ -23,7 +23,7 @@ def succeeds(call):
 table = {"url": sys.argv[1], "table": "orders"}
 with (
     Publisher.from_config({"sqlx": table}) as publisher,
-    Consumer.from_config({"sqlx": table | {"cursor_column": "id"}}) as consumer,
+    Consumer.from_config({"sqlx": table | {"cursor_column": "id", "group": "application"}}) as consumer,
 ):
     calls = (lambda: publisher.send_json({"id": 7}), consumer.poll)
     assert not any(succeeds(call) for call in calls)
