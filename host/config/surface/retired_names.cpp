@@ -78,6 +78,7 @@ std::optional<retirement> apply_row(const boost::json::value& row, const entry& 
         for (std::size_t at = text.find(token); at != std::string::npos; at = text.find(token, at + owner.route.size()))
             text.replace(at, token.size(), owner.route);
         std::optional<entry> stand_in;
+        if (current) stand_in = given;  // a rule that asks for the option accepts a null
         if (current && current->is_required) stand_in = entry{given.key, given.at, scalar_node(owner.route, given.at)};
         return retirement{"null no longer selects the earlier default; " + text, std::move(stand_in)};
     }
@@ -96,7 +97,9 @@ std::optional<retirement> apply_row(const boost::json::value& row, const entry& 
     node_ptr value = converted_value(row, given, option->what);
     if (!value) return std::nullopt;
     if (current && current->what.names_format && owner.is_plugin_format && owner.is_plugin_format(given.value->text)) return std::nullopt;
-    return renaming(given, *option, name, std::move(value));
+    retirement result = renaming(given, *option, name, std::move(value));
+    if (const std::string hint = core::lenient::text(row, "hint"); !hint.empty()) result.text += "; " + hint;
+    return result;
 }
 
 // NAME_ms has become the duration NAME in every component.
