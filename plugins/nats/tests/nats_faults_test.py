@@ -128,7 +128,7 @@ class JetStream(broker_faults.Case):
 
     def test_check_names_the_limit(self):
         for options, text in (({}, "keeps 1000000 messages"), ({"stream_retention": "work_queue"}, "refuses writes")):
-            done = self.check({"static": "x"}, {"nats": {"url": "nats://localhost", "stream": "s"} | options})
+            done = self.check({"static": "x"}, {"nats": {"url": "nats://localhost", "stream": "s", "subject": "s"} | options})
             self.assertEqual((done.returncode, done.stderr), (0, ""))
             self.assertIn(text, done.stdout)
 

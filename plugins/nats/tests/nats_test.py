@@ -127,7 +127,8 @@ class Nats(contract.Contract, routes.Case):
 
     def test_an_older_server_is_named(self):
         with servers.Nats("no_header_support: true") as server:
-            self.assertIn("need NATS 2.2", self.send(["x"], server.output(self.name, jetstream=False), code=1).text)
+            with_header = server.output(self.name, jetstream=False, message_id_header="always")
+            self.assertIn("need NATS 2.2", self.send(["x"], with_header, code=1).text)
 
     def templated_output(self, **more):
         return self.server.output(self.name, subject=self.name + ".${payload:app}", **more)
