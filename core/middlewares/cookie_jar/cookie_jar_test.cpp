@@ -274,7 +274,7 @@ TEST_CASE("at an input the messages of a batch get what those before them have s
     mailbox box;
     lines log;
     hand_source inner;
-    stage_consumer side{inner, std::move(*cookie_jar_factory{}.make("{}", consumer_side)), box, {log, "cookie_jar", "r", "input"}};
+    stage_consumer side{inner, *cookie_jar_factory{}.make("{}", consumer_side), box, {log, "cookie_jar", "r", "input"}};
     const counted_block sets = expressions::block_of({{"set-cookie", "a=1"}});
     named_receive got;
     CHECK(side.receive(got) == status::pending);
