@@ -15,6 +15,7 @@ import urllib.request
 import uuid
 
 import bridge
+import databases
 import routes
 import servers
 
@@ -357,6 +358,36 @@ class MongoDbCapture(OnServer, routes.Case):
         self.assertEqual(len(self.positions()), 1)
         done = self.bridge("checkpoint", "reset", self.name, "reader.json")
         self.assertEqual((done.returncode, self.positions()), (0, []), done.stderr)
+
+
+class Redis(OnServer, routes.Case):
+    create_server = databases.Redis
+
+    def ends(self):
+        return self.on_server(stream=self.name)
+
+    def positions(self):
+        import redis
+
+        with redis.Redis(port=self.server.port) as client:
+            return self.own(group["name"].decode() for group in client.xinfo_groups(self.name))
+
+
+class PostgresCapture(OnServer, routes.Case):
+    create_server = databases.Postgres
+    keeps_metadata = False
+
+    def ends(self):
+        self.server.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots",
+                        f"CREATE TABLE {self.name} (n text PRIMARY KEY)", f"CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
+        capture = {"postgres_cdc": {"url": self.server.url(), "publication": self.name}}
+        return capture, {"sqlx": {"url": self.server.url(), "table": self.name, "columns": "auto"}}
+
+    def positions(self):
+        return self.server.sql("SELECT slot_name FROM pg_replication_slots")
+
+    def assert_same_ids(self, records):
+        """A capture derives its ids from the changes."""
 
 
 class Local(Handover):
