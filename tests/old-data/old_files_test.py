@@ -31,6 +31,15 @@ def journal_block(record):
     return struct.pack("<QQQ", len(records), len(records) ^ magic, words ^ fnv1a_64(records[whole:])) + records
 
 
+def follow_unpacked_file(journal, path):
+    """Gives the journal's last record the inode and the creation time of the unpacked file."""
+    record = journal.read_bytes().rpartition(b"\0")[2]
+    assert journal.read_bytes().endswith(journal_block(record))
+    created = int(subprocess.check_output(["stat", "--format=%.9W", path], env={"LC_ALL": "C"}).replace(b".", b""))
+    key = [b"%d" % number for number in (path.stat().st_ino, created or path.stat().st_dev)]
+    journal.write_bytes(journal.read_bytes().replace(journal_block(record), journal_block(b" ".join(key + record.split()[2:]))))
+
+
 class Host(samples.Case):
     def test_dead_letters(self):
         messages = [
@@ -116,14 +125,8 @@ class File(samples.Case):
             round_time(self.folder / "a.framed")
             self.assertEqual(self.finish(source), ["1", "2"])
 
-        # The last record gets the inode and the creation time of the unpacked file.
         self.restore(write)
-        journal, path = self.folder / ".g.offsets.framed", self.folder / "a.framed"
-        record = journal.read_bytes().rpartition(b"\0")[2]
-        self.assertTrue(journal.read_bytes().endswith(journal_block(record)))
-        created = int(subprocess.check_output(["stat", "--format=%.9W", path], env={"LC_ALL": "C"}).replace(b".", b""))
-        key = [b"%d" % number for number in (path.stat().st_ino, created or path.stat().st_dev)]
-        journal.write_bytes(journal.read_bytes().replace(journal_block(record), journal_block(b" ".join(key + record.split()[2:]))))
+        follow_unpacked_file(self.folder / ".g.offsets.framed", self.folder / "a.framed")
         add("b", 3)
         self.assert_continues(source, "3")
 
@@ -163,6 +166,7 @@ class FileProgress(samples.Case):
             return self.lines()
 
         delivered = self.restore(write)
+        follow_unpacked_file(*(self.folder / "state").rglob("*.inbox.*"), self.folder / "inbox/a")
         self.assertLess(len(delivered), len(self.rows))
         self.assertEqual(delivered + self.finish(source), [*self.rows, "last"])
         self.assertEqual(sorted(path.name for path in (self.folder / "done").iterdir()), ["a", "b"])

@@ -10,14 +10,24 @@ from routes import file
 from samples import HERE
 
 REFUSAL = "an earlier release has run this route"
+NAMES = ("stated", "unstated", "failing", "separate", "beside", "new", "shown", "set", "later", "renamed")
 
 
 def copying(name, **output):
     """Release 0.5.0 accepts this with the key and without it, where it keeps no position and writes envelopes."""
-    return {"input": file(f"{HERE}/in"), "output": {"file": {"path": f"{name}.jsonl"} | output}}
+    return {"input": file(f"{HERE}/{name}.in"), "output": {"file": {"path": f"{name}.jsonl"} | output}}
+
+
+# Without the key, that release saved this position beside the file.
+BESIDE = {"input": file(f"{HERE}/beside.in", resume=True, group="g"), "output": file("beside.out")}
 
 
 class Case(samples.Case):
+    def feed_all(self, row):
+        """Each route has its own file, because a new route on the file of another one looks like a renamed route."""
+        for name in NAMES:
+            self.feed(row, name=f"{name}.in")
+
     def save(self, path, *names, states_edition=False, **output):
         document = ({"edition": 2} if states_edition else {}) | self.settings | {"routes": {name: copying(name, **output) for name in names}}
         return self.write(path, json.dumps(document) + "\n")
@@ -36,7 +46,7 @@ class Case(samples.Case):
     def assert_needs_the_key_once(self, name):
         self.assert_refused(name)
         self.drain(name, states_edition=True)
-        self.feed(2)
+        self.feed_all(20)
         self.drain(name)
 
 
@@ -44,10 +54,11 @@ class Origins(Case):
     def write_sample(self):
         """The route `stated` has run from a file with the key. The others have run without it, and `failing` has a dead letter."""
         (self.folder / "separate").mkdir()
-        self.feed(1)
+        self.feed_all(10)
         self.call("run", self.save("stated.json", "stated", states_edition=True), "--drain")
         self.call("run", self.save("unstated.json", "unstated"), "--drain")
         self.call("run", self.save("failing.json", "failing", max_message_bytes=1), "--drain")
+        self.call("run", self.write("beside.json", json.dumps({"routes": {"beside": BESIDE}})), "--drain")
         self.save("separate/own.json", "separate")
         self.call("run", "--separate-files", "separate", "--drain")
         for name in ("stated", "unstated", "failing"):
@@ -64,7 +75,7 @@ class Origins(Case):
 
     def test_directory(self):
         self.assert_needs_the_key_once("stated")
-        self.assertEqual(self.lines("stated.jsonl"), ["1", "2"])
+        self.assertEqual(self.lines("stated.jsonl"), ["10", "20"])
         self.assert_refused("unstated")
 
     def test_a_refusal_starts_no_route_and_changes_nothing(self):
@@ -75,9 +86,38 @@ class Origins(Case):
         self.assertRegex(refusal, r'add "edition: 2" .*`mqbridge upgrade --write` of release 0\.5\.0')
         self.assertNotIn("import", refusal)
 
+    def test_check_refuses_it_only_if_it_would_connect(self):
+        self.call("check", self.save("routes.json", "stated"))
+        self.assertIn(REFUSAL, self.call("check", "--connect", "routes.json", code=2))
+        self.call("check", "--connect", self.save("routes.json", "stated", states_edition=True))
+        self.assert_refused("stated")
+
     def test_a_file_in_the_dialect_of_mq_bridge_is_refused_too(self):
-        definition = {"unstated": {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"file": {"path": "unstated.jsonl"}}}}
+        definition = {"unstated": {"input": {"file": {"path": "unstated.in", "format": "raw"}}, "output": {"file": {"path": "unstated.jsonl"}}}}
         self.assertIn(REFUSAL, self.call("run", self.write("routes.json", json.dumps(definition)), "--drain", code=2))
+
+    def test_the_key_does_not_let_such_a_file_start(self):
+        route = {"input": {"file": {"path": "unstated.in", "format": "raw"}}, "output": {"file": {"path": "unstated.jsonl"}}}
+        before = self.contents()
+        self.call("run", self.write("routes.json", json.dumps({"edition": 2, "unstated": route})), "--drain", code=2)
+        requested = self.write("routes.json", json.dumps({"routes": {"unstated": route}}))
+        self.assertIn(REFUSAL, self.call("run", "--dialect", "mq-bridge", requested, "--drain", code=2))
+        self.assertEqual(self.contents(), before)
+
+    def test_the_recorded_position_is_still_guarded_and_keeps_its_hash(self):
+        def recorded():
+            (position,) = json.loads((self.folder / "state/readers.json").read_text())["routes"]["stated"]
+            return position | {"file": None}
+
+        before = recorded()
+        renamed = self.write("routes.json", json.dumps({"routes": {"renamed": copying("stated")}}))
+        self.assertIn('would abandon the position "stated"', self.call("run", renamed, "--drain", code=2))
+        self.drain("stated", states_edition=True)
+        self.assertEqual(recorded(), before)
+
+    def test_the_key_alone_does_not_move_a_position_that_was_beside_its_file(self):
+        routes = self.write("beside.json", json.dumps({"edition": 2, "routes": {"beside": BESIDE}}))
+        self.assertRegex(self.call("run", routes, "--drain", code=2), 'would abandon the position "g" .*`mqbridge upgrade --write`')
 
     def test_a_new_route_never_needs_the_key(self):
         self.save("routes.json", "shown", "set")
@@ -96,8 +136,8 @@ class Origins(Case):
 
     def test_transfer_is_exempt(self):
         (self.folder / "state/instances/copy").mkdir()
-        self.call("transfer", "in?format=lines", "copy.jsonl", "--state-dir", "state")
-        self.assertEqual(self.lines("copy.jsonl"), ["1"])
+        self.call("transfer", "new.in?format=lines", "copy.jsonl", "--state-dir", "state")
+        self.assertEqual(self.lines("copy.jsonl"), ["10"])
 
     def test_a_reload(self):
         running = self.start("run", self.save("routes.json", "new"))
@@ -119,19 +159,19 @@ class Origins(Case):
         log = self.call("run", "--separate-files", "separate", "--drain", code=1)
         self.assertIn(REFUSAL, log)
         self.assertIn("own.json: refused; its routes do not run", log)
-        self.assertEqual((self.lines("separate.jsonl"), self.lines("new.jsonl")), (before, ["1"]))
+        self.assertEqual((self.lines("separate.jsonl"), self.lines("new.jsonl")), (before, ["10"]))
 
     def test_a_replay_needs_the_key_and_does_not_replace_a_run(self):
         self.assertIn(REFUSAL, self.call("dlq", "replay", self.save("routes.json", "failing"), code=2))
         self.call("dlq", "replay", self.save("routes.json", "failing", states_edition=True))
-        self.assertEqual(self.lines("failing.jsonl"), ["1"])
+        self.assertEqual(self.lines("failing.jsonl"), ["10"])
         self.assert_refused("failing")
 
     def test_a_checkpoint_is_not_changed(self):
         self.assertIn(REFUSAL, self.call("checkpoint", "reset", "stated", self.save("routes.json", "stated"), code=2))
         self.call("checkpoint", "show", "routes.json")
         self.assert_needs_the_key_once("stated")
-        self.assertEqual(self.lines("stated.jsonl"), ["1", "2"])
+        self.assertEqual(self.lines("stated.jsonl"), ["10", "20"])
 
     def test_a_backup_keeps_the_origins(self):
         """As in the first releases, the only sign of `unstated` is its empty folder."""
@@ -172,7 +212,7 @@ class OriginsOnServer(Case):
         self.drain("stated")
         self.call("run", self.save("new.json", "new"), "--drain")
         self.assert_refused("unstated")
-        self.assertEqual((self.lines("stated.jsonl"), self.lines("new.jsonl")), (["1", "2"], ["1", "2"]))
+        self.assertEqual((self.lines("stated.jsonl"), self.lines("new.jsonl")), (["10", "20"], ["10", "20"]))
 
 
 class Receipts(samples.Case):
