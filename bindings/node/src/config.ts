@@ -4,8 +4,6 @@ type Variable = `${string}\${${string}`;
 
 export interface _RouteConfigIsolation {
   "max_memory_bytes"?: number | bigint | string | Variable;
-  "hang_timeout_ms"?: number | bigint | Variable;
-  "stall_timeout_ms"?: number | bigint | Variable;
   "hang_timeout"?: string | 0 | Variable;
   "stall_timeout"?: string | 0 | Variable;
 }
@@ -13,10 +11,9 @@ export interface _RouteConfigIsolation {
 export interface _RouteConfigDeadLetters {
   "endpoint"?: null | "null" | OutputConfig;
   "max_bytes"?: number | bigint | string | Variable;
-  "max_age_ms"?: number | bigint | Variable;
+  "max_age"?: string | 0 | Variable;
   "replay_to"?: "all_branches" | "failed_branches" | Variable;
   "stop_after"?: number | bigint | Variable;
-  "max_age"?: string | 0 | Variable;
 }
 
 export interface _RouteConfigHandler {
@@ -45,21 +42,16 @@ export interface RouteConfig {
   "max_deliveries"?: number | bigint | Variable;
   "on_error"?: "dead_letter" | "reject" | "stop" | Variable;
   "dead_letters"?: _RouteConfigDeadLetters;
-  "required_delivery"?: "at_most_once" | "at_least_once" | "effectively_once" | "exactly_once" | Variable;
   "require"?: ReadonlyArray<"at_least_once" | "ordered" | "effectively_once" | "exactly_once" | "at_most_once" | Variable>;
   "ordered"?: boolean | Variable;
-  "startup_timeout_ms"?: number | bigint | Variable;
-  "reconnect_interval_ms"?: number | bigint | Variable;
-  "empty_batch_delay_ms"?: number | bigint | Variable;
-  "shutdown_timeout_ms"?: number | bigint | Variable;
-  "exit_on_empty"?: boolean | Variable;
-  "allow_fault_injection"?: boolean | Variable;
-  "handler"?: _RouteConfigHandler;
   "startup_timeout"?: string | 0 | Variable;
   "reconnect_interval"?: string | 0 | Variable;
   "empty_batch_delay"?: string | 0 | Variable;
   "shutdown_timeout"?: string | 0 | Variable;
-  "edition"?: 1 | 2;
+  "exit_on_empty"?: boolean | Variable;
+  "allow_fault_injection"?: boolean | Variable;
+  "handler"?: _RouteConfigHandler;
+  "edition"?: 2;
 }
 
 export interface _InputAbfsAzure {
@@ -87,7 +79,7 @@ export interface _InputAbfsCsv {
   "skip_rows"?: number | bigint | Variable;
   "trim"?: boolean | Variable;
   "drop_empty"?: boolean | Variable;
-  "on_mismatch"?: "warn" | "fail" | Variable | null;
+  "on_mismatch"?: "warn" | "fail" | Variable;
 }
 
 export interface _InputAbfsEncryption {
@@ -109,32 +101,33 @@ export interface _InputAbfsTls {
 export interface _InputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "envelope" | "envelope_json" | "envelope_text" | "lines" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | null;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "encoding"?: string;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
-  "cursor_id"?: string;
+  "resume"?: boolean | Variable;
+  "group"?: string | null;
   "checkpoint_store"?: string | Record<string, unknown> | null;
   "delete"?: boolean | Variable;
   "move_to"?: string;
   "unique_keys"?: boolean | Variable;
   "exclude"?: ReadonlyArray<string>;
   "format_by_name"?: boolean | Variable | null;
-  "skip_hidden"?: boolean | Variable | null;
+  "skip_hidden"?: boolean | Variable;
   "prefix_only"?: boolean | Variable;
   "must_exist"?: boolean | Variable | null;
   "partition_columns"?: boolean | Variable | null;
-  "polling_interval_ms"?: number | bigint | Variable;
-  "rescan_interval_ms"?: number | bigint | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "rescan_interval"?: string | 0 | Variable;
   "max_object_bytes"?: number | bigint | string | Variable;
-  "max_record_bytes"?: number | bigint | string | Variable;
-  "on_change"?: "auto" | "continue" | "reread" | Variable | null;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "on_change"?: "auto" | "continue" | "reread" | Variable;
   "on_decode_error"?: "dead_letter" | "skip" | "fail" | Variable;
   "region"?: string;
   "endpoint_url"?: string;
@@ -142,28 +135,20 @@ export interface _InputAbfs {
   "secret_key"?: string;
   "session_token"?: string;
   "profile"?: string;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "source_metadata"?: boolean | Variable | null;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable;
   "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
-  "on_wrong_size"?: "warn" | "fail" | Variable | null;
-  "group"?: string | null;
-  "poll_interval"?: string | 0 | Variable;
-  "rescan_interval"?: string | 0 | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "request_timeout"?: string | 0 | Variable;
-  "connect_timeout"?: string | 0 | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
-  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputAmqp {
   "url": string | ReadonlyArray<string>;
-  "queue"?: string | null;
+  "queue"?: string;
   "exchange"?: string;
   "exchange_type"?: string;
   "exchange_arguments"?: Record<string, boolean | number | bigint | string>;
@@ -172,24 +157,19 @@ export interface _InputAmqp {
   "queue_type"?: "classic" | "quorum" | "stream" | Variable;
   "queue_arguments"?: Record<string, boolean | number | bigint | string>;
   "start"?: string;
+  "resume"?: boolean | Variable;
   "subscribe_mode"?: boolean | Variable;
-  "prefetch_count"?: number | bigint | Variable;
+  "max_in_flight"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
-  "no_persistence"?: boolean | Variable;
-  "no_declare_queue"?: boolean | Variable;
+  "persistent"?: boolean | Variable;
+  "create"?: boolean | Variable | null;
   "sasl_mechanism"?: "plain" | "external" | Variable;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "delayed_ack"?: boolean | Variable;
-  "resume"?: boolean | Variable;
-  "max_in_flight"?: number | bigint | Variable;
-  "persistent"?: boolean | Variable;
-  "create"?: boolean | Variable | null;
   "connect_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputAmqp1AzureOauth2 {
@@ -203,68 +183,58 @@ export interface _InputAmqp1AzureOauth2 {
 
 export interface _InputAmqp1Azure {
   "connection_string"?: string;
-  "token_lifetime_ms"?: number | bigint | Variable;
+  "token_lifetime"?: string | 0 | Variable;
   "token"?: string;
   "oauth2"?: _InputAmqp1AzureOauth2;
-  "token_lifetime"?: string | 0 | Variable;
 }
 
 export interface _InputAmqp1 {
   "url"?: string | ReadonlyArray<string>;
-  "queue"?: string | null;
+  "queue"?: string;
   "topic"?: string;
   "subscription"?: string | null;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "shared"?: boolean | Variable;
   "client_id"?: string;
   "selector"?: string;
-  "prefetch_count"?: number | bigint | Variable;
+  "max_in_flight"?: number | bigint | Variable;
   "pending_first"?: boolean | Variable;
   "sasl_mechanism"?: "plain" | "external" | "anonymous" | Variable;
   "virtual_host"?: string;
-  "idle_timeout_ms"?: number | bigint | Variable;
+  "idle_timeout"?: string | 0 | Variable;
   "azure"?: _InputAmqp1Azure;
+  "token"?: string;
+  "oauth2"?: _InputAmqp1AzureOauth2;
   "body_type"?: "auto" | "text" | "bytes" | "map" | "stream" | "object" | "value" | Variable;
-  "no_persistence"?: boolean | Variable;
+  "persistent"?: boolean | Variable;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "delayed_ack"?: boolean | Variable;
-  "group"?: string | null;
-  "max_in_flight"?: number | bigint | Variable;
-  "idle_timeout"?: string | 0 | Variable;
-  "persistent"?: boolean | Variable;
   "connect_timeout"?: string | 0 | Variable;
-  "oauth2"?: _InputAmqp1AzureOauth2;
-  "token"?: string;
-  "resume"?: boolean | Variable | null;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputAws {
+  "url"?: string;
   "queue_url"?: string;
   "queue"?: string;
   "max_messages"?: number | bigint | Variable;
-  "wait_time_seconds"?: number | bigint | Variable;
+  "wait_time"?: string | 0 | Variable;
   "id_retention"?: string;
-  "max_requests"?: number | bigint | Variable;
+  "concurrency"?: number | bigint | Variable;
   "region"?: string;
   "endpoint_url"?: string;
   "access_key"?: string;
   "secret_key"?: string;
   "session_token"?: string;
   "profile"?: string;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "source_metadata"?: boolean | Variable | null;
   "plain_headers"?: boolean | Variable | null;
-  "url"?: string;
-  "wait_time"?: string | 0 | Variable;
-  "concurrency"?: number | bigint | Variable;
-  "request_timeout"?: string | 0 | Variable;
-  "connect_timeout"?: string | 0 | Variable;
 }
 
 export interface _InputClickHouse {
@@ -273,37 +243,29 @@ export interface _InputClickHouse {
   "database"?: string;
   "username"?: string;
   "password"?: string;
-  "portable_values"?: boolean | Variable | null;
+  "portable_values"?: boolean | Variable;
   "settings"?: Record<string, boolean | number | string>;
   "cursor_column"?: string;
-  "cursor_id"?: string;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "checkpoint_store"?: string | Record<string, unknown>;
   "select_columns"?: string;
   "source_types"?: boolean | Variable | null;
   "single_writer"?: boolean | Variable;
-  "min_age_ms"?: number | bigint | Variable;
-  "polling_interval_ms"?: number | bigint | Variable;
-  "max_polling_interval_ms"?: number | bigint | Variable;
-  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
-  "tls"?: _InputAbfsTls | boolean | Variable;
-  "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "proxy"?: string;
-  "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "group"?: string | null;
   "min_age"?: string | 0 | Variable;
   "poll_interval"?: string | 0 | Variable;
   "max_poll_interval"?: string | 0 | Variable;
+  "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
+  "tls"?: _InputAbfsTls | boolean | Variable;
+  "headers"?: Record<string, string>;
   "request_timeout"?: string | 0 | Variable;
+  "proxy"?: string;
+  "no_proxy"?: string;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _InputCommandGuaranteesIf {
@@ -319,15 +281,12 @@ export interface _InputCommand {
   "options"?: Record<string, unknown>;
   "guarantees"?: ReadonlyArray<"at_least_once" | "stable_ids" | "keeps_position" | "finite" | "rejects" | "ordered" | "idempotent" | Variable>;
   "guarantees_if"?: ReadonlyArray<_InputCommandGuaranteesIf>;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "interval_ms"?: number | bigint | Variable;
-  "cron"?: string;
-  "timezone"?: string;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
   "interval"?: string | 0 | Variable;
+  "cron"?: string;
+  "timezone"?: string;
 }
 
 export interface _InputDirSpool {
@@ -343,19 +302,16 @@ export interface _InputDirSpool {
   "claim"?: "exclusive" | "warn" | "off" | Variable;
   "drain_on_read"?: boolean | Variable;
   "stop_on_done"?: boolean | Variable;
-  "poll_interval_ms"?: number | bigint | Variable;
-  "max_record_bytes"?: number | bigint | string | Variable;
-  "source_metadata"?: boolean | Variable | null;
   "poll_interval"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputDiskBuffer {
   "path": string;
-  "max_age_ms"?: number | bigint | Variable;
+  "max_age"?: string | 0 | Variable;
   "delete_after_read"?: boolean | Variable;
   "follows_writer"?: boolean | Variable;
-  "max_age"?: string | 0 | Variable;
 }
 
 export interface _InputFanin {
@@ -364,26 +320,28 @@ export interface _InputFanin {
 
 export interface _InputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "envelope" | "envelope_json" | "envelope_text" | "lines" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | null;
   "format_by_name"?: boolean | Variable | null;
   "exclude"?: ReadonlyArray<string>;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
-  "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
+  "resume"?: boolean | Variable | null;
+  "mode"?: "subscribe" | Variable;
   "start"?: "earliest" | "latest" | Variable;
-  "recursive"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
-  "record_timeout_ms"?: number | bigint | Variable;
+  "record_timeout"?: string | 0 | Variable;
   "keep_empty_lines"?: boolean | Variable;
   "encoding"?: string;
   "csv"?: _InputAbfsCsv;
-  "max_record_bytes"?: number | bigint | string | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable | null;
+  "accept_pipe_loss"?: boolean | Variable | null;
   "delete"?: boolean | Variable;
   "move_to"?: string;
-  "stable_for_ms"?: number | bigint | Variable;
+  "stable_for"?: string | 0 | Variable;
   "group_id"?: string | null;
+  "group"?: string | null;
   "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
   "source_metadata"?: boolean | Variable | null;
@@ -391,29 +349,25 @@ export interface _InputFile {
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable;
   "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
-  "on_wrong_size"?: "warn" | "fail" | Variable | null;
-  "resume"?: boolean | Variable | null;
-  "record_timeout"?: string | 0 | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "stable_for"?: string | 0 | Variable;
-  "group"?: string | null;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
-  "accept_pipe_loss"?: boolean | Variable | null;
 }
 
 export interface _InputGrpc {
+  "listen"?: string;
   "url"?: string;
   "server_mode"?: boolean | Variable | null;
   "topic"?: string;
   "consumer_id"?: string | null;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "bearer_token"?: string;
+  "token"?: string;
   "api_key"?: string;
   "api_key_name"?: string;
-  "metadata"?: Record<string, string>;
+  "headers"?: Record<string, string>;
   "binary_metadata"?: Record<string, ReadonlyArray<number | bigint | Variable>>;
   "descriptor_set_path"?: string;
   "descriptor_set_bytes"?: ReadonlyArray<number | bigint | Variable>;
@@ -421,39 +375,23 @@ export interface _InputGrpc {
   "service_name"?: string;
   "method_name"?: string;
   "request"?: unknown;
-  "server_streaming"?: boolean | Variable;
-  "default_values"?: boolean | Variable | null;
-  "proto_names"?: boolean | Variable | null;
-  "int64_numbers"?: boolean | Variable | null;
+  "default_values"?: boolean | Variable;
+  "proto_names"?: boolean | Variable;
+  "int64_numbers"?: boolean | Variable;
   "source_types"?: boolean | Variable | null;
-  "timeout_ms"?: number | bigint | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "idle_stream_timeout_ms"?: number | bigint | Variable;
-  "overall_timeout_ms"?: number | bigint | Variable;
-  "compression"?: "none" | "gzip" | Variable;
-  "max_decoding_message_size"?: number | bigint | string | Variable;
-  "max_encoding_message_size"?: number | bigint | string | Variable;
-  "initial_stream_window_size"?: number | bigint | Variable;
-  "initial_connection_window_size"?: number | bigint | Variable;
-  "concurrency_limit_per_connection"?: number | bigint | Variable;
-  "http2_keepalive_interval_ms"?: number | bigint | Variable;
-  "http2_keepalive_timeout_ms"?: number | bigint | Variable;
-  "shared"?: boolean | Variable;
-  "listen"?: string;
-  "group"?: string | null;
-  "token"?: string;
-  "headers"?: Record<string, string>;
   "timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
   "idle_stream_timeout"?: string | 0 | Variable;
   "overall_timeout"?: string | 0 | Variable;
+  "compression"?: "none" | "gzip" | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "max_encoding_message_size"?: number | bigint | string | Variable;
+  "initial_stream_window_size"?: number | bigint | Variable;
+  "initial_connection_window_size"?: number | bigint | Variable;
+  "concurrency_limit_per_connection"?: number | bigint | Variable;
   "http2_keepalive_interval"?: string | 0 | Variable;
   "http2_keepalive_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
-  "require_credentials"?: boolean | Variable | null;
 }
 
 export interface _InputHttpPagesCursor {
@@ -488,12 +426,10 @@ export interface _InputHttpPages {
   "since"?: _InputHttpPagesSince;
   "on_end"?: "restart" | "follow" | "stop" | Variable;
   "page_size"?: number | bigint | Variable;
-  "page_interval_ms"?: number | bigint | Variable;
-  "read_ahead"?: boolean | Variable;
-  "cursor_id"?: string;
-  "checkpoint_store"?: string | Record<string, unknown>;
   "page_interval"?: string | 0 | Variable;
-  "group"?: string;
+  "read_ahead"?: boolean | Variable;
+  "group"?: string | null;
+  "checkpoint_store"?: string | Record<string, unknown>;
 }
 
 export interface _InputHttpHmac {
@@ -502,36 +438,40 @@ export interface _InputHttpHmac {
   "header"?: string;
   "algorithm"?: "sha1" | "sha256" | "sha512" | Variable;
   "encoding"?: "hex" | "base64" | Variable;
-  "tolerance_ms"?: number | bigint | Variable;
   "tolerance"?: string | 0 | Variable;
 }
 
 export interface _InputHttp {
-  "url"?: string;
+  "listen"?: string | ReadonlyArray<string>;
+  "url"?: string | ReadonlyArray<string>;
   "path"?: string;
   "method"?: string;
-  "custom_headers"?: Record<string, string>;
+  "headers"?: Record<string, string>;
   "message_id_header"?: string;
   "keep_names"?: ReadonlyArray<string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "concurrency"?: number | bigint | Variable;
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | "xml" | Variable | "lines";
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "lines" | "raw" | "avro" | "parquet" | "xml" | Variable;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "delimiter"?: string;
   "record_start"?: string;
   "stream_format"?: "lines" | "sse" | Variable;
   "encoding"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
-  "require_credentials"?: boolean | Variable | null;
+  "username"?: string;
+  "password"?: string;
+  "token"?: string;
   "mode"?: "listen" | "poll" | "sse" | Variable;
-  "interval_ms"?: number | bigint | Variable;
+  "poll_interval"?: string | 0 | Variable;
   "pages"?: _InputHttpPages;
+  "group"?: string;
   "follow_redirects"?: boolean | Variable;
   "reconnect_after_204"?: boolean | Variable;
   "receive_streamable"?: boolean | Variable;
@@ -540,48 +480,28 @@ export interface _InputHttp {
   "hmac"?: _InputHttpHmac;
   "answer_head_and_options"?: boolean | Variable | null;
   "server_protocol"?: "auto" | "http1_only" | "http2_only" | Variable;
-  "concurrency_limit"?: number | bigint | Variable;
   "internal_buffer_size"?: number | bigint | Variable;
-  "limit_read_ahead"?: boolean | Variable | null;
-  "max_body_bytes"?: number | bigint | string | Variable;
-  "header_read_timeout_ms"?: number | bigint | Variable;
-  "idle_timeout_ms"?: number | bigint | Variable;
-  "max_connections"?: number | bigint | Variable;
-  "workers"?: number | bigint | Variable;
-  "inline_response_fast_path"?: boolean | Variable;
-  "oauth2"?: _InputAmqp1AzureOauth2;
-  "proxy"?: string;
-  "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "plain_headers"?: boolean | Variable | null;
-  "listen"?: string;
-  "headers"?: Record<string, string>;
-  "request_timeout"?: string | 0 | Variable;
-  "token"?: string;
-  "poll_interval"?: string | 0 | Variable;
-  "concurrency"?: number | bigint | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "header_read_timeout"?: string | 0 | Variable;
   "idle_timeout"?: string | 0 | Variable;
+  "max_connections"?: number | bigint | Variable;
+  "oauth2"?: _InputAmqp1AzureOauth2;
+  "proxy"?: string;
+  "no_proxy"?: string;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
-  "group"?: string;
-  "username"?: string | null;
-  "password"?: string | null;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
+  "plain_headers"?: boolean | Variable | null;
 }
 
 export interface _InputHttpBulkRead {
   "path": string;
   "method"?: string;
   "stream"?: "sse" | "ndjson" | Variable;
-  "polling_interval_ms"?: number | bigint | Variable;
-  "max_polling_interval_ms"?: number | bigint | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
   "body"?: string;
   "items"?: string;
   "empty_when_missing"?: boolean | Variable;
@@ -591,14 +511,10 @@ export interface _InputHttpBulkRead {
   "since"?: _InputHttpPagesSince;
   "on_end"?: "restart" | "follow" | "stop" | Variable;
   "page_size"?: number | bigint | Variable;
-  "page_interval_ms"?: number | bigint | Variable;
-  "read_ahead"?: boolean | Variable;
-  "cursor_id"?: string;
-  "checkpoint_store"?: string | Record<string, unknown>;
-  "poll_interval"?: string | 0 | Variable;
-  "max_poll_interval"?: string | 0 | Variable;
   "page_interval"?: string | 0 | Variable;
+  "read_ahead"?: boolean | Variable;
   "group"?: string | null;
+  "checkpoint_store"?: string | Record<string, unknown>;
 }
 
 export interface _InputHttpBulkAuthAwsSigv4 {
@@ -626,30 +542,25 @@ export interface _InputHttpBulkAuth {
 export interface _InputHttpBulk {
   "url": string | ReadonlyArray<string>;
   "read"?: _InputHttpBulkRead;
+  "group"?: string;
+  "resume"?: boolean | Variable;
   "auth"?: _InputHttpBulkAuth;
+  "oauth2"?: _InputAmqp1AzureOauth2;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
+  "username"?: string;
+  "password"?: string;
+  "token"?: string;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
-  "group"?: string | null;
-  "username"?: string | null;
-  "password"?: string | null;
-  "oauth2"?: _InputAmqp1AzureOauth2;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _InputIbmMqTls {
@@ -673,12 +584,14 @@ export interface _InputIbmMq {
   "tls"?: _InputIbmMqTls | boolean | Variable;
   "application_name"?: string;
   "token"?: string;
-  "queue"?: string | null;
+  "queue"?: string;
   "topic"?: string;
+  "resume"?: boolean | Variable;
   "subscription"?: string | null;
+  "group"?: string | null;
   "selector"?: string;
-  "max_message_size"?: number | bigint | string | Variable;
-  "wait_timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "wait_timeout"?: string | 0 | Variable;
   "browse"?: boolean | Variable;
   "overlap_requests"?: boolean | Variable | null;
   "open_exclusive"?: boolean | Variable;
@@ -691,26 +604,21 @@ export interface _InputIbmMq {
   "action_reports"?: boolean | Variable;
   "format"?: string;
   "reply_format"?: "request" | "none" | Variable;
-  "reply_correlation"?: "report_options" | "correlation_id" | Variable | null;
+  "reply_correlation"?: "report_options" | "correlation_id" | Variable;
   "ccsid"?: number | bigint | Variable;
   "properties"?: boolean | Variable;
   "target"?: "mq" | "jms" | Variable;
-  "ebcdic_newline"?: "nel" | "lf" | Variable | null;
-  "byte_order_mark"?: "keep" | "remove" | Variable | null;
+  "ebcdic_newline"?: "nel" | "lf" | Variable;
+  "byte_order_mark"?: "keep" | "remove" | Variable;
   "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
   "exit"?: string;
   "exit_data"?: string;
   "disable_status_inq"?: boolean | Variable;
   "id_retention"?: string;
-  "internal_buffer_size"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
   "source_metadata"?: boolean | Variable | null;
   "plain_headers"?: boolean | Variable | null;
-  "group"?: string | null;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "wait_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
 }
 
 export interface _InputKafkaMirror {
@@ -725,8 +633,6 @@ export interface _InputKafkaMirror {
   "origin_header"?: boolean | Variable;
   "groups"?: ReadonlyArray<string>;
   "exclude_groups"?: ReadonlyArray<string>;
-  "group_interval_ms"?: number | bigint | Variable;
-  "refresh_interval_ms"?: number | bigint | Variable;
   "group_interval"?: string | 0 | Variable;
   "refresh_interval"?: string | 0 | Variable;
 }
@@ -751,126 +657,96 @@ export interface _InputKafkaMskIam {
 }
 
 export interface _InputKafka {
-  "brokers"?: string;
+  "brokers"?: string | ReadonlyArray<string>;
   "url"?: string | ReadonlyArray<string>;
-  "topic"?: string | ReadonlyArray<string> | null;
+  "topic"?: string | ReadonlyArray<string>;
   "group_id"?: string | null;
-  "start"?: string | null;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
+  "start"?: string;
   "max_uncommitted"?: number | bigint | Variable;
-  "commit_interval_ms"?: number | bigint | Variable;
+  "commit_interval"?: string | 0 | Variable;
   "uncommitted_ceiling"?: number | bigint | Variable | null;
   "detect_replacement"?: boolean | Variable | null;
   "transactional_id"?: string;
-  "transaction_interval_ms"?: number | bigint | Variable;
-  "transaction_timeout_ms"?: number | bigint | Variable;
+  "transaction_interval"?: string | 0 | Variable;
+  "transaction_timeout"?: string | 0 | Variable;
   "mirror"?: _InputKafkaMirror;
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
-  "sasl_mechanism"?: "plain" | "scram-sha-256" | "scram-sha-512" | Variable | string;
+  "sasl_mechanism"?: string;
   "oauth2"?: _InputKafkaOauth2;
   "token_file"?: string;
   "msk_iam"?: _InputKafkaMskIam;
   "sasl_extensions"?: Record<string, string>;
-  "shared"?: boolean | Variable;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "delayed_ack"?: boolean | Variable;
-  "group"?: string | null;
-  "commit_interval"?: string | 0 | Variable;
-  "transaction_interval"?: string | 0 | Variable;
-  "transaction_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputMariadb {
   "url": string | ReadonlyArray<string>;
   "table": string;
   "read_once"?: boolean | Variable;
-  "reread_interval_ms"?: number | bigint | Variable;
+  "reread_interval"?: string | 0 | Variable;
   "delete_after_read"?: boolean | Variable | null;
-  "lease_seconds"?: number | bigint | Variable;
+  "lease"?: string | 0 | Variable;
   "pending_first"?: boolean | Variable;
   "select_query"?: string;
   "cursor_column"?: string;
-  "cursor_id"?: string;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "checkpoint_store"?: string | Record<string, unknown>;
   "single_writer"?: boolean | Variable;
-  "cursor_delay_ms"?: number | bigint | Variable;
-  "polling_interval_ms"?: number | bigint | Variable;
-  "max_polling_interval_ms"?: number | bigint | Variable;
-  "timestamps"?: "text" | "rfc3339" | Variable | null;
-  "portable_values"?: boolean | Variable | null;
-  "source_types"?: boolean | Variable | null;
-  "encoding_warnings"?: boolean | Variable | null;
-  "bits"?: "base64" | "number" | Variable | null;
-  "connect_record"?: "with_schema" | "without_schema" | Variable;
-  "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
-  "publication"?: string;
-  "slot_name"?: string | null;
-  "create_publication"?: boolean | Variable;
-  "auto_create_table"?: boolean | Variable;
-  "username"?: string;
-  "password"?: string;
-  "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "query_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "max_connections"?: number | bigint | Variable;
-  "min_connections"?: number | bigint | Variable;
-  "acquire_timeout_ms"?: number | bigint | Variable;
-  "idle_timeout_ms"?: number | bigint | Variable;
-  "max_lifetime_ms"?: number | bigint | Variable;
-  "test_before_acquire"?: boolean | Variable;
-  "shared"?: boolean | Variable;
-  "reread_interval"?: string | 0 | Variable;
-  "lease"?: string | 0 | Variable;
-  "group"?: string | null;
   "cursor_delay"?: string | 0 | Variable;
   "poll_interval"?: string | 0 | Variable;
   "max_poll_interval"?: string | 0 | Variable;
+  "timestamps"?: "text" | "rfc3339" | Variable;
+  "portable_values"?: boolean | Variable;
+  "source_types"?: boolean | Variable | null;
+  "encoding_warnings"?: boolean | Variable | null;
+  "bits"?: "base64" | "number" | Variable;
+  "connect_record"?: "with_schema" | "without_schema" | Variable;
+  "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
+  "publication"?: string;
+  "slot_name"?: string;
+  "create_publication"?: boolean | Variable;
   "create"?: boolean | Variable;
+  "username"?: string;
+  "password"?: string;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputMeilisearch {
   "url": string | ReadonlyArray<string>;
+  "token"?: string;
   "api_key"?: string;
-  "index"?: string | null;
-  "primary_key"?: string;
+  "index": string;
+  "key"?: string;
   "fields"?: string;
-  "cursor_id"?: string;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "checkpoint_store"?: string | Record<string, unknown>;
-  "polling_interval_ms"?: number | bigint | Variable;
-  "max_polling_interval_ms"?: number | bigint | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "key"?: string;
-  "group"?: string | null;
-  "poll_interval"?: string | 0 | Variable;
-  "max_poll_interval"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _InputMemory {
@@ -879,10 +755,8 @@ export interface _InputMemory {
   "capacity"?: number | bigint | Variable;
   "capacity_bytes"?: number | bigint | string | Variable;
   "ack"?: boolean | Variable;
-  "frame_timeout_ms"?: number | bigint | Variable;
-  "subscribe_mode"?: boolean | Variable;
-  "enable_nack"?: boolean | Variable;
   "frame_timeout"?: string | 0 | Variable;
+  "subscribe_mode"?: boolean | Variable;
 }
 
 export interface _InputMessageq {
@@ -892,9 +766,9 @@ export interface _InputMessageq {
   "class"?: number | bigint | Variable;
   "type"?: number | bigint | Variable;
   "persistent"?: boolean | Variable;
-  "max_message_size"?: number | bigint | string | Variable;
-  "timeout_ms"?: number | bigint | Variable;
-  "poll_interval_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "poll_interval"?: string | 0 | Variable;
   "large_message_marker"?: number | bigint | Variable;
   "correlation_id_offset"?: number | bigint | Variable;
   "select_mode"?: number | bigint | Variable;
@@ -902,29 +776,26 @@ export interface _InputMessageq {
   "undeliverable_action"?: number | bigint | Variable;
   "recoverable_delivery_mode"?: number | bigint | Variable;
   "recoverable_undeliverable_action"?: number | bigint | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "request_timeout"?: string | 0 | Variable;
-  "poll_interval"?: string | 0 | Variable;
 }
 
 export interface _InputMongodb {
   "url": string;
   "database": string;
-  "collection"?: string | null;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable;
+  "collection": string;
+  "format"?: "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable;
   "extended_json"?: "exact" | "relaxed" | "canonical" | "plain" | Variable;
-  "consume"?: "delete" | "consumer" | "snapshot" | "capture_new" | "capture_all" | Variable;
+  "start"?: "earliest" | "latest" | Variable;
+  "consume"?: "delete" | "consumer" | "snapshot" | Variable;
   "change_stream"?: boolean | Variable;
-  "change_timestamp"?: boolean | Variable | null;
   "receive_query"?: string;
-  "polling_interval_ms"?: number | bigint | Variable;
+  "poll_interval"?: string | 0 | Variable;
   "pending_first"?: boolean | Variable;
-  "lease_seconds"?: number | bigint | Variable;
-  "cursor_id"?: string;
+  "lease"?: string | 0 | Variable;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "checkpoint_store"?: string | Record<string, unknown>;
-  "on_history_lost"?: "fail" | "start_from_now" | Variable;
+  "on_gap"?: "fail" | "start_from_now" | Variable;
   "shared"?: boolean | Variable;
-  "meta_collection"?: string;
   "topic_prefix"?: string;
   "connect_schema"?: boolean | Variable;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
@@ -934,15 +805,8 @@ export interface _InputMongodb {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "start"?: "earliest" | "latest" | Variable;
-  "poll_interval"?: string | 0 | Variable;
-  "lease"?: string | 0 | Variable;
-  "group"?: string | null;
-  "on_gap"?: "fail" | "start_from_now" | Variable;
   "connect_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputMqttLastWill {
@@ -964,16 +828,17 @@ export interface _InputMqttTls {
 
 export interface _InputMqtt {
   "url": string | ReadonlyArray<string>;
-  "topic"?: string | ReadonlyArray<string> | null;
+  "topic": string | ReadonlyArray<string>;
+  "group"?: string | null;
   "client_id"?: string | null;
   "qos"?: number | bigint | Variable;
   "protocol"?: "v5" | "v3" | Variable;
-  "clean_session"?: boolean | Variable;
-  "session_expiry_interval"?: number | bigint | Variable;
+  "resume"?: boolean | Variable | null;
+  "session_expiry"?: string | 0 | Variable;
   "overlap_requests"?: boolean | Variable | null;
-  "keep_alive_seconds"?: number | bigint | Variable;
+  "keep_alive"?: string | 0 | Variable;
   "queue_capacity"?: number | bigint | Variable;
-  "max_inflight"?: number | bigint | Variable;
+  "max_in_flight"?: number | bigint | Variable;
   "ignore_stored"?: boolean | Variable;
   "live_only"?: boolean | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
@@ -984,26 +849,20 @@ export interface _InputMqtt {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputMqttTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "delayed_ack"?: boolean | Variable;
-  "group"?: string | null;
-  "resume"?: boolean | Variable | null;
-  "session_expiry"?: string | 0 | Variable;
-  "keep_alive"?: string | 0 | Variable;
-  "max_in_flight"?: number | bigint | Variable;
   "connect_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputMysqlCdc {
   "url": string | ReadonlyArray<string>;
   "tables"?: ReadonlyArray<string>;
-  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable | null;
+  "start"?: "earliest" | "latest" | Variable | null;
+  "consume"?: "snapshot" | Variable;
   "initial_snapshot"?: "beside_changes" | "before_changes" | Variable;
   "start_gtids"?: string;
-  "on_history_lost"?: "fail" | "start_from_now" | "repair" | Variable;
-  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable | null;
-  "cursor_id"?: string;
+  "on_gap"?: "fail" | "start_from_now" | "repair" | Variable | null;
+  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
+  "group"?: string | null;
   "checkpoint_store"?: string | Record<string, unknown>;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
@@ -1016,7 +875,7 @@ export interface _InputMysqlCdc {
   "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
   "transaction_id"?: boolean | Variable;
-  "timestamps"?: "text" | "rfc3339" | Variable | null;
+  "timestamps"?: "text" | "rfc3339" | Variable;
   "connect_schema"?: boolean | Variable;
   "decimal_handling"?: "precise" | "string" | "double" | Variable;
   "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
@@ -1024,40 +883,33 @@ export interface _InputMysqlCdc {
   "bigint_unsigned_handling"?: "long" | "precise" | Variable;
   "repair"?: boolean | Variable | null;
   "exclude_tables"?: ReadonlyArray<string>;
-  "verify_interval_ms"?: number | bigint | Variable;
+  "verify_interval"?: string | 0 | Variable;
   "verify_rows_per_second"?: number | bigint | Variable;
   "comparison"?: Record<string, unknown>;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "query_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "start"?: "earliest" | "latest" | Variable | null;
-  "on_gap"?: "fail" | "start_from_now" | "repair" | Variable | null;
-  "group"?: string | null;
-  "verify_interval"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputNats {
   "url": string | ReadonlyArray<string>;
-  "subject"?: string | ReadonlyArray<string> | null;
+  "subject": string | ReadonlyArray<string>;
   "stream"?: string | null;
   "domain"?: string;
   "api_prefix"?: string;
   "inbox_prefix"?: string;
-  "no_jetstream"?: boolean | Variable;
-  "subscriber_mode"?: boolean | Variable;
+  "jetstream"?: boolean | Variable;
+  "resume"?: boolean | Variable | null;
   "browse"?: boolean | Variable;
   "durable"?: string | null;
+  "group"?: string | null;
   "start"?: string;
   "deliver_policy"?: "all" | "last" | "new" | "last_per_subject" | Variable;
-  "on_new_subject"?: "warn" | "stop" | Variable | null;
-  "stream_timestamp"?: boolean | Variable | null;
-  "prefetch_count"?: number | bigint | Variable;
-  "ack_wait_ms"?: number | bigint | Variable;
+  "max_in_flight"?: number | bigint | Variable;
+  "ack_wait"?: string | 0 | Variable;
   "pending_first"?: boolean | Variable;
   "stream_retention"?: "limits" | "work_queue" | Variable;
   "stream_subjects"?: ReadonlyArray<string>;
@@ -1069,43 +921,37 @@ export interface _InputNats {
   "nkey"?: string;
   "nkey_seed_file"?: string;
   "tls_handshake_first"?: boolean | Variable;
-  "shared"?: boolean | Variable;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "delayed_ack"?: boolean | Variable;
-  "jetstream"?: boolean | Variable;
-  "resume"?: boolean | Variable | null;
-  "group"?: string | null;
-  "max_in_flight"?: number | bigint | Variable;
-  "ack_wait"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputPgcdc {
   "url": string | ReadonlyArray<string>;
   "publication"?: string | null;
-  "consume"?: "capture_new" | "capture_all" | "snapshot" | Variable | null;
-  "initial_snapshot"?: "before_changes" | "beside_changes" | Variable | null;
+  "start"?: "earliest" | "latest" | Variable | null;
+  "consume"?: "snapshot" | Variable;
+  "initial_snapshot"?: "before_changes" | "beside_changes" | Variable;
   "snapshot_at_start"?: boolean | Variable;
   "slot_name"?: string | null;
+  "group"?: string | null;
   "create_slot"?: boolean | Variable;
-  "temporary_slot"?: boolean | Variable;
+  "resume"?: boolean | Variable | null;
   "failover_slot"?: boolean | Variable;
-  "on_slot_lost"?: "fail" | "recreate" | "repair" | Variable;
+  "on_gap"?: "fail" | "recreate" | "repair" | Variable | null;
   "create_publication"?: boolean | Variable | null;
-  "publication_tables"?: ReadonlyArray<string>;
+  "tables"?: ReadonlyArray<string> | null;
   "publish_keyless_tables"?: boolean | Variable | null;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
-  "portable_values"?: boolean | Variable | null;
-  "status_interval_ms"?: number | bigint | Variable;
+  "portable_values"?: boolean | Variable;
+  "status_interval"?: string | 0 | Variable;
   "logical_messages"?: boolean | Variable;
   "unchanged_values"?: "fetch" | "omit" | Variable;
-  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable | null;
+  "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
   "deletes"?: "event" | "tombstone" | "both" | Variable;
@@ -1117,7 +963,7 @@ export interface _InputPgcdc {
   "split_key_change"?: boolean | Variable | null;
   "old_row"?: boolean | Variable;
   "transaction_id"?: boolean | Variable;
-  "timestamps"?: "text" | "rfc3339" | Variable | null;
+  "timestamps"?: "text" | "rfc3339" | Variable;
   "connect_schema"?: boolean | Variable;
   "decimal_handling"?: "precise" | "string" | "double" | Variable;
   "time_precision"?: "adaptive" | "adaptive_time_microseconds" | "connect" | Variable;
@@ -1125,101 +971,75 @@ export interface _InputPgcdc {
   "interval_handling"?: "numeric" | "string" | Variable;
   "repair"?: boolean | Variable | null;
   "exclude_tables"?: ReadonlyArray<string>;
-  "verify_interval_ms"?: number | bigint | Variable;
+  "verify_interval"?: string | 0 | Variable;
   "verify_rows_per_second"?: number | bigint | Variable;
   "comparison"?: Record<string, unknown>;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "query_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "start"?: "earliest" | "latest" | Variable | null;
-  "group"?: string | null;
-  "resume"?: boolean | Variable | null;
-  "on_gap"?: "fail" | "recreate" | "repair" | Variable | null;
-  "tables"?: ReadonlyArray<string> | null;
-  "status_interval"?: string | 0 | Variable;
-  "verify_interval"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputQdrant {
   "url": string | ReadonlyArray<string>;
+  "token"?: string;
   "api_key"?: string;
   "collection": string;
-  "cursor_id"?: string;
+  "group"?: string | null;
+  "resume"?: boolean | Variable;
   "checkpoint_store"?: string | Record<string, unknown>;
-  "polling_interval_ms"?: number | bigint | Variable;
-  "max_polling_interval_ms"?: number | bigint | Variable;
+  "poll_interval"?: string | 0 | Variable;
+  "max_poll_interval"?: string | 0 | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "group"?: string | null;
-  "poll_interval"?: string | 0 | Variable;
-  "max_poll_interval"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "resume"?: boolean | Variable | null;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _InputRedis {
   "url": string | ReadonlyArray<string>;
-  "stream"?: string | null;
+  "stream": string;
   "payload_field"?: string;
   "group"?: string | null;
   "consumer_name"?: string;
-  "subscriber_mode"?: boolean | Variable;
-  "start"?: string | null;
+  "resume"?: boolean | Variable | null;
+  "start"?: string;
   "read_from_start"?: boolean | Variable;
-  "block_ms"?: number | bigint | Variable;
+  "block"?: string | 0 | Variable;
   "pending_first"?: boolean | Variable;
-  "redelivery_timeout_ms"?: number | bigint | Variable;
+  "redelivery_timeout"?: string | 0 | Variable;
   "accept_replication"?: boolean | Variable;
-  "internal_buffer_size"?: number | bigint | Variable;
-  "reader_connections"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "command_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "plain_headers"?: boolean | Variable | null;
-  "resume"?: boolean | Variable | null;
-  "block"?: string | 0 | Variable;
-  "redelivery_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "plain_headers"?: boolean | Variable | null;
 }
 
 export interface _InputRedisList {
   "url": string | ReadonlyArray<string>;
   "list": string;
   "push"?: "right" | "left" | Variable;
-  "redelivery_timeout_ms"?: number | bigint | Variable;
+  "redelivery_timeout"?: string | 0 | Variable;
   "pending_first"?: boolean | Variable;
   "accept_replication"?: boolean | Variable;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "command_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "redelivery_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputRedisPubsub {
@@ -1229,49 +1049,42 @@ export interface _InputRedisPubsub {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "command_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
 }
 
 export interface _InputSequence {
   "endpoints": ReadonlyArray<InputConfig>;
-  "cursor_id"?: string;
-  "checkpoint_store"?: string | Record<string, unknown>;
   "group"?: string;
+  "checkpoint_store"?: string | Record<string, unknown>;
 }
 
 export interface _InputSled {
   "path": string;
   "tree"?: string;
-  "read_from_start"?: boolean | Variable;
+  "start"?: "earliest" | "latest" | Variable;
   "delete_after_read"?: boolean | Variable;
-  "start"?: "earliest" | "latest" | Variable | null;
 }
 
 export interface _InputSocket {
+  "listen"?: string;
   "url"?: string;
   "bind"?: boolean | Variable | null;
   "format"?: "lines" | "raw" | "jsonl" | "syslog" | "fixed" | "rdw" | "datagram" | Variable;
   "delimiter"?: string;
   "record_start"?: string;
-  "record_timeout_ms"?: number | bigint | Variable;
+  "record_timeout"?: string | 0 | Variable;
   "record_bytes"?: number | bigint | string | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
+  "length_includes_rdw"?: boolean | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "on_partial_record"?: "fail" | "drop" | "pass" | Variable;
   "max_connections"?: number | bigint | Variable;
-  "idle_timeout_ms"?: number | bigint | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "source_metadata"?: boolean | Variable | null;
-  "tls"?: _InputAbfsTls | boolean | Variable;
-  "listen"?: string;
-  "record_timeout"?: string | 0 | Variable;
   "idle_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
+  "source_metadata"?: boolean | Variable | null;
+  "tls"?: _InputAbfsTls | boolean | Variable;
 }
 
 export interface _InputStatic {
@@ -1287,42 +1100,39 @@ export interface _InputStreamBuffer {
   "capacity"?: number | bigint | Variable;
   "capacity_bytes"?: number | bigint | string | Variable;
   "max_partitions"?: number | bigint | Variable;
-  "idle_ttl_secs"?: number | bigint | Variable;
   "idle_ttl"?: string | 0 | Variable;
 }
 
 export interface _InputTimer {
-  "interval_ms"?: number | bigint | Variable;
+  "every"?: string | 0 | Variable;
+  "interval"?: string | 0 | Variable;
   "cron"?: string;
   "timezone"?: string;
   "body"?: string;
   "count"?: number | bigint | Variable;
   "missed"?: "latest" | "all" | Variable;
-  "cursor_id"?: string;
-  "checkpoint_store"?: string | Record<string, unknown>;
-  "interval"?: string | 0 | Variable;
-  "every"?: string | 0 | Variable;
   "group"?: string | null;
-  "resume"?: boolean | Variable | null;
+  "checkpoint_store"?: string | Record<string, unknown>;
+  "resume"?: boolean | Variable;
 }
 
 export interface _InputWebsocketHeartbeat {
   "message": string;
-  "interval_ms"?: number | bigint | Variable;
+  "interval": string | 0 | Variable;
   "reply"?: string;
-  "interval"?: string | 0 | Variable;
 }
 
 export interface _InputWebsocket {
+  "listen"?: string;
   "url"?: string;
   "mode"?: "listen" | "connect" | Variable;
   "path"?: string;
   "subprotocol"?: string;
-  "custom_headers"?: Record<string, string>;
+  "headers"?: Record<string, string>;
   "on_connect"?: ReadonlyArray<string>;
   "heartbeat"?: _InputWebsocketHeartbeat;
-  "ping_interval_ms"?: number | bigint | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "ping_interval"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "routed_queue_capacity"?: number | bigint | Variable;
   "message_id_header"?: string;
@@ -1330,18 +1140,11 @@ export interface _InputWebsocket {
   "allowed_origins"?: ReadonlyArray<string>;
   "max_connections"?: number | bigint | Variable;
   "backlog"?: number | bigint | Variable;
-  "execution_mode"?: "auto" | "direct_only" | "routed" | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
-  "require_credentials"?: boolean | Variable | null;
-  "listen"?: string;
-  "headers"?: Record<string, string>;
-  "ping_interval"?: string | 0 | Variable;
-  "connect_timeout"?: string | 0 | Variable;
+  "username"?: string;
+  "password"?: string;
   "token"?: string;
-  "username"?: string | null;
-  "password"?: string | null;
 }
 
 export interface _InputZeromqCurve {
@@ -1351,6 +1154,7 @@ export interface _InputZeromqCurve {
 }
 
 export interface _InputZeromq {
+  "listen"?: string | ReadonlyArray<string>;
   "url"?: string | ReadonlyArray<string>;
   "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
   "bind"?: boolean | Variable | null;
@@ -1359,42 +1163,39 @@ export interface _InputZeromq {
   "ack"?: boolean | Variable;
   "routing_id"?: string;
   "high_water_mark"?: number | bigint | Variable;
-  "linger_ms"?: number | bigint | Variable;
-  "max_message_size"?: number | bigint | string | Variable;
+  "linger"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
   "curve"?: _InputZeromqCurve;
-  "internal_buffer_size"?: number | bigint | Variable;
-  "backend"?: "try_omq" | "try-omq" | "omq" | "zmq" | Variable;
+  "require_credentials"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "source_metadata"?: boolean | Variable | null;
-  "listen"?: string | ReadonlyArray<string>;
-  "linger"?: string | 0 | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "require_credentials"?: boolean | Variable | null;
 }
 
 export interface _InputStdin {
-  "accept_pipe_loss"?: boolean | Variable | null;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "footer_bytes"?: number | bigint | string | Variable;
+  "format"?: "envelope" | "envelope_json" | "envelope_text" | "lines" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | null;
   "format_by_name"?: boolean | Variable | null;
   "exclude"?: ReadonlyArray<string>;
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
-  "mode"?: "consume" | "subscribe" | "group_subscribe" | Variable | null;
+  "resume"?: boolean | Variable | null;
+  "mode"?: "subscribe" | Variable;
   "start"?: "earliest" | "latest" | Variable;
-  "recursive"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
-  "record_timeout_ms"?: number | bigint | Variable;
+  "record_timeout"?: string | 0 | Variable;
   "keep_empty_lines"?: boolean | Variable;
   "encoding"?: string;
   "csv"?: _InputAbfsCsv;
-  "max_record_bytes"?: number | bigint | string | Variable;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable | null;
+  "accept_pipe_loss"?: boolean | Variable | null;
   "delete"?: boolean | Variable;
   "move_to"?: string;
-  "stable_for_ms"?: number | bigint | Variable;
+  "stable_for"?: string | 0 | Variable;
   "group_id"?: string | null;
+  "group"?: string | null;
   "position_in_state_dir"?: boolean | Variable | null;
   "read_from_tail"?: boolean | Variable;
   "source_metadata"?: boolean | Variable | null;
@@ -1402,22 +1203,14 @@ export interface _InputStdin {
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable;
   "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
-  "footer_bytes"?: number | bigint | string | Variable;
-  "on_wrong_size"?: "warn" | "fail" | Variable | null;
-  "resume"?: boolean | Variable | null;
-  "record_timeout"?: string | 0 | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "stable_for"?: string | 0 | Variable;
-  "group"?: string | null;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface InputConfig {
   "custom"?: _RouteConfigHandler;
   "ref"?: string;
-  "middlewares"?: ReadonlyArray<InputMiddlewareConfig>;
   "abfs"?: _InputAbfs;
   "abfss"?: _InputAbfs;
   "amqp"?: _InputAmqp;
@@ -1500,8 +1293,8 @@ export interface _OutputAbfsCsv {
   "header"?: boolean | Variable;
   "columns"?: ReadonlyArray<string>;
   "nested"?: "flatten" | "json" | Variable | null;
-  "escape_formulas"?: boolean | Variable | null;
-  "on_mismatch"?: "warn" | "fail" | Variable | null;
+  "escape_formulas"?: boolean | Variable;
+  "on_mismatch"?: "warn" | "fail" | Variable;
 }
 
 export interface _OutputAbfsRolling {
@@ -1512,15 +1305,14 @@ export interface _OutputAbfsRolling {
 export interface _OutputAbfs {
   "url": string;
   "azure"?: _InputAbfsAzure;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "envelope" | "envelope_json" | "envelope_text" | "lines" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | null;
   "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
   "encryption"?: _InputAbfsEncryption;
-  "warn_of_dropped_keys"?: boolean | Variable | null;
   "key_prefix"?: string;
   "object_name"?: string;
   "on_delete"?: "delete" | "ignore" | Variable;
@@ -1533,11 +1325,10 @@ export interface _OutputAbfs {
   "date_partition_style"?: "nested" | "hive" | Variable;
   "date_partition_unit"?: "year" | "month" | "day" | "hour" | Variable;
   "date_partition_time"?: string;
-  "max_concurrent_uploads"?: number | bigint | Variable;
+  "concurrency"?: number | bigint | Variable;
   "extension"?: string;
   "part_bytes"?: number | bigint | string | Variable;
   "fsync"?: "off" | "batch" | "periodic" | Variable;
-  "fsync_interval_ms"?: number | bigint | Variable;
   "content_type"?: string;
   "content_encoding"?: string;
   "tags"?: Record<string, string>;
@@ -1550,19 +1341,16 @@ export interface _OutputAbfs {
   "secret_key"?: string;
   "session_token"?: string;
   "profile"?: string;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
-  "concurrency"?: number | bigint | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout"?: string | 0 | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
+  "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable;
 }
 
 export interface _OutputAmqp {
   "url": string | ReadonlyArray<string>;
-  "queue"?: string | null;
+  "queue"?: string;
   "exchange"?: string;
   "exchange_type"?: string;
   "exchange_arguments"?: Record<string, boolean | number | bigint | string>;
@@ -1570,8 +1358,8 @@ export interface _OutputAmqp {
   "queue_type"?: "classic" | "quorum" | "stream" | Variable;
   "queue_arguments"?: Record<string, boolean | number | bigint | string>;
   "subscribe_mode"?: boolean | Variable;
-  "no_persistence"?: boolean | Variable;
-  "no_declare_queue"?: boolean | Variable;
+  "persistent"?: boolean | Variable;
+  "create"?: boolean | Variable;
   "mandatory"?: boolean | Variable;
   "sasl_mechanism"?: "plain" | "external" | Variable;
   "max_destinations"?: number | bigint | Variable;
@@ -1579,51 +1367,41 @@ export interface _OutputAmqp {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
-  "delayed_ack"?: boolean | Variable;
-  "persistent"?: boolean | Variable;
-  "create"?: boolean | Variable;
-  "connect_timeout"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputAmqp1 {
   "url"?: string | ReadonlyArray<string>;
-  "queue"?: string | null;
+  "queue"?: string;
   "topic"?: string;
   "client_id"?: string;
   "reply_queue"?: string;
   "max_destinations"?: number | bigint | Variable;
   "sasl_mechanism"?: "plain" | "external" | "anonymous" | Variable;
   "virtual_host"?: string;
-  "idle_timeout_ms"?: number | bigint | Variable;
+  "idle_timeout"?: string | 0 | Variable;
   "azure"?: _InputAmqp1Azure;
+  "token"?: string;
+  "oauth2"?: _InputAmqp1AzureOauth2;
   "body_type"?: "auto" | "text" | "bytes" | "map" | "stream" | "object" | "value" | Variable;
-  "no_persistence"?: boolean | Variable;
+  "persistent"?: boolean | Variable;
   "property_types"?: Record<string, string>;
   "message_id"?: string;
+  "key"?: string;
   "group_id"?: string;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
-  "delayed_ack"?: boolean | Variable;
-  "idle_timeout"?: string | 0 | Variable;
-  "persistent"?: boolean | Variable;
-  "key"?: string;
-  "connect_timeout"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
-  "oauth2"?: _InputAmqp1AzureOauth2;
-  "token"?: string;
 }
 
 export interface _OutputAssociationControlNumbers {
@@ -1646,18 +1424,21 @@ export interface _OutputAssociationControl {
 }
 
 export interface _OutputAws {
+  "url"?: string;
   "queue_url"?: string;
   "queue"?: string;
   "topic_arn"?: string;
   "binary_payload_mode"?: boolean | Variable;
+  "key"?: string;
   "message_group_id"?: string;
   "deduplication_id"?: string;
+  "delay"?: string | 0 | Variable;
   "delay_seconds"?: string;
   "trace_header"?: string;
   "subject"?: string;
   "message_structure"?: "json" | Variable;
   "attribute_types"?: Record<string, string>;
-  "max_requests"?: number | bigint | Variable;
+  "concurrency"?: number | bigint | Variable;
   "max_destinations"?: number | bigint | Variable;
   "region"?: string;
   "endpoint_url"?: string;
@@ -1665,16 +1446,10 @@ export interface _OutputAws {
   "secret_key"?: string;
   "session_token"?: string;
   "profile"?: string;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "plain_headers"?: boolean | Variable | null;
-  "url"?: string;
-  "key"?: string;
-  "delay"?: string | 0 | Variable;
-  "concurrency"?: number | bigint | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout"?: string | 0 | Variable;
+  "plain_headers"?: boolean | Variable | null;
 }
 
 export interface _OutputClickHouse {
@@ -1683,10 +1458,10 @@ export interface _OutputClickHouse {
   "database"?: string;
   "username"?: string;
   "password"?: string;
-  "portable_values"?: boolean | Variable | null;
+  "portable_values"?: boolean | Variable;
   "settings"?: Record<string, boolean | number | string>;
   "columns"?: Record<string, string>;
-  "skip_unknown_fields"?: boolean | Variable;
+  "on_unknown_field"?: "reject" | "ignore" | Variable;
   "null_as_default"?: boolean | Variable;
   "allow_precision_loss"?: boolean | Variable;
   "round_columns"?: ReadonlyArray<string>;
@@ -1694,7 +1469,7 @@ export interface _OutputClickHouse {
   "async_insert"?: boolean | Variable;
   "wait_for_async_insert"?: boolean | Variable;
   "lookup_query"?: string;
-  "auto_create_table"?: boolean | Variable;
+  "create"?: boolean | Variable;
   "key"?: string | ReadonlyArray<string>;
   "table_changes"?: ReadonlyArray<string>;
   "max_columns"?: number | bigint | Variable;
@@ -1716,20 +1491,14 @@ export interface _OutputClickHouse {
   "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "on_unknown_field"?: "reject" | "ignore" | Variable;
-  "create"?: boolean | Variable;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputCommand {
@@ -1740,11 +1509,9 @@ export interface _OutputCommand {
   "options"?: Record<string, unknown>;
   "guarantees"?: ReadonlyArray<"at_least_once" | "stable_ids" | "keeps_position" | "finite" | "rejects" | "ordered" | "idempotent" | Variable>;
   "guarantees_if"?: ReadonlyArray<_InputCommandGuaranteesIf>;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
 }
 
 export interface _OutputDirSpool {
@@ -1769,7 +1536,6 @@ export interface _OutputDiskBuffer {
   "name"?: string;
   "max_bytes"?: number | bigint | string | Variable;
   "when_full"?: "block" | "drop_oldest" | "drop_newest" | Variable;
-  "max_age_ms"?: number | bigint | Variable;
   "max_age"?: string | 0 | Variable;
 }
 
@@ -1777,8 +1543,8 @@ export interface _OutputElasticsearch {
   "url": string | ReadonlyArray<string>;
   "index": string;
   "mode"?: "index" | "create" | "update" | Variable;
-  "id_field"?: string;
-  "infer_id"?: boolean | Variable | null;
+  "key"?: string;
+  "infer_id"?: boolean | Variable;
   "generate_ids"?: boolean | Variable;
   "version_field"?: string;
   "version_type"?: "external" | "external_gte" | Variable;
@@ -1795,31 +1561,25 @@ export interface _OutputElasticsearch {
   "concurrency"?: number | bigint | Variable | null;
   "api_key"?: string;
   "auth"?: _InputHttpBulkAuth;
+  "oauth2"?: _InputAmqp1AzureOauth2;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
+  "username"?: string;
+  "password"?: string;
+  "token"?: string;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | Variable;
   "max_request_bytes"?: number | bigint | string | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
   "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "key"?: string;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "username"?: string | null;
-  "password"?: string | null;
-  "oauth2"?: _InputAmqp1AzureOauth2;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputFileRolling {
@@ -1830,15 +1590,16 @@ export interface _OutputFileRolling {
 
 export interface _OutputFile {
   "path": string;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "format"?: "envelope" | "envelope_json" | "envelope_text" | "lines" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | null;
   "format_options"?: Record<string, unknown> | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "csv"?: _OutputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "accept_pipe_loss"?: boolean | Variable | null;
   "fsync"?: "auto" | "off" | "batch" | "periodic" | Variable;
-  "fsync_interval_ms"?: number | bigint | Variable;
+  "fsync_interval"?: string | 0 | Variable;
   "max_open_files"?: number | bigint | Variable;
   "rolling"?: _OutputFileRolling;
   "on_delete"?: "delete" | "ignore" | Variable;
@@ -1847,113 +1608,89 @@ export interface _OutputFile {
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
-  "fsync_interval"?: string | 0 | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
-  "accept_pipe_loss"?: boolean | Variable | null;
+  "length_includes_rdw"?: boolean | Variable;
 }
 
 export interface _OutputGrpc {
+  "listen"?: string;
   "url"?: string;
   "server_mode"?: boolean | Variable | null;
   "topic"?: string;
   "subscribers"?: ReadonlyArray<string>;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "bearer_token"?: string;
+  "token"?: string;
   "api_key"?: string;
   "api_key_name"?: string;
-  "metadata"?: Record<string, string>;
+  "headers"?: Record<string, string>;
   "binary_metadata"?: Record<string, ReadonlyArray<number | bigint | Variable>>;
   "descriptor_set_path"?: string;
   "descriptor_set_bytes"?: ReadonlyArray<number | bigint | Variable>;
   "reflection"?: boolean | Variable;
   "service_name"?: string;
   "method_name"?: string;
-  "server_streaming"?: boolean | Variable;
-  "default_values"?: boolean | Variable | null;
-  "proto_names"?: boolean | Variable | null;
-  "int64_numbers"?: boolean | Variable | null;
-  "timeout_ms"?: number | bigint | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "idle_stream_timeout_ms"?: number | bigint | Variable;
-  "overall_timeout_ms"?: number | bigint | Variable;
-  "compression"?: "none" | "gzip" | Variable;
-  "max_decoding_message_size"?: number | bigint | string | Variable;
-  "max_encoding_message_size"?: number | bigint | string | Variable;
-  "initial_stream_window_size"?: number | bigint | Variable;
-  "initial_connection_window_size"?: number | bigint | Variable;
-  "concurrency_limit_per_connection"?: number | bigint | Variable;
-  "http2_keepalive_interval_ms"?: number | bigint | Variable;
-  "http2_keepalive_timeout_ms"?: number | bigint | Variable;
-  "shared"?: boolean | Variable;
-  "listen"?: string;
-  "token"?: string;
-  "headers"?: Record<string, string>;
+  "default_values"?: boolean | Variable;
+  "proto_names"?: boolean | Variable;
+  "int64_numbers"?: boolean | Variable;
   "timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
   "idle_stream_timeout"?: string | 0 | Variable;
   "overall_timeout"?: string | 0 | Variable;
+  "compression"?: "none" | "gzip" | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "max_encoding_message_size"?: number | bigint | string | Variable;
+  "initial_stream_window_size"?: number | bigint | Variable;
+  "initial_connection_window_size"?: number | bigint | Variable;
+  "concurrency_limit_per_connection"?: number | bigint | Variable;
   "http2_keepalive_interval"?: string | 0 | Variable;
   "http2_keepalive_timeout"?: string | 0 | Variable;
-  "require_credentials"?: boolean | Variable | null;
 }
 
 export interface _OutputHttp {
   "url": string | ReadonlyArray<string>;
   "path"?: string;
   "method"?: string | null;
-  "custom_headers"?: Record<string, string>;
+  "headers"?: Record<string, string>;
   "message_id_header"?: string;
   "keep_names"?: ReadonlyArray<string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "concurrency"?: number | bigint | Variable;
   "pass_through_status"?: boolean | Variable;
   "compression_enabled"?: boolean | Variable;
   "compression_threshold_bytes"?: number | bigint | string | Variable;
-  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "raw" | "avro" | "parquet" | "xml" | Variable | "lines";
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | "lines" | "raw" | "avro" | "parquet" | "xml" | Variable;
   "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "delimiter"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
+  "username"?: string;
+  "password"?: string;
+  "token"?: string;
   "oauth2"?: _InputAmqp1AzureOauth2;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
+  "tcp_keepalive"?: string | 0 | Variable;
+  "pool_idle_timeout"?: string | 0 | Variable;
   "max_response_bytes"?: number | bigint | string | Variable;
   "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "batch_concurrency"?: number | bigint | Variable;
   "batch_format"?: "none" | "ndjson" | "json_array" | "lines" | Variable;
   "compression"?: "none" | "gzip" | "zstd" | "lz4" | "snappy" | "brotli" | Variable;
   "expect_continue"?: boolean | Variable;
-  "fast_https"?: boolean | Variable | null;
   "metadata_headers"?: boolean | Variable;
   "allow_metadata_override"?: boolean | Variable;
   "url_from"?: string;
   "allowed_hosts"?: ReadonlyArray<string>;
   "forward_method"?: boolean | Variable | null;
-  "forward_credentials"?: boolean | Variable | null;
+  "forward_credentials"?: boolean | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
   "ignore_response"?: boolean | Variable;
   "reply_needs_address"?: boolean | Variable | null;
   "wait_in_outage"?: boolean | Variable | null;
   "stream_response_to"?: null | "null" | OutputConfig;
-  "shared"?: boolean | Variable;
   "plain_headers"?: boolean | Variable | null;
-  "headers"?: Record<string, string>;
-  "request_timeout"?: string | 0 | Variable;
-  "token"?: string;
-  "connect_timeout"?: string | 0 | Variable;
-  "tcp_keepalive"?: string | 0 | Variable;
-  "pool_idle_timeout"?: string | 0 | Variable;
-  "concurrency"?: number | bigint | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
-  "username"?: string | null;
-  "password"?: string | null;
 }
 
 export interface _OutputHttpBulkUpsertResultLines {
@@ -1987,7 +1724,6 @@ export interface _OutputHttpBulkUpsertResultJob {
   "code"?: string;
   "retry_codes"?: ReadonlyArray<string>;
   "accepted_codes"?: ReadonlyArray<string>;
-  "timeout_ms"?: number | bigint | Variable;
   "timeout"?: string | 0 | Variable;
 }
 
@@ -2049,8 +1785,11 @@ export interface _OutputHttpBulk {
   "concurrency"?: number | bigint | Variable | null;
   "query"?: _OutputHttpBulkQuery;
   "auth"?: _InputHttpBulkAuth;
+  "oauth2"?: _InputAmqp1AzureOauth2;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
+  "username"?: string;
+  "password"?: string;
+  "token"?: string;
   "format"?: "row" | "debezium" | Variable;
   "flattened"?: boolean | Variable;
   "decode_values"?: boolean | Variable | null;
@@ -2064,22 +1803,14 @@ export interface _OutputHttpBulk {
   "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "username"?: string | null;
-  "password"?: string | null;
-  "oauth2"?: _InputAmqp1AzureOauth2;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputIbmMq {
@@ -2091,17 +1822,17 @@ export interface _OutputIbmMq {
   "tls"?: _InputIbmMqTls | boolean | Variable;
   "application_name"?: string;
   "token"?: string;
-  "queue"?: string | null;
+  "queue"?: string;
   "target_queue_manager"?: string;
   "topic"?: string;
   "reject_if_missing"?: boolean | Variable;
-  "max_message_size"?: number | bigint | string | Variable;
-  "wait_timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "wait_timeout"?: string | 0 | Variable;
   "convert"?: boolean | string;
   "parse_rfh2"?: boolean | Variable;
   "map_messages"?: "xml" | "json" | Variable;
   "format"?: string;
-  "reply_format"?: "request" | "none" | Variable | null;
+  "reply_format"?: "request" | "none" | Variable;
   "ccsid"?: number | bigint | Variable;
   "properties"?: boolean | Variable;
   "persistent"?: boolean | Variable;
@@ -2113,22 +1844,18 @@ export interface _OutputIbmMq {
   "reply_queue_manager"?: string;
   "correlation"?: "correlation_id" | "message_id" | Variable;
   "target"?: "mq" | "jms" | Variable | null;
-  "ebcdic_newline"?: "nel" | "lf" | Variable | null;
-  "byte_order_mark"?: "keep" | "remove" | Variable | null;
+  "ebcdic_newline"?: "nel" | "lf" | Variable;
+  "byte_order_mark"?: "keep" | "remove" | Variable;
   "parse_headers"?: ReadonlyArray<"dlh" | "cih" | "iih" | "rfh" | Variable>;
   "exit"?: string;
   "exit_data"?: string;
   "disable_status_inq"?: boolean | Variable;
-  "internal_buffer_size"?: number | bigint | Variable;
   "username"?: string;
   "password"?: string;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "on_no_response"?: "retry" | "fail" | Variable | null;
   "plain_headers"?: boolean | Variable | null;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "wait_timeout"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputIbmmqRpcFields {
@@ -2151,16 +1878,15 @@ export interface _OutputIbmmqRpc {
   "reply_queues"?: ReadonlyArray<string>;
   "payload"?: "text" | "xml" | "bytes" | Variable;
   "fields"?: ReadonlyArray<_OutputIbmmqRpcFields>;
-  "length_unit"?: "characters" | "bytes" | Variable | null;
+  "length_unit"?: "characters" | "bytes" | Variable;
   "xml_root"?: string;
   "ccsid"?: number | bigint | Variable;
-  "queue_manager_ccsid"?: boolean | Variable | null;
   "persistent"?: boolean | Variable;
-  "max_message_size"?: number | bigint | string | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
   "replies_on_connection"?: boolean | Variable;
-  "call_timeout_ms"?: number | bigint | Variable;
-  "max_wait_ms"?: number | bigint | Variable;
-  "conversation_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
+  "max_wait"?: string | 0 | Variable;
+  "conversation_timeout"?: string | 0 | Variable;
   "max_conversations"?: number | bigint | Variable;
   "max_waiting"?: number | bigint | Variable;
   "max_connections"?: number | bigint | Variable;
@@ -2172,25 +1898,22 @@ export interface _OutputIbmmqRpc {
   "exit_data"?: string;
   "username"?: string;
   "password"?: string;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "request_timeout"?: string | 0 | Variable;
-  "max_wait"?: string | 0 | Variable;
-  "conversation_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputKafka {
-  "brokers"?: string;
+  "brokers"?: string | ReadonlyArray<string>;
   "url"?: string | ReadonlyArray<string>;
-  "topic"?: string | ReadonlyArray<string> | null;
+  "topic"?: string | ReadonlyArray<string>;
   "accept_loss_until"?: string;
   "on_new_reader"?: "stop" | "skip" | Variable | null;
   "exactly_once_scope"?: string;
-  "partition_key"?: string;
-  "on_missing_key"?: "message_id" | "no_key" | "fail" | Variable | null;
+  "key"?: string | null;
+  "key_metadata"?: string;
+  "on_missing_key"?: "message_id" | "no_key" | "fail" | Variable;
   "compression"?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | Variable;
   "partition"?: string;
-  "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable | null;
-  "create_topic"?: boolean | Variable;
+  "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable;
+  "create"?: boolean | Variable;
   "partitions"?: number | bigint | Variable;
   "replication_factor"?: number | bigint | Variable;
   "topic_settings"?: Record<string, string>;
@@ -2200,36 +1923,29 @@ export interface _OutputKafka {
   "reply_headers"?: "standard" | "spring" | Variable;
   "consumer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
   "producer_options"?: ReadonlyArray<ReadonlyArray<string>> | Record<string, string | number | boolean>;
-  "sasl_mechanism"?: "plain" | "scram-sha-256" | "scram-sha-512" | Variable | string;
+  "sasl_mechanism"?: string;
   "oauth2"?: _InputKafkaOauth2;
   "token_file"?: string;
   "msk_iam"?: _InputKafkaMskIam;
   "sasl_extensions"?: Record<string, string>;
-  "shared"?: boolean | Variable;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
-  "delayed_ack"?: boolean | Variable;
-  "key"?: string | null;
-  "key_metadata"?: string | null;
-  "create"?: boolean | Variable;
-  "connect_timeout"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMariadb {
   "url": string | ReadonlyArray<string>;
   "table": string;
-  "timestamps"?: "text" | "rfc3339" | Variable | null;
-  "portable_values"?: boolean | Variable | null;
+  "timestamps"?: "text" | "rfc3339" | Variable;
+  "portable_values"?: boolean | Variable;
   "encoding_warnings"?: boolean | Variable | null;
-  "bits"?: "base64" | "number" | Variable | null;
+  "bits"?: "base64" | "number" | Variable;
   "columns"?: "auto" | Variable | null;
   "key"?: string | ReadonlyArray<string>;
   "key_from"?: "message_key" | "kafka_position" | "none" | Variable;
@@ -2254,7 +1970,7 @@ export interface _OutputMariadb {
   "version_column"?: string;
   "schemas"?: ReadonlyArray<string> | null;
   "extra_column"?: string;
-  "on_unknown_field"?: "warn" | "reject" | Variable | null;
+  "on_unknown_field"?: "warn" | "reject" | Variable;
   "on_rounding"?: "warn" | "reject" | Variable | null;
   "on_invalid_value"?: "reject" | "replace" | Variable;
   "date_order"?: "dmy" | "mdy" | "ymd" | "iso" | Variable | null;
@@ -2264,7 +1980,7 @@ export interface _OutputMariadb {
   "init_statements"?: ReadonlyArray<string>;
   "load_mode"?: "append" | "atomic_append" | "replace" | Variable;
   "lookup_query"?: string;
-  "auto_create_table"?: boolean | Variable;
+  "create"?: boolean | Variable;
   "max_columns"?: number | bigint | Variable;
   "pool_size"?: number | bigint | Variable | null;
   "bulk_copy"?: boolean | Variable;
@@ -2272,31 +1988,21 @@ export interface _OutputMariadb {
   "read_again_until"?: string;
   "on_new_reader"?: "stop" | "skip" | Variable | null;
   "exactly_once_scope"?: string;
-  "stall_timeout_ms"?: number | bigint | Variable;
+  "stall_timeout"?: string | 0 | Variable;
   "max_destinations"?: number | bigint | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "query_timeout_ms"?: number | bigint | Variable;
-  "max_connections"?: number | bigint | Variable;
-  "min_connections"?: number | bigint | Variable;
-  "acquire_timeout_ms"?: number | bigint | Variable;
-  "idle_timeout_ms"?: number | bigint | Variable;
-  "max_lifetime_ms"?: number | bigint | Variable;
-  "test_before_acquire"?: boolean | Variable;
-  "shared"?: boolean | Variable;
-  "create"?: boolean | Variable;
-  "stall_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMeilisearch {
   "url": string | ReadonlyArray<string>;
+  "token"?: string;
   "api_key"?: string;
-  "index"?: string | null;
-  "primary_key"?: string;
+  "index": string;
+  "key"?: string | null;
   "format"?: "row" | "debezium" | Variable;
   "flattened"?: boolean | Variable;
   "decode_values"?: boolean | Variable | null;
@@ -2310,20 +2016,14 @@ export interface _OutputMeilisearch {
   "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "key"?: string | null;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputMemory {
@@ -2333,9 +2033,8 @@ export interface _OutputMemory {
   "capacity_bytes"?: number | bigint | string | Variable;
   "ack"?: boolean | Variable | null;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "subscribe_mode"?: boolean | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "subscribe_mode"?: boolean | Variable;
 }
 
 export interface _OutputMessageq {
@@ -2347,16 +2046,14 @@ export interface _OutputMessageq {
   "class"?: number | bigint | Variable;
   "type"?: number | bigint | Variable;
   "persistent"?: boolean | Variable;
-  "max_message_size"?: number | bigint | string | Variable;
-  "timeout_ms"?: number | bigint | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "large_message_marker"?: number | bigint | Variable;
   "correlation_id_offset"?: number | bigint | Variable;
   "delivery_mode"?: number | bigint | Variable;
   "undeliverable_action"?: number | bigint | Variable;
   "recoverable_delivery_mode"?: number | bigint | Variable;
   "recoverable_undeliverable_action"?: number | bigint | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputMongodbTimeSeries {
@@ -2369,24 +2066,22 @@ export interface _OutputMongodbTimeSeries {
 export interface _OutputMongodb {
   "url": string;
   "database": string;
-  "collection"?: string | null;
+  "collection": string;
   "max_destinations"?: number | bigint | Variable;
-  "format"?: "normal" | "json" | "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable | null;
+  "format"?: "text" | "raw" | "envelope" | "envelope_json" | "envelope_text" | "payload" | "debezium" | "change_event" | "connect" | Variable | null;
   "extended_json"?: "exact" | "relaxed" | "canonical" | "plain" | Variable;
-  "id_field"?: string;
+  "key"?: string;
   "on_duplicate"?: "auto" | "ignore" | "refuse" | Variable;
   "report_outcome"?: boolean | Variable;
-  "ttl_seconds"?: number | bigint | Variable;
+  "ttl"?: string | 0 | Variable;
   "capped_size_bytes"?: number | bigint | Variable;
   "time_series"?: _OutputMongodbTimeSeries;
   "find"?: string;
   "aggregate_query"?: string;
   "update"?: string;
   "version_field"?: string;
-  "reply_polling_ms"?: number | bigint | Variable;
+  "reply_polling"?: string | 0 | Variable;
   "shared"?: boolean | Variable;
-  "update_batch_field"?: string;
-  "meta_collection"?: string;
   "mirror"?: boolean | Variable;
   "flattened"?: boolean | Variable;
   "decode_values"?: boolean | Variable | null;
@@ -2397,30 +2092,25 @@ export interface _OutputMongodb {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "on_no_response"?: "retry" | "fail" | Variable | null;
-  "key"?: string;
-  "ttl"?: string | 0 | Variable;
-  "reply_polling"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
+  "request_reply"?: boolean | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "on_no_response"?: "retry" | "fail" | Variable | null;
 }
 
 export interface _OutputMqtt {
   "url": string | ReadonlyArray<string>;
-  "topic"?: string | ReadonlyArray<string> | null;
+  "topic": string | ReadonlyArray<string>;
   "client_id"?: string;
-  "unique_client_id"?: boolean | Variable | null;
+  "unique_client_id"?: boolean | Variable;
   "qos"?: number | bigint | Variable;
   "protocol"?: "v5" | "v3" | Variable;
   "envelope"?: boolean | Variable | null;
   "clean_session"?: boolean | Variable;
-  "session_expiry_interval"?: number | bigint | Variable;
-  "keep_alive_seconds"?: number | bigint | Variable;
+  "session_expiry"?: string | 0 | Variable;
+  "keep_alive"?: string | 0 | Variable;
   "queue_capacity"?: number | bigint | Variable;
-  "max_inflight"?: number | bigint | Variable;
+  "max_in_flight"?: number | bigint | Variable;
   "retain"?: "never" | "as_received" | "always" | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "reply_topic"?: string;
@@ -2431,27 +2121,21 @@ export interface _OutputMqtt {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputMqttTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
-  "delayed_ack"?: boolean | Variable;
-  "session_expiry"?: string | 0 | Variable;
-  "keep_alive"?: string | 0 | Variable;
-  "max_in_flight"?: number | bigint | Variable;
-  "connect_timeout"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface _OutputNats {
   "url": string | ReadonlyArray<string>;
-  "subject"?: string | ReadonlyArray<string> | null;
+  "subject": string | ReadonlyArray<string>;
   "stream"?: string;
   "domain"?: string;
   "api_prefix"?: string;
   "inbox_prefix"?: string;
-  "no_jetstream"?: boolean | Variable;
+  "jetstream"?: boolean | Variable;
   "reply_subject"?: "association" | "always" | "never" | Variable;
   "deduplicate"?: boolean | Variable;
   "pipeline_ordered"?: boolean | Variable;
@@ -2465,28 +2149,25 @@ export interface _OutputNats {
   "nkey"?: string;
   "nkey_seed_file"?: string;
   "tls_handshake_first"?: boolean | Variable;
-  "shared"?: boolean | Variable;
   "plain_headers"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "request_reply"?: boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "on_no_response"?: "retry" | "fail" | Variable | null;
   "message_id_header"?: "auto" | "always" | "never" | Variable;
-  "delayed_ack"?: boolean | Variable;
-  "jetstream"?: boolean | Variable;
-  "connect_timeout"?: string | 0 | Variable;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export type _OutputNull = Record<string, never>;
 
 export interface _OutputQdrant {
   "url": string | ReadonlyArray<string>;
+  "token"?: string;
   "api_key"?: string;
   "collection": string;
+  "key"?: "id" | Variable | null;
   "wait"?: boolean | Variable;
   "format"?: "row" | "debezium" | Variable;
   "flattened"?: boolean | Variable;
@@ -2501,25 +2182,19 @@ export interface _OutputQdrant {
   "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "key"?: "id" | Variable | null;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputRedis {
   "url": string | ReadonlyArray<string>;
-  "stream"?: string | null;
+  "stream": string;
   "payload_field"?: string;
   "maxlen"?: number | bigint | Variable;
   "approx_trim"?: boolean | Variable;
@@ -2528,11 +2203,9 @@ export interface _OutputRedis {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "command_timeout_ms"?: number | bigint | Variable;
-  "plain_headers"?: boolean | Variable | null;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "plain_headers"?: boolean | Variable | null;
 }
 
 export interface _OutputRedisList {
@@ -2544,8 +2217,6 @@ export interface _OutputRedisList {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "command_timeout_ms"?: number | bigint | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
 }
@@ -2557,8 +2228,6 @@ export interface _OutputRedisPubsub {
   "username"?: string;
   "password"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "command_timeout_ms"?: number | bigint | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
 }
@@ -2566,7 +2235,7 @@ export interface _OutputRedisPubsub {
 export interface _OutputRequest {
   "to": null | "null" | OutputConfig;
   "forward_to": null | "null" | OutputConfig;
-  "on_error"?: "forward" | "fail" | Variable | "pass" | null;
+  "on_error"?: "fail" | "pass" | Variable;
 }
 
 export interface _OutputSled {
@@ -2580,11 +2249,10 @@ export interface _OutputSocket {
   "delimiter"?: string;
   "record_bytes"?: number | bigint | string | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
+  "length_includes_rdw"?: boolean | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tls"?: _InputAbfsTls | boolean | Variable;
   "connect_timeout"?: string | 0 | Variable;
+  "tls"?: _InputAbfsTls | boolean | Variable;
 }
 
 export interface _OutputStatic {
@@ -2608,8 +2276,10 @@ export interface _OutputSwitch {
 
 export interface _OutputTypesense {
   "url": string | ReadonlyArray<string>;
+  "token"?: string;
   "api_key"?: string;
   "collection": string;
+  "key"?: "id" | Variable | null;
   "format"?: "row" | "debezium" | Variable;
   "flattened"?: boolean | Variable;
   "decode_values"?: boolean | Variable | null;
@@ -2623,45 +2293,36 @@ export interface _OutputTypesense {
   "wait_in_outage"?: boolean | Variable | null;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "headers"?: Record<string, string>;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "proxy"?: string;
   "no_proxy"?: string;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "tcp_keepalive_ms"?: number | bigint | Variable;
-  "pool_idle_timeout_ms"?: number | bigint | Variable;
-  "max_response_bytes"?: number | bigint | string | Variable;
-  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "tcp_keepalive"?: string | 0 | Variable;
   "pool_idle_timeout"?: string | 0 | Variable;
-  "key"?: "id" | Variable | null;
+  "max_response_bytes"?: number | bigint | string | Variable;
+  "retry_statuses"?: ReadonlyArray<number | bigint | Variable>;
 }
 
 export interface _OutputWebsocket {
   "url": string;
   "path"?: string;
   "subprotocol"?: string;
-  "custom_headers"?: Record<string, string>;
+  "headers"?: Record<string, string>;
   "on_connect"?: ReadonlyArray<string>;
   "heartbeat"?: _InputWebsocketHeartbeat;
-  "ping_interval_ms"?: number | bigint | Variable;
-  "connect_timeout_ms"?: number | bigint | Variable;
+  "ping_interval"?: string | 0 | Variable;
+  "connect_timeout"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "wait_for_pong"?: boolean | Variable;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
-  "bearer_token"?: string;
-  "headers"?: Record<string, string>;
-  "ping_interval"?: string | 0 | Variable;
-  "connect_timeout"?: string | 0 | Variable;
+  "username"?: string;
+  "password"?: string;
   "token"?: string;
-  "username"?: string | null;
-  "password"?: string | null;
 }
 
 export interface _OutputZeromq {
+  "listen"?: string | ReadonlyArray<string>;
   "url"?: string | ReadonlyArray<string>;
   "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
   "bind"?: boolean | Variable | null;
@@ -2672,32 +2333,27 @@ export interface _OutputZeromq {
   "high_water_mark"?: number | bigint | Variable;
   "on_full"?: "wait" | "drop" | Variable;
   "wait_for_subscribers"?: number | bigint | Variable;
-  "linger_ms"?: number | bigint | Variable;
-  "max_message_size"?: number | bigint | string | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "curve"?: _InputZeromqCurve;
-  "internal_buffer_size"?: number | bigint | Variable;
-  "backend"?: "try_omq" | "try-omq" | "omq" | "zmq" | Variable;
-  "username"?: string;
-  "password"?: string;
-  "listen"?: string | ReadonlyArray<string>;
   "linger"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "curve"?: _InputZeromqCurve;
   "require_credentials"?: boolean | Variable | null;
+  "username"?: string;
+  "password"?: string;
 }
 
 export interface _OutputStdout {
-  "accept_pipe_loss"?: boolean | Variable | null;
-  "format"?: "normal" | "envelope" | "json" | "envelope_json" | "text" | "envelope_text" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | "lines" | null;
+  "length_includes_rdw"?: boolean | Variable;
+  "format"?: "envelope" | "envelope_json" | "envelope_text" | "lines" | "raw" | "payload" | "csv" | "tsv" | "jsonl" | "json_array" | "fixed" | "rdw" | "whole" | "avro" | "parquet" | "xml" | Variable | null;
   "format_options"?: Record<string, unknown> | null;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "delimiter"?: string;
   "csv"?: _OutputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
+  "accept_pipe_loss"?: boolean | Variable | null;
   "fsync"?: "auto" | "off" | "batch" | "periodic" | Variable;
-  "fsync_interval_ms"?: number | bigint | Variable;
+  "fsync_interval"?: string | 0 | Variable;
   "max_open_files"?: number | bigint | Variable;
   "rolling"?: _OutputFileRolling;
   "on_delete"?: "delete" | "ignore" | Variable;
@@ -2706,14 +2362,11 @@ export interface _OutputStdout {
   "name_by"?: "auto" | "write_time" | "source_position" | Variable;
   "idempotency"?: boolean | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
-  "fsync_interval"?: string | 0 | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface OutputConfig {
   "custom"?: _RouteConfigHandler;
   "ref"?: string;
-  "middlewares"?: ReadonlyArray<OutputMiddlewareConfig>;
   "abfs"?: _OutputAbfs;
   "abfss"?: _OutputAbfs;
   "amqp"?: _OutputAmqp;
@@ -2817,7 +2470,7 @@ export interface _InputMiddlewareAggregate {
   "max_keys"?: number | bigint | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "time"?: string;
-  "on_error"?: "fail" | "drop" | "skip" | Variable | "pass";
+  "on_error"?: "fail" | "drop" | "pass" | Variable;
   "read_only"?: boolean | Variable;
 }
 
@@ -2836,10 +2489,9 @@ export interface _OutputMiddlewareAssociation {
   "return_to"?: null | "null" | OutputConfig;
   "max_pending"?: number | bigint | Variable;
   "when_full"?: "return" | "wait" | Variable;
-  "purge_interval_ms"?: number | bigint | Variable;
+  "purge_interval"?: string | 0 | Variable;
   "dynamic_name"?: string;
   "initial_target"?: string;
-  "purge_interval"?: string | 0 | Variable;
 }
 
 export interface _OutputMiddlewareAssociationReply {
@@ -2847,7 +2499,6 @@ export interface _OutputMiddlewareAssociationReply {
   "qmb"?: _OutputMiddlewareAssociationQmb;
   "index_key"?: string;
   "unmarked"?: "last" | "partial" | Variable;
-  "linger_ms"?: number | bigint | Variable;
   "linger"?: string | 0 | Variable;
 }
 
@@ -2862,8 +2513,7 @@ export interface _InputMiddlewareAvro {
 
 export interface _InputMiddlewareBuffer {
   "max_messages": number | bigint | Variable;
-  "max_delay_ms"?: number | bigint | Variable;
-  "every"?: string | 0 | Variable;
+  "every": string | 0 | Variable;
 }
 
 export interface _InputMiddlewareCacheGet {
@@ -2880,8 +2530,8 @@ export interface _InputMiddlewareCacheSet {
   "field"?: string;
   "value"?: string;
   "ttl"?: string;
-  "on_delete"?: "delete" | "store" | Variable | null;
-  "forward"?: boolean | Variable | null;
+  "on_delete"?: "delete" | "store" | Variable;
+  "forward"?: boolean | Variable;
   "key"?: string;
   "when"?: string;
 }
@@ -2908,12 +2558,10 @@ export interface _InputMiddlewareCommand {
   "options"?: Record<string, unknown>;
   "guarantees"?: ReadonlyArray<"at_least_once" | "stable_ids" | "keeps_position" | "finite" | "rejects" | "ordered" | "idempotent" | Variable>;
   "guarantees_if"?: ReadonlyArray<_InputCommandGuaranteesIf>;
-  "connect_timeout_ms"?: number | bigint | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
-  "max_message_bytes"?: number | bigint | string | Variable;
-  "pure"?: boolean | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
+  "max_message_bytes"?: number | bigint | string | Variable;
+  "pure"?: boolean | Variable;
 }
 
 export interface _InputMiddlewareConnect {
@@ -2954,24 +2602,21 @@ export interface _InputMiddlewareCopybook {
   "source_types"?: boolean | Variable | null;
   "trim"?: boolean | Variable;
   "pad_short_records"?: boolean | Variable;
-  "ignore_unknown_keys"?: boolean | Variable;
+  "on_unknown_field"?: "reject" | "ignore" | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "on_error"?: "fail" | "drop" | Variable;
-  "on_unknown_field"?: "reject" | "ignore" | Variable;
 }
 
 export interface _InputMiddlewareDeduplication {
   "sled_path"?: string | Record<string, unknown>;
   "store"?: string | Record<string, unknown>;
-  "ttl_seconds"?: number | bigint | Variable;
+  "ttl": string | 0 | Variable;
   "key"?: string;
   "replay_response"?: boolean | Variable;
-  "ttl"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareDelay {
-  "delay_ms"?: number | bigint | Variable;
-  "delay"?: string | 0 | Variable;
+  "delay": string | 0 | Variable;
 }
 
 export interface _OutputMiddlewareDlq {
@@ -3001,7 +2646,7 @@ export interface _InputMiddlewareJsonSchema {
   "schema"?: Record<string, unknown>;
   "schema_file"?: string;
   "decoded_content"?: boolean | Variable;
-  "on_error"?: "reject" | "drop" | Variable | "fail";
+  "on_error"?: "fail" | "drop" | Variable;
 }
 
 export interface _InputMiddlewareLimiter {
@@ -3035,7 +2680,6 @@ export interface _InputMiddlewareLookupEntries {
   "into"?: string;
   "payload"?: string;
   "metadata"?: Record<string, string>;
-  "cache_ttl_ms"?: number | bigint | Variable;
   "cache_ttl"?: string | 0 | Variable;
 }
 
@@ -3044,11 +2688,10 @@ export interface _InputMiddlewareLookup {
   "into"?: string;
   "payload"?: string;
   "metadata"?: Record<string, string>;
-  "cache_ttl_ms"?: number | bigint | Variable;
+  "cache_ttl"?: string | 0 | Variable;
   "entries"?: ReadonlyArray<_InputMiddlewareLookupEntries>;
   "concurrency"?: number | bigint | Variable;
   "cache_max_bytes"?: number | bigint | string | Variable;
-  "cache_ttl"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareMetadata {
@@ -3067,16 +2710,20 @@ export interface _InputMiddlewareMetric {
   "max_series"?: number | bigint | Variable;
 }
 
+export interface _InputMiddlewareOtelTls {
+  "ca_file"?: string;
+  "tls"?: Record<string, unknown>;
+}
+
 export interface _InputMiddlewareOtel {
-  "endpoint"?: string;
+  "url"?: string;
   "service_name"?: string;
   "headers"?: string;
   "ca_file"?: string;
+  "tls"?: _InputMiddlewareOtelTls;
   "sample_ratio"?: number | Variable;
   "parent_based"?: boolean | Variable;
   "propagate"?: boolean | Variable;
-  "url"?: string;
-  "tls"?: Record<string, unknown>;
 }
 
 export interface _OutputMiddlewarePack {
@@ -3084,10 +2731,6 @@ export interface _OutputMiddlewarePack {
   "max_messages"?: number | bigint | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "drop_message_id"?: boolean | Variable;
-}
-
-export interface _InputMiddlewareParallel {
-  "max_in_flight"?: number | bigint | Variable;
 }
 
 export interface _InputMiddlewareProtobuf {
@@ -3111,15 +2754,12 @@ export interface _InputMiddlewareRandomPanic {
 
 export interface _OutputMiddlewareRetry {
   "max_attempts"?: number | bigint | Variable;
-  "initial_interval_ms"?: number | bigint | Variable;
-  "max_interval_ms"?: number | bigint | Variable;
-  "multiplier"?: number | Variable;
-  "jitter"?: number | Variable;
-  "max_elapsed_ms"?: number | bigint | Variable;
-  "on_exhausted"?: "redeliver" | "fail" | Variable | null;
   "initial_interval"?: string | 0 | Variable;
   "max_interval"?: string | 0 | Variable;
+  "multiplier"?: number | Variable;
+  "jitter"?: number | Variable;
   "max_elapsed"?: string | 0 | Variable;
+  "on_exhausted"?: "redeliver" | "fail" | Variable | null;
 }
 
 export interface _InputMiddlewareSplit {
@@ -3127,23 +2767,21 @@ export interface _InputMiddlewareSplit {
   "format_options"?: Record<string, unknown>;
   "source_types"?: boolean | Variable | null;
   "csv"?: _InputAbfsCsv;
+  "on_unknown_field"?: "reject" | "warn" | Variable;
   "encoding"?: string;
   "record_bytes"?: number | bigint | string | Variable;
-  "length_includes_rdw"?: boolean | Variable | null;
   "max_decoded_bytes"?: number | bigint | string | Variable;
   "path"?: string;
   "on_error"?: "fail" | "drop" | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
+  "length_includes_rdw"?: boolean | Variable;
   "record_start"?: string;
   "header_bytes"?: number | bigint | string | Variable;
   "footer_bytes"?: number | bigint | string | Variable;
-  "on_wrong_size"?: "warn" | "fail" | Variable;
-  "on_unknown_field"?: "reject" | "warn" | Variable | null;
 }
 
 export interface _OutputMiddlewareTimeout {
-  "timeout_ms"?: number | bigint | Variable;
-  "timeout"?: string | 0 | Variable;
+  "timeout": string | 0 | Variable;
 }
 
 export interface _InputMiddlewareTransformMapping {
@@ -3166,7 +2804,7 @@ export interface _InputMiddlewareTransform {
   "coerce"?: boolean | Variable;
   "apply_defaults"?: boolean | Variable;
   "coerce_empty_as_null"?: boolean | Variable;
-  "on_error"?: "reject" | "pass_through" | "drop" | Variable | "fail" | "pass";
+  "on_error"?: "fail" | "pass" | "drop" | Variable;
 }
 
 export interface _InputMiddlewareUniqueId {
@@ -3183,16 +2821,15 @@ export interface _InputMiddlewareUnpack {
 export interface _InputMiddlewareWeakJoin {
   "group_by": string;
   "expected_count": number | bigint | Variable;
-  "timeout_ms"?: number | bigint | Variable;
+  "timeout": string | 0 | Variable;
   "branch_by"?: string;
   "required"?: ReadonlyArray<string>;
   "on_timeout"?: "fire" | "discard" | Variable;
   "ack"?: "on_join" | "on_receive" | Variable;
-  "timeout"?: string | 0 | Variable;
 }
 
 export interface _InputMiddlewareWindow {
-  "size": string;
+  "size": string | 0 | Variable;
   "time"?: string;
   "time_unit"?: "auto" | "s" | "ms" | "us" | "ns" | Variable;
   "group_by"?: ReadonlyArray<string>;
@@ -3202,11 +2839,11 @@ export interface _InputMiddlewareWindow {
   "end_field"?: string;
   "store"?: string | Record<string, unknown>;
   "in_memory"?: boolean | Variable;
-  "allowed_lateness"?: string;
-  "max_future"?: string;
-  "idle_timeout"?: string;
+  "allowed_lateness"?: string | 0 | Variable;
+  "max_future"?: string | 0 | Variable;
+  "idle_timeout"?: string | 0 | Variable;
   "partitions"?: number | bigint | Variable;
-  "partition_timeout"?: string;
+  "partition_timeout"?: string | 0 | Variable;
   "on_late"?: "fail" | "drop" | Variable;
   "on_error"?: "fail" | "drop" | Variable;
   "on_rejected"?: "fail" | "drop" | Variable;
@@ -3258,10 +2895,8 @@ export interface StepConfig {
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
   "metric"?: string | _InputMiddlewareMetric;
-  "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
-  "parallel"?: _InputMiddlewareParallel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "retry"?: _OutputMiddlewareRetry | null;
@@ -3312,16 +2947,14 @@ export interface _InputMiddlewareSchemaRegistry {
   "avro_bytes_length"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
-  "bearer_token"?: string;
+  "token"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "cache_size"?: number | bigint | Variable;
   "on_error"?: "fail" | "drop" | Variable;
   "default_values"?: boolean | Variable;
   "proto_names"?: boolean | Variable;
-  "int64_numbers"?: boolean | Variable | null;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
+  "int64_numbers"?: boolean | Variable;
 }
 
 export interface InputMiddlewareConfig {
@@ -3349,9 +2982,7 @@ export interface InputMiddlewareConfig {
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
   "metric"?: string | _InputMiddlewareMetric;
-  "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
-  "parallel"?: _InputMiddlewareParallel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "schema_registry"?: _InputMiddlewareSchemaRegistry;
@@ -3384,7 +3015,7 @@ export interface _OutputMiddlewareSchemaRegistry {
   "record_name"?: string;
   "subject"?: string;
   "version"?: number | bigint | Variable;
-  "refresh_seconds"?: number | bigint | Variable;
+  "refresh"?: string | 0 | Variable;
   "schema_file"?: string;
   "schema_type"?: "avro" | "protobuf" | "json" | Variable;
   "references"?: ReadonlyArray<_OutputMiddlewareSchemaRegistryReferences>;
@@ -3393,14 +3024,11 @@ export interface _OutputMiddlewareSchemaRegistry {
   "ambiguous_union"?: "fail" | "first" | Variable;
   "username"?: string;
   "password"?: string;
-  "bearer_token"?: string;
+  "token"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
-  "request_timeout_ms"?: number | bigint | Variable;
+  "request_timeout"?: string | 0 | Variable;
   "cache_size"?: number | bigint | Variable;
   "on_error"?: "fail" | "drop" | Variable;
-  "refresh"?: string | 0 | Variable;
-  "token"?: string;
-  "request_timeout"?: string | 0 | Variable;
 }
 
 export interface OutputMiddlewareConfig {
@@ -3428,10 +3056,8 @@ export interface OutputMiddlewareConfig {
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
   "metric"?: string | _InputMiddlewareMetric;
-  "metrics"?: _OutputNull | null;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
-  "parallel"?: _InputMiddlewareParallel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
   "retry"?: _OutputMiddlewareRetry | null;
@@ -3446,7 +3072,7 @@ export interface OutputMiddlewareConfig {
 }
 
 export interface RouteFileConfig {
-  "edition"?: 1 | 2;
+  "edition"?: 2;
   "routes"?: Record<string, RouteConfig> | null;
   "endpoints"?: Record<string, InputConfig | null | "null" | OutputConfig>;
   "env_vars"?: Record<string, unknown>;
