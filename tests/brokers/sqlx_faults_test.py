@@ -340,12 +340,10 @@ class Sqlite(Tables, Case):
         self.apply_changes(("delete", "0/1", 1, {}), ("insert", "0/2", 1, {}), ("update", "0/1", 2, split))
         self.assertEqual(self.rows(), [(1,), (2,)])
 
-    def test_a_delete_from_mongodb_is_reported_with_a_remedy(self):
+    def test_a_delete_from_mongodb_removes_its_row(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY)", "INSERT INTO {t} VALUES (1)")
         delete = {"metadata": {"mongodb.operation": "delete"}, "payload": '{"id":1}'}
-        self.assertIn("its row stays", self.send_envelopes([delete], self.table(key="id")).text)
-        remedy = {"steps": [{"metadata": {"set": {"postgres.operation": "${metadata:mongodb.operation}"}}}]}
-        self.send_envelopes([delete], self.table(key="id") | remedy)
+        self.send_envelopes([delete], self.table(key="id"))
         self.assertEqual(self.rows(), [])
 
     def test_a_replaced_file_is_reopened(self):
@@ -353,6 +351,7 @@ class Sqlite(Tables, Case):
         running = self.host(r=route(self.server.table(self.name, cursor_column="id"), file("out"), reconnect_interval="50ms"))
         self.sql("INSERT INTO {t} VALUES (1)", f"VACUUM INTO '{self.server.folder}/copy.db'")
         self.until(self.lines)
+        self.until(lambda: self.sql("SELECT 1 FROM mqb_cursors_{t}"))  # SQLite does not allow renaming a file during a write
         (self.server.folder / "copy.db").rename(self.server.folder / "data.db")
         self.sql("INSERT INTO {t} VALUES (2)")
         self.until(lambda: 2 in self.delivered())

@@ -338,7 +338,9 @@ class PostgreSql(Servers, Case):
         self.assertTrue(waiting.wait_for("read-only"))
         self.send(["x"], self.server.output(self.name, url=f"{standby.url()},{self.server.url()}"))
         self.assertEqual((len(self.rows()), self.status(waiting)["dead_lettered"]), (1, 0))
-        self.assert_weakened(standby.table(self.name, cursor_column="id"), None, "standby")
+        saving = self.host(r=route(standby.table(self.name, cursor_column="id"), None))
+        self.assertTrue(saving.wait_for("set checkpoint_store"))
+        self.assert_weakened(standby.table(self.name, cursor_column="id", checkpoint_store=f"file://{self.folder}/at.json"), None, "standby")
 
     def test_check_connect_finds_a_missing_privilege(self):
         self.prepare()
@@ -379,7 +381,7 @@ class MariaDb(Servers, Case):
     lock_waits = "SELECT variable_value > 0 FROM information_schema.global_status WHERE variable_name = 'innodb_row_lock_current_waits'"
 
     def test_a_cursor_is_at_most_once_unless_there_is_a_single_writer(self):
-        self.assertRegex(self.check(self.cursor(), None).stderr, "at most once: on MariaDB a cursor skips")
+        self.assertRegex(self.check(self.cursor(), None).stderr, "can lose messages .* on MariaDB a cursor skips")
         self.assertIn("at least once", self.check(self.cursor(single_writer=True), file("out")).stdout)
 
     def test_a_day_that_does_not_exist_is_a_dead_letter(self):

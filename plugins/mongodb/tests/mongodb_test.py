@@ -198,10 +198,10 @@ class MongoDb(contract.Contract, routes.Case):
             self.assertEqual(log.count("capped_size_bytes has no effect"), warnings, log)
             self.assertEqual(self.db[self.name + suffix].count_documents({}), 1)
 
-    def answers(self, lines, key, **fields):
+    def answers(self, lines, metadata_key, **fields):
         self.write("out", "")
         self.send(lines, {"request": {"to": self.raw(**fields), "on_error": "pass", "forward_to": file("out", format="envelope_text")}})
-        return [(row["metadata"].get(key), row["payload"]) for row in map(json.loads, self.lines())]
+        return [(row["metadata"].get(metadata_key), row["payload"]) for row in map(json.loads, self.lines())]
 
     def test_outcomes_and_lookups_answer(self):
         self.own.create_index("u", unique=True)
@@ -228,7 +228,7 @@ class MongoDb(contract.Contract, routes.Case):
     def test_a_lease_is_renewed_while_the_output_takes_long(self):
         self.own.insert_many([{"_id": 1, "for": "us"}, {"_id": 2}])
         source = self.server.input(self.name, receive_query='{"for": "us"}')
-        running = self.host("--drain", r=route(source, self.scripted({"delay": "6s"})))
+        running = self.host("--drain", r=route(source, self.scripted({"delay_ms": 6000})))
         self.until(self.sends)
         self.assertEqual((self.received(source), running.end(), self.sends()[0][1], list(self.own.find())), ([], 0, '{"_id":1,"for":"us"}', [{"_id": 2}]))
 

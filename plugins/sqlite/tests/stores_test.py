@@ -119,7 +119,7 @@ class Bounds(routes.Case):
     def test_no_output_writes_into_a_store(self):
         done = self.check(through(file("in"), once("sqlite://out")), file("./out"))
         self.assertEqual(done.returncode, 2)
-        self.assertIn('r.output.file.path: "./out" is the store of r.input.steps[0].deduplication.store.path', done.stderr)
+        self.assertIn('r.output.file.path: "./out" is the store of routes.r.input.steps[0].deduplication.store.path', done.stderr)
 
     def test_check_names_the_place_and_opens_nothing(self):
         ask = {"from": {"static": "1"}, "into": "a"}

@@ -19,6 +19,18 @@ void prefer_index_order(connection& database) {
     }
 }
 
+std::unique_ptr<connection> connect_to_source(const config& settings, support::interrupter& cancellation) {
+    if (!is_checkpoint_in_source(settings)) return connect_to(settings, access::read, cancellation);
+    try {
+        return connect_to(settings, access::write, cancellation);
+    } catch (const sql_error& error) {
+        // libpq has no code for a standby. The error stays retryable, because a failover also looks like this.
+        if (!std::string_view(error.what()).contains("read-only")) throw;
+        throw sql_error(error.answer,
+                        sdk::join(error.what(), "; to read from a standby, set checkpoint_store to save the cursor elsewhere"));
+    }
+}
+
 void log_cursor_start(sdk::host_ref host, const config& settings, const std::string& position) {
     if (!settings.group)
         host.info("starts at the first row, because it saves no position");
@@ -40,7 +52,7 @@ cursor_source::cursor_source(const sdk::context& made, const config& with)
 
 void cursor_source::open() {
     broker::reread_secrets(config_);
-    database_ = connect_to(config_, is_checkpoint_in_source(config_) ? access::write : access::read, cancellation_);
+    database_ = connect_to_source(config_, cancellation_);
     const table_description table = database_->require_table(config_.table);
     const column* const cursor = table.find(config_.cursor_column.value_or(""));
     if (cursor == nullptr)

@@ -226,14 +226,14 @@ class PostgresToPostgres(AnyTarget, Case):
 
     def test_hidden_rows_and_several_sources_cannot_be_compared(self):
         self.create("t", "id INT PRIMARY KEY", "(1)")
-        self.mirror()
+        self.mirror(repair=False)  # with repair, a table refuses a second source
         self.target.sql("ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
         self.assertIn("row-level security", self.verify(1)["t"]["reason"])
         self.target.sql("ALTER TABLE t DISABLE ROW LEVEL SECURITY")
         self.name += "_other"
         self.source = Database(self.source_type, self.name, is_target=False)
         self.create("t", "id INT PRIMARY KEY", "(2)")
-        self.mirror()
+        self.mirror(repair=False)
         self.assertEqual(self.verify(1)["t"]["outcome"], "unknown")
 
 

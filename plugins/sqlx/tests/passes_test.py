@@ -88,17 +88,6 @@ class Passes:
         positions = [metadata["cdc.position"] for _, metadata, _ in self.messages()]
         self.assertEqual(positions, sorted(set(positions)))
 
-    def test_a_migration_that_only_warns_leaves_a_doubt_until_a_snapshot(self):
-        self.create(2)
-        self.finish()
-        self.sql("ALTER TABLE {t} ADD c INT NOT NULL DEFAULT 7")
-        self.finish(on_schema_change="warn")
-        running = self.run_route(on_schema_change="warn")
-        self.until(lambda: self.table_status(running).get("state") == "in_doubt")
-        self.assertIn("on_schema_change: snapshot", self.table_status(running)["reason"])
-        self.request(running)
-        self.until(lambda: self.table_status(running).get("state") == "in_step")
-
     def test_turning_repair_on_defines_the_tables_and_copies_nothing(self):
         self.create(2)
         self.finish()

@@ -119,7 +119,7 @@ class Capture(Capturing, Case):
         self.assertCountEqual([row["id"] for row in self.payloads()], [1, 2])
 
     def test_an_existing_slot_needs_no_snapshot_and_a_later_table_waits_for_its_privilege(self):
-        options = {"url": self.create_user("REPLICATION")}
+        options = {"url": self.create_user("REPLICATION"), "on_schema_change": "warn"}  # this user cannot read the altered table again
         self.sql("INSERT INTO {t} VALUES (1); CREATE TABLE {t}_b (id INT PRIMARY KEY); INSERT INTO {t}_b VALUES (3)")
         self.sql("SELECT pg_create_logical_replication_slot('{t}', 'pgoutput')")
         for statement, ids in (

@@ -136,13 +136,13 @@ class Capture(Case):
         self.addCleanup(self.sql, "DROP USER bob")
         slots = [self.name + suffix for suffix in ("_denied", "_column", "_table")]
         for slot in slots:
-            self.changes(slot_name=slot)
+            self.changes(slot_name=slot, start="latest")
         self.sql("UPDATE {t} SET n = 1")
-        denied = self.source(slot_name=slots[0], url=self.server.url(user="bob:not-secret"))
+        denied = self.source(slot_name=slots[0], start="latest", url=self.server.url(user="bob:not-secret"))
         self.assert_fails(denied, None, "cannot fetch unchanged values: .*; grant SELECT")
         for slot, removal in zip(slots[1:], ("ALTER TABLE {t} DROP v", "ALTER TABLE {t} RENAME TO {t}_old"), strict=True):
             self.sql(removal)
-            self.assertEqual(self.changes(slot_name=slot), [("update", {"id": 1, "n": 1})])
+            self.assertEqual(self.changes(slot_name=slot, start="latest"), [("update", {"id": 1, "n": 1})])
 
     def test_too_few_free_slots_name_the_setting(self):
         take_free_slots = (

@@ -243,7 +243,7 @@ class Stamps:
 class DeferredKeys:
     def test_a_row_that_fails_at_the_commit_leaves_no_stamp(self):
         self.sql("DROP TABLE {t}", "CREATE TABLE {t}p (n INT PRIMARY KEY)", "INSERT INTO {t}p VALUES (1), (3)")
-        self.sql("CREATE TABLE {t} (n INT REFERENCES {t}p DEFERRABLE INITIALLY DEFERRED)")
+        self.sql("CREATE TABLE {t} (id INT, n INT REFERENCES {t}p DEFERRABLE INITIALLY DEFERRED)")
         running = self.load([{"id": number, "n": number} for number in (1, 2, 3)], by_id())
         self.assertEqual(len(self.errors(running)), 1)
         self.sql("INSERT INTO {t}p VALUES (2)")
@@ -291,7 +291,8 @@ class ServerStamps(Stamps):
         self.sql(self.weakening)
         for query in (None, ADD):
             self.assertIn("needs durable transactions", self.load(records(1), query=query, code=1).text)
-        self.assertIn("needs durable transactions", self.load([{"t": self.name, "n": 1}], table="${payload:t}", code=1).text)
+        templated = self.load([{"t": self.name, "n": 1}], table="${payload:t}", fields=["n"], code=1)
+        self.assertIn("needs durable transactions", templated.text)
         self.assertEqual(self.values(), [])
 
 

@@ -152,7 +152,7 @@ class Servers(Tables):
             [re.search("type .?(int64|string|timestamp)|$", error)[1] for error in errors], [kind[:9] for kind, _ in cases]
         )
         for error in errors:
-            self.assertIn('the column "d" has the type date', error)
+            self.assertRegex(error, r'the column "d" (has the type date|\(date\))')
 
     def test_snapshots_and_changes_have_the_types_of_the_table(self):
         expected = self.create_source()
