@@ -130,7 +130,7 @@ class Handlers(Case):
 class Endpoints(Case):
     def test_a_cancelled_poll_loses_nothing(self):
         async def main():
-            queue = {"memory": {"topic": "cancelled"}}
+            queue = {"memory": {"topic": "cancelled", "ack": False}}
             async with Publisher.from_config(queue) as publisher, Consumer.from_config(queue) as consumer:
                 await publisher.send_batch_async(list("abcd"))
                 poll = asyncio.create_task(consumer.poll_async())
@@ -158,7 +158,7 @@ class Endpoints(Case):
 
     def test_an_iterator_continues_after_a_timeout(self):
         async def main():
-            queue = {"memory": {"topic": "late"}}
+            queue = {"memory": {"topic": "late", "ack": False}}
             async with Publisher.from_config(queue) as publisher, Consumer.from_config(queue) as consumer:
                 messages, batches = aiter(consumer), consumer.batches_async()
                 for iterator in (messages, batches):
