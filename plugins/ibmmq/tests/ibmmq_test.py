@@ -123,7 +123,7 @@ class Delivery(contract.Queues, Case):
         bad, _ = self.put_poison()
         for _ in range(2):
             self.write("script.log", "")
-            running = self.host(r=route(self.source, self.scripted({"delay": "1m"})))
+            running = self.host(r=route(self.source, self.scripted({"delay_ms": 60000})))
             self.until(self.sends)
             running.close()
         self.assertEqual(self.received(self.server.input("ALIAS")), numbers(5))
