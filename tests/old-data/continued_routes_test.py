@@ -29,12 +29,12 @@ def yaml_of(document, indent=""):
     )
 
 
-def shape_of(value):
+def shape_of(value, ignored_key=None):
     """The keys and types of a JSON value, including those of JSON within a string."""
     if isinstance(value, str) and value.startswith("{"):
         return ("text", shape_of(json.loads(value)))
     if isinstance(value, dict):
-        return tuple((key, shape_of(member)) for key, member in sorted(value.items()))
+        return tuple((key, shape_of(member, ignored_key)) for key, member in sorted(value.items()) if key != ignored_key)
     return type(value).__name__
 
 
@@ -45,6 +45,7 @@ class Continued:
     `as_in_edition_1`. Both leave as much as possible to defaults."""
 
     keeps_backlog = True
+    announced_key = None  # metadata that a converted route gains, as `check` says of a retired option
 
     def positions(self):
         """The groups, durables, sessions or queues on the server."""
@@ -102,7 +103,7 @@ class Continued:
         path.write_text(re.sub(r"(?m)^edition: 2.*\n", "", text))
         return text
 
-    def assert_continues(self, positions):
+    def assert_continues(self, positions, ignored_key=None):
         for role in ROLES:
             with_key = self.remove_key(role)
             for command in (["run", "--drain"], ["check", "--connect"]):
@@ -115,10 +116,11 @@ class Continued:
             self.remove_key(role)
         self.run_stage(TODAYS_PROGRAM, TODAYS_PROGRAM)
         self.assertEqual((self.positions(), self.recorded_positions()), positions)
-        self.assertEqual(len({shape_of(json.loads(line)) for line in self.lines("out.jsonl")}), 1, self.lines("out.jsonl")[::ROWS_PER_STAGE])
+        lines = self.lines("out.jsonl")
+        self.assertEqual(len({shape_of(json.loads(line), ignored_key) for line in lines}), 1, lines[::ROWS_PER_STAGE])
 
     def follow_advice(self, name):
-        """Changes the lines as one run of `check` says."""
+        """Changes the lines as one run of `check` says, and returns its texts."""
         findings = json.loads(self.call(TODAYS_PROGRAM, "check", "--json", name).stdout)["findings"]
         lines = (self.folder / name).read_text().splitlines(keepends=True)
         for finding in findings:
@@ -133,6 +135,7 @@ class Continued:
         self.write(name, "".join(lines))
         checked = self.call(TODAYS_PROGRAM, "check", name)
         self.assertEqual(checked.returncode, 0, checked.stderr + "".join(lines))
+        return "\n".join(finding["text"] for finding in findings)
 
     def test_a_file_that_followed_the_manual(self):
         source, target = {"file": {"path": "in", "format": "lines"}}, {"file": {"path": "out.jsonl"}}
@@ -142,14 +145,16 @@ class Continued:
     def test_a_file_of_edition_1_after_its_conversion(self):
         source = {"file": {"path": "in", "format": "raw", "mode": "group_subscribe", "group_id": "g"}}
         self.define(lambda named: named, self.as_in_edition_1(), source, {"file": {"path": "out.jsonl"}})
-        positions = self.begin()
+        positions, advice = self.begin(), ""
         for role in ROLES:
             unconverted = self.call(TODAYS_PROGRAM, "run", f"{role}.yaml", "--drain", "--state-dir", role)
             self.assertEqual(unconverted.returncode, 2, unconverted.stderr)
             converted = self.call(EARLIER_PROGRAM, "upgrade", "--write", f"{role}.yaml")
             self.assertEqual(converted.returncode, 0, converted.stderr)
-            self.follow_advice(f"{role}.yaml")
-        self.assert_continues(positions)
+            advice += self.follow_advice(f"{role}.yaml")
+        if self.announced_key:
+            self.assertRegex(advice, f"remove this line; .*{self.announced_key}")
+        self.assert_continues(positions, self.announced_key)
 
 
 class OnServer(Continued):
@@ -189,6 +194,7 @@ class Kafka(OnServer, routes.Case):
 
 class Nats(OnServer, routes.Case):
     create_server = servers.Nats
+    announced_key = "timestamp"
 
     def as_in_the_manual(self):
         return self.ends(stream=self.name, subject=f"{self.name}.new")
@@ -234,6 +240,7 @@ class Mqtt(OnServer, routes.Case):
 
 class MongoDbCapture(OnServer, routes.Case):
     create_server = servers.MongoDb
+    announced_key = "timestamp"
 
     def setUp(self):
         import pymongo
@@ -254,6 +261,8 @@ class MongoDbCapture(OnServer, routes.Case):
 
 
 class MongoDbQueue(MongoDbCapture):
+    announced_key = None
+
     def as_in_the_manual(self):
         return self.ends({"consume": "delete"}, {"format": "envelope"}, database=self.name, collection=self.name)
 
