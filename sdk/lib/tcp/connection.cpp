@@ -3,6 +3,7 @@
 #include "net/client_socket.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
+#include <mqb/sdk/option_parse.hpp>
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
