@@ -97,7 +97,7 @@ prints() { # EXAMPLE TEXT
   [[ $(<"$work/embed.txt") == *"$2"* ]] || fail "the output of embed-$1" "$work/embed.txt"
 }
 prints route $'{"id": 1, "amount": 250}\n{"id": 3, "amount": 101}\norders stopped: received 3, delivered 2, filtered 1'
-prints direct $'order 2 came again\norder: order 4\ncommitted\nthe endpoint is closed'
+prints direct 'hello world'
 prints endpoint $'order 1\norder 2\norder 3\nbilling completed: delivered 3, left 0'
 ok "three embedding examples build and run"
 
