@@ -14,14 +14,14 @@ class GeneratedRoutes(CliCase):
         return self.write("r.yaml", done.stdout).read_text()
 
     def test_a_generated_route_is_at_least_once_or_says_that_it_is_not(self):
-        for kind in ("amqp", "amqp1", "dir_spool", "file", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "zeromq"):
+        for kind in ("amqp", "amqp1", "dir_spool", "file", "ibmmq", "kafka", "memory", "mongodb", "mqtt", "nats", "zeromq", "socket"):
             with self.subTest(kind):
                 self.require_plugin(kind)
                 text = self.generate(kind, kind)
                 report = json.loads(self.succeed("check", "r.yaml", "--json").stdout)
                 self.assertEqual(report["findings"], [])
                 is_lossy = report["routes"][0]["delivery"] == "at most once"
-                self.assertEqual((is_lossy, "at most once" in text), (kind == "zeromq",) * 2, text)
+                self.assertEqual((is_lossy, "# A crash can lose messages" in text), (kind == "socket",) * 2, text)
 
     def test_a_generated_file_output_escapes_formulas_as_csv(self):
         text = self.generate("file", "file")

@@ -141,7 +141,7 @@ class Warnings(Case):
 
     def test_a_filter_after_a_mapping_that_removed_its_field(self):
         self.write("in", '{"a":5}\n')
-        done = self.bridge("transfer", 'file:in?format=lines|transform?mapping={"b":"a"}|filter?expression=a>1', "-", "--drain")
+        done = self.bridge("transfer", 'file:in?format=lines|filter?expression=a>1|transform?mapping={"b":"a"}', "-", "--drain")
         self.assertEqual((done.returncode, done.stdout), (0, ""))
         self.assertRegex(done.stderr, r'reads the field "a", which the mapping of \S+ has already removed.* transform -> filter\.')
 
@@ -185,10 +185,9 @@ class Kafka(Case):
             self.assertIn(f'{key}: unknown key (the server address goes in "url")\n', self.kafka(2, **{key: "x"}).stderr)
         self.assertIn("(client properties go in consumer_options or producer_options)", self.kafka(2, **{"fetch.min.bytes": 1}).stderr)
 
-    def test_a_list_under_an_alias_names_the_option_that_takes_it(self):
-        done = self.check({"input": {"kafka": {"brokers": ["broker.invalid:9092"], "topic": "t"}}, "output": NULL}, 2)
-        self.assertIn('brokers: does not take a list; rename it to "url", which does\n', done.stderr)
-        self.assertNotIn("is not valid here", done.stderr)
+    def test_an_alias_takes_a_list_like_its_option(self):
+        done = self.check({"input": {"kafka": {"brokers": ["broker.invalid:9092"], "topic": "t"}}, "output": NULL})
+        self.assertEqual(done.stderr, "")
 
     def test_at_most_once_names_the_missing_group(self):
         self.assertIn("at most once (input.kafka does not acknowledge messages because group is not set)", self.kafka(group=None).stdout)

@@ -38,20 +38,30 @@ def option_in(component, path):
     return schema
 
 
-def successor_in(component, name, row):
-    """The schema of the option that the row tells the user to set."""
+def successor_of(name, row):
+    """The path of the option that the row tells the user to set."""
     *parents, own = name.split(".")
-    return option_in(component, [*parents, row.get("write", own)])
+    return [*parents, row.get("write", own)]
+
+
+def sides_of(component, path):
+    """The sides on which an option exists."""
+    levels = [option_in(component, path[:depth]) or {} for depth in range(1, len(path) + 1)]
+    return [side for side in component["sides"] if all(side in level.get("x-mqb-sides", [side]) for level in levels)]
 
 
 def old_value(row, successor):
-    if "null" in row:
-        return None
+    """A value that the retired name took."""
+    if "write" not in row:
+        return None if "null" in row else True
     if "values" in row:
         return next(iter(row["values"]))
-    if "x-mqb-duration" in (successor or {}):
+    if "x-mqb-duration" in successor:
         return 5000
-    return None if successor is None else "${payload:id}" if "if_contains" in row else successor.get("default", ...)
+    if "if_contains" in row:
+        return "${payload:id}"
+    kind = successor["type"] if isinstance(successor["type"], str) else successor["type"][0]
+    return successor.get("default", {"string": "text", "integer": 4096, "boolean": True, "array": ["text"], "object": {"a": "b"}}[kind])
 
 
 class Table(CliCase):
@@ -63,7 +73,7 @@ class Table(CliCase):
     def test_every_row_names_an_option_that_exists(self):
         for kind, name, row in ROWS:
             with self.subTest(kind=kind, name=name):
-                options = [option for one in components_named(kind) if (option := successor_in(one, name, row)) is not None]
+                options = [option for one in components_named(kind) if (option := option_in(one, successor_of(name, row))) is not None]
                 if "advice" in row:
                     self.assertEqual(options, [], "the option still exists")
                     continue
@@ -74,10 +84,10 @@ class Table(CliCase):
     def test_every_row_gives_one_error(self):
         for kind, name, row in ROWS:
             for component in components_named(kind):
-                successor = successor_in(component, name, row)
+                successor = option_in(component, successor_of(name, row))
                 if component["kind"] not in ("endpoint", "middleware") or (successor is None) != ("advice" in row):
                     continue
-                side = SIDES[(successor or {}).get("x-mqb-sides", component["sides"])[-1]]
+                side = SIDES[sides_of(component, successor_of(name, row))[-1]]
                 with self.subTest(kind=kind, name=name):
                     self.check_row(component, side, name, row, successor)
 
@@ -87,8 +97,7 @@ class Table(CliCase):
         options = json.loads(json.dumps(next(fitting)["options"]))
         *parents, own = name.split(".")
         block = functools.reduce(lambda outer, key: outer.setdefault(key, {}), parents, options)
-        value = old_value(row, successor)
-        block[own] = value
+        block[own] = block.pop(row["write"]) if row.get("write") in block and "values" not in row else old_value(row, successor)
 
         route = {"input": {"file": {"path": "in.jsonl"}}, "output": {"file": {"path": "out.jsonl"}}}
         entry = {component["name"]: options}

@@ -50,7 +50,7 @@ retirement renaming(const entry& given, const property& option, const std::strin
     const std::string spelling = needs_list ? name + ": [" + value->text + ']' : shows_value ? name + ": " + value->text : name;
     if (needs_list) value = node_of_json(boost::json::array{value->text}, value->at);
     const std::string subject = name == given.key ? "has a retired value" : "is a retired name";
-    return {subject + "; write \"" + spelling + '"', entry{name, given.at, std::move(value), given.key}};
+    return {subject + "; write \"" + spelling + '"', entry{name, given.at, std::move(value)}};
 }
 
 node_ptr as_duration(const node_ptr& value, std::int64_t unit_ms) {
@@ -70,8 +70,10 @@ node_ptr converted_value(const boost::json::value& row, const entry& given, cons
     return mapped ? node_of_json(*mapped, value->at) : nullptr;
 }
 
-std::optional<retirement> apply_row(const boost::json::value& row, const entry& given, const schema& map, const option_owner& owner) {
-    const property* const current = map.find(given.key);
+std::optional<retirement> apply_row(const boost::json::value& row, const entry& given, const schema& map, const option_owner& owner,
+                                    std::uint32_t side) {
+    const property* current = map.find(given.key);
+    if (current && (current->what.sides & side) == 0) current = nullptr;  // a name can be retired on one side only
     if (std::string text = core::lenient::text(row, "null"); !text.empty()) {
         if (given.value->what != shape::null || given.value->is_omitted) return std::nullopt;
         constexpr std::string_view token = "{route}";
@@ -115,11 +117,11 @@ std::optional<retirement> unit_retirement(const entry& given, const schema& map)
 }  // namespace
 
 std::optional<retirement> retirement_of(const entry& given, const schema& map, const std::string& parents, const option_owner& owner,
-                                        const node* siblings) {
+                                        std::uint32_t side, const node* siblings) {
     if (map.takes_others && !map.find(given.key)) return std::nullopt;
     for (const boost::json::value& row : core::lenient::items(retired_table().at("options"), parents + given.key)) {
         if (!concerns_type(row, owner.type) || (siblings && is_exempt(row, *siblings))) continue;
-        if (std::optional<retirement> found = apply_row(row, given, map, owner)) return found;
+        if (std::optional<retirement> found = apply_row(row, given, map, owner, side)) return found;
     }
     return unit_retirement(given, map);
 }

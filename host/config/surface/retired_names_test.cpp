@@ -8,6 +8,7 @@ using namespace mqb::config;
 const fakes::extra_type mqtt{"mqtt", R"({"type": "object", "required": ["topic"], "properties": {
   "topic": {"type": "string"},
   "resume": {"type": "boolean"},
+  "clean_session": {"type": "boolean", "x-mqb-sides": ["publisher"]},
   "envelope": {"type": "boolean"},
   "max_in_flight": {"type": "integer"},
   "keep_alive": {"type": "string", "x-mqb-duration": 1000},
@@ -57,8 +58,12 @@ TEST_CASE("a null means none beside an option that takes its place") {
 
 TEST_CASE("a name is retired only for the types that had it") {
     const fakes::extra_type other{"other", mqtt.schema};
-    CHECK(other.input_error("topic: t, clean_session: true").starts_with("clean_session: unknown key"));
+    CHECK(other.input_error("topic: t, max_inflight: 5").starts_with("max_inflight: unknown key"));
     CHECK(other.as_input("topic: t, envelope: null").lines == fakes::lines{});
+}
+
+TEST_CASE("a name that is retired on one side stays valid on the other") {
+    CHECK(mqtt.as_output("topic: t, clean_session: true").lines == fakes::lines{});
 }
 
 TEST_CASE("the error does not show a secret") {
