@@ -58,6 +58,10 @@ mqb_add_sample_test(queue_checksums files QueueChecksums PLUGINS sqlite)
 mqb_add_sample_test(saved_rows mirrors SavedRows PLUGINS sqlx)
 mqb_add_sample_test(routes routes "Origins;Receipts")
 mqb_add_sample_test(routes_on_server routes OriginsOnServer PLUGINS sqlx)
+if(TARGET mqbridge_python)
+    mqb_add_python_test(e2e.old_samples_application_811e4341 old-data/embedded_routes_test.py Application
+        ENVIRONMENT MQB_RELEASE=811e4341 "MQB_TEST_PYTHON=${MQB_BINDING_PYTHON}")
+endif()
 
 # These need a build of that release: see the script.
 function(mqb_add_continued_routes_test name classes)
