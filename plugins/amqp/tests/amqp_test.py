@@ -212,7 +212,7 @@ class Amqp(contract.Contract, routes.Case):
         target = self.server.output(self.name, queue=None, exchange=self.name, exchange_type="topic", routing_key="k", mandatory=False)
         running = self.send(["x"], target)
         self.assert_delivered(running.ledgers()["r"], 1)
-        self.assertIn("mandatory: makes the route at most once", running.text)
+        self.assertIn("at most once (output.amqp does not confirm delivery because mandatory is false)", running.text)
 
     def test_M19_any_frame_max_connects(self):
         for size in (0, 4096):

@@ -142,7 +142,9 @@ class Classes(Case):
         self.assertEqual(text, REVIEWED.read_text())
 
     def test_the_routes_pass_check(self):
-        self.assertEqual(self.warnings(self.route_file()), set())
+        # IBM MQ does not keep the order after a crash, and the examples of its sources and sinks share a queue and a topic.
+        expected = {"routes.c28.require:", "routes.c29.require:", "routes.c28.output.kafka:"}
+        self.assertEqual(self.warnings(self.route_file()), expected)
 
 
 if __name__ == "__main__":

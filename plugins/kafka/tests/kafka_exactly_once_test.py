@@ -272,7 +272,7 @@ class Transactions(Case):
         both = {"fanout": [target, self.target("u")]}
         for wrong, reason in (
             (route(file("in", delete=True), target), "input.file gives messages no lasting position"),
-            (route(self.target("t", resume=False), target), "a group"),
+            (route(self.target("t", resume=False), target), "group is not set"),
             (route(uncommitted, target), "input.kafka gives messages no lasting position"),
             (route(source, file("out")), "output.file cannot write .* in one transaction"),
             (route(source, self.target("t", producer_options=[["acks", "1"]])), "output.kafka cannot write .* with these options"),

@@ -132,7 +132,6 @@ node& add_jdbc_sink(connector& sink, const jdbc_sink_rules& rules) {
     if (!converter_has_schema(sink, "value")) config.refuse("value.converter", "a JDBC sink needs Avro, or JSON with schemas.enable=true");
     take_table_name(config, rules, writer.topic, endpoint);
     add_value_policies(endpoint);
-    if (endpoint.find("key") != nullptr) override_default(endpoint, "on_delete", node::null(), "a tombstone deletes");
     config.ignore({"batch.size", "max.retries", "retry.backoff.ms"});
     return endpoint;
 }
@@ -149,7 +148,8 @@ void translate_jdbc_sink(connector& sink) {
     if (!is_confluent) rules.quotes_names = config.take_bool("sql.quote.identifiers", rules.quotes_names);
     rules.adds_columns = config.take_bool("auto.evolve", false);
     rules.creates_tables = config.take_bool("auto.create", false);
-    add_jdbc_sink(sink, rules);
+    node& endpoint = add_jdbc_sink(sink, rules);
+    if (endpoint.find("key") != nullptr) override_default(endpoint, "on_delete", node::null(), "a tombstone deletes");
     take_utc_zone(config, "db.timezone");
     config.ignore({"table.types", "trim.sensitive.log", "mssql.use.merge.holdlock"});
 }
