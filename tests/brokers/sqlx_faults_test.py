@@ -360,13 +360,9 @@ class Sqlite(Tables, Case):
 
 
 class ThroughKafka(Case):
-    def test_check_warns_of_changes_that_span_partitions(self):
+    def test_check_warns_of_truncates_that_span_partitions(self):
         topic = {"url": "127.0.0.1:1", "topic": "t"}
         capture = {"url": "postgres://127.0.0.1:1/d", "publication": "p"}
-        whole = {"split_key_change": False}
-        for source, target in ((whole, {}), ({}, {}), (whole, {"key_metadata": "postgres.table"})):
-            done = self.check({"postgres_cdc": capture | source}, {"kafka": topic | target})
-            self.assertEqual((done.returncode, "set split_key_change" in done.stderr), (0, bool(source) and not target), done.stderr)
         mirror = {"sqlx": {"url": capture["url"], "table": "t", "key": "id", "on_truncate": "delete"}}
         self.assertIn("in one partition", self.check({"kafka": topic}, mirror).stderr)
         self.assertNotIn("in one partition", self.check({"postgres_cdc": capture}, mirror).stderr)

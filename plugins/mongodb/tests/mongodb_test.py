@@ -269,7 +269,8 @@ class MongoDb(contract.Contract, routes.Case):
         with server.client(username="ada", password=servers.PASSWORD) as client:
             client["$external"].command("createUser", "CN=client", roles=[{"role": "read", "db": "d"}])
         login = {"url": server.url("localhost") + "&authMechanism=MONGODB-X509", "tls": {"ca_file": f"{server.folder}/ca.pem", "cert_file": f"{server.folder}/client.both"}}
-        for ends, text in (((server.input("c", consume="snapshot", **login), None), None), ((server.input("c", **login), None), "action remove on d.c"),
+        for ends, text in (((server.input("c", consume="snapshot", resume=False, **login), None), None), ((server.input("c", **login), None), "action remove on d.c"),
+                           ((server.input("c", consume="snapshot", **login), None), "action insert on d.mqb_cursors_c"),
                            (({"static": "x"}, server.output("c", **login)), "action insert on d.c"), ((server.input("c", consume=None, **login), None), "needs a replica set")):
             done = self.check(*ends, "--connect")
             self.assertEqual((done.returncode, (text or "") in done.stdout + done.stderr), (int(bool(text)), True), done.stdout + done.stderr)

@@ -77,10 +77,10 @@ class OwnEvents(Case):
         self.assertEqual(self.server.sql("TABLE spans EXCEPT TABLE spans_copy"), [])
         self.assertNotIn("an output without", log)
 
-    def test_a_text_key_matches_the_rows_of_older_events(self):
+    def test_without_types_a_text_key_matches_the_rows_of_other_events(self):
         self.server.sql("CREATE TABLE days (day date PRIMARY KEY, n int)", "INSERT INTO days VALUES ('1970-01-03', 1)")
         self.server.sql("CREATE TABLE texts (day text PRIMARY KEY, n int)", "INSERT INTO texts VALUES ('2', 0)")
-        log = self.run_route(self.snapshot(self.server, "days", publication=self.name), self.mirror(table="texts"))
+        log = self.run_route(self.snapshot(self.server, "days", publication=self.name, source_types=False), self.mirror(table="texts"))
         self.assertEqual(self.server.sql("SELECT * FROM texts"), [("2", 1)])
         self.assertIn("is a text key", log)
 
