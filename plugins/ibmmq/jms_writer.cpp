@@ -128,10 +128,6 @@ void message_writer::write_correlation(sdk::metadata_view metadata) {
             "IBM's JMS accepts neither long binary ids nor \"ID:\" without hexadecimal digits, so this one is at most a property");
     else if (!config_.properties)
         left_out_.add(keys::correlation_id, "it does not fit CorrelId and properties is false; target: jms sends text of any length");
-    else if (config_.readers != target_client::mq)
-        correlation_notice_.warn(
-            "a correlation_id does not fit the 24 bytes of CorrelId and is sent only as a property; "
-            "target: jms sends text as JMSCorrelationID, and target: mq keeps this");
 }
 
 void message_writer::report_cut_correlation_id() {

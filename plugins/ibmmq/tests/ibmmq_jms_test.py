@@ -91,7 +91,7 @@ class Fields(Case):
     def test_other_programs_get_no_new_header_and_a_lost_id_is_reported(self):
         self.publish("x", {"correlation_id": "order-17"})
         self.assertEqual(pick(self.get(), "format", "correlation", "data"), (b"", b"order-17", b"x"))
-        self.assertIn("target: jms", self.publish("x", {"correlation_id": UUID}).text)
+        self.assertNotIn("warning", self.publish("x", {"correlation_id": UUID}).text)
         self.assertEqual(self.get_jms()["properties"]["correlation_id"], UUID)
         self.assertIn('"correlation_id" was dropped', self.publish("x", {"correlation_id": UUID}, properties=False).text)
         self.assertEqual(self.get()["data"], b"x")

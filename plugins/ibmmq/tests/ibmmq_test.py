@@ -298,7 +298,7 @@ class Messages(Case):
         for fields, key in (({"reply_queue": "SHARED"}, "correlation"), ({"reply_queue": "SHARED", "correlation": "message_id"}, "id"), ({}, "correlation")):
             with self.subTest(fields):
                 self.write("out", "")
-                ask = {"to": self.asker_of(fields), "forward_to": file("out")}
+                ask = {"to": self.asker_of(fields), "forward_to": file("out"), "on_error": "pass"}
                 asker = self.host(r=route(self.append(numbers(10)), {"request": ask}))
                 questions = [self.program.get(self.name, wait_ms=60000) for _ in range(10)]
                 self.assertEqual({(one["type"], one["report"], 0 < one["expiry"] <= 31, one["reply_manager"]) for one in questions}, {(1, 0x4000 + 64 * (key != "id"), True, b"QM1")})

@@ -18,17 +18,17 @@ class Validation(Case):
             self.assertIn(
                 f"transform.{next(iter(option))}: these keywords are not enforced: minimum, pattern. "
                 "Messages that violate them are delivered; set validate: true to enforce them\n",
-                self.check({"transform": option}),
+                self.check({"transform": option | {"validate": False}}),
             )
-            self.assertNotIn("enforced", self.check({"transform": option | {"validate": True}}))
+            self.assertNotIn("enforced", self.check({"transform": option}))
         self.assertNotIn("enforced", self.check({"transform": {"schema": {"type": "object", "additionalProperties": True}}}))
         self.assertIn("not enforced: format. ", self.check({"transform": {"schema": {"format": "date", "minimum": 1}, "validate": True}}))
 
-    def test_validate_enforces_the_schema_after_coercion(self):
+    def test_transform_enforces_the_schema_after_coercion(self):
         rows, valid = ["qty", "3", "-5", "0"], ['{"qty":3}', '{"qty":0}']
         for side in ("input", "output"):
             with self.subTest(side):
-                transform = {"schema": MINIMUM, "validate": True}
+                transform = {"schema": MINIMUM}
                 self.assertEqual(self.drain(rows, {"transform": transform}, side=side, source="csv"), valid)
                 self.assertEqual(len(self.errors), 1)
                 expected = "json_schema: failed at $.qty: expected number greater than or equal to 0"
@@ -36,8 +36,8 @@ class Validation(Case):
                 self.assertEqual(self.drain(rows, {"transform": transform | {"on_error": "drop"}}, side=side, source="csv"), valid)
                 self.assertEqual((self.ledger["discarded"], self.ledger["dead_lettered"]), (1, 0))
 
-    def test_without_validate_the_message_is_delivered_with_a_warning(self):
-        self.assertEqual(self.drain(['{"qty":-5}'], {"transform": {"schema": MINIMUM}}), ['{"qty":-5}'])
+    def test_with_validate_off_the_message_is_delivered_with_a_warning(self):
+        self.assertEqual(self.drain(['{"qty":-5}'], {"transform": {"schema": MINIMUM, "validate": False}}), ['{"qty":-5}'])
         self.assertEqual(self.log.count("not enforced: minimum"), 1, self.log)
 
     def test_validate_agrees_with_the_extensions_of_transform(self):

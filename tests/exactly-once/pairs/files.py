@@ -26,6 +26,7 @@ def lines(*numbers):
 
 class ChangingFiles(bridge.Case):
     input_options = {}
+    renamed_options = {"group": "renamed"}  # the host refuses to abandon a position unless the file names the new one
 
     def setUp(self):
         super().setUp()
@@ -75,7 +76,8 @@ class ChangingFiles(bridge.Case):
         self.assert_drain_adds(1, 2)
 
     def test_another_route_name_group_or_pattern_repeats_nothing(self):
-        for number, options in enumerate(({}, {"name": "renamed"}, {"resume": True, "group": "g"}, {"path": "*.log"})):
+        new_group = {"resume": True, "group": "g"}
+        for number, options in enumerate(({}, {"name": "renamed"} | self.renamed_options, new_group, new_group | {"path": "*.log"})):
             self.configure(**options)
             self.append(lines(number))
             self.assert_drain_adds(number)
@@ -144,19 +146,19 @@ class ChangingFiles(bridge.Case):
                 stream.write(lines(*numbers))
             self.assert_drain_adds(*numbers)
 
-    def test_a_file_that_differs_only_in_its_middle_is_new(self):
-        for middle in (1, 2):
-            numbers = [0] * 500 + [middle] + [0] * 500
+    def test_a_file_that_differs_at_its_start_or_its_end_is_new(self):
+        for first, last in ((1, 1), (2, 1), (2, 2)):
+            numbers = [first] + [0] * 500 + [last]
             self.file.write_text(lines(*numbers))
             self.assert_drain_adds(*numbers)
         self.assert_drain_adds()
 
-    def test_a_recreated_file_with_the_same_content_is_new(self):
+    def test_a_recreated_file_with_other_content_is_new(self):
         self.append(lines(1))
         self.assert_drain_adds(1)
         self.file.rename(self.folder / "archived")
-        self.append(lines(1))
-        self.assert_drain_adds(1)
+        self.append(lines(2))
+        self.assert_drain_adds(2)
 
     def test_the_same_record_after_a_truncation_is_new(self):
         self.append(lines(1, 2))
@@ -173,9 +175,9 @@ class ChangingFiles(bridge.Case):
     def test_without_the_saved_checksums_nothing_is_skipped_or_repeated(self):
         self.append(lines(1, 2))
         self.assert_drain_adds(1, 2)
-        shutil.rmtree(next(self.folder.rglob(".mqbridge-stamps")))
+        shutil.rmtree(self.folder / ".mqbridge-stamps")
         self.assert_drain_adds()
-        shutil.rmtree(next(self.folder.rglob(".mqbridge-stamps")))
+        shutil.rmtree(self.folder / ".mqbridge-stamps", ignore_errors=True)  # an input that has read nothing has not created it
         self.file.write_text(lines(1, 3))
         self.assert_drain_adds(1, 3)
 
@@ -184,6 +186,7 @@ class ChangingFiles(bridge.Case):
         self.assert_drain_adds(1)
         entry = next(self.folder.rglob(".mqbridge-stamps/[0-9]*"))
         entry.write_text("1 2")
+        self.append(lines(2))
         host = self.launch("--drain")
         self.assertEqual((host.end(), self.rows()), (1, [1]), host.text)
         self.assertIn(entry.name, host.text)
@@ -232,7 +235,7 @@ class ChangingFiles(bridge.Case):
         self.assert_drain_adds(5)
 
     def test_inputs_without_stable_positions_are_refused(self):
-        for options in ({"path": "-"}, {"delete": True}, {"start": "latest", "resume": False}):
+        for options in ({"path": "-", "accept_pipe_loss": True}, {"delete": True}, {"start": "latest", "resume": False}):
             self.configure(**options)
             host = self.launch("--drain")
             self.assertNotEqual(host.end(), 0, options)
@@ -240,6 +243,21 @@ class ChangingFiles(bridge.Case):
 
 
 class RereadFiles(ChangingFiles):
-    """Each run reads the files from their start."""
+    """Each run reads the files from their start, so it notices changes that a saved position cannot show."""
 
     input_options = {"resume": False}
+    renamed_options = {}
+
+    def test_a_file_that_differs_only_in_its_middle_is_new(self):
+        for middle in (1, 2):
+            numbers = [0] * 500 + [middle] + [0] * 500
+            self.file.write_text(lines(*numbers))
+            self.assert_drain_adds(*numbers)
+        self.assert_drain_adds()
+
+    def test_a_recreated_file_with_the_same_content_is_new(self):
+        self.append(lines(1))
+        self.assert_drain_adds(1)
+        self.file.rename(self.folder / "archived")
+        self.append(lines(1))
+        self.assert_drain_adds(1)
