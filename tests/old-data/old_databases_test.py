@@ -257,9 +257,10 @@ class ClickHouse(samples.Case):
         server = self.enterContext(clickhouse_server.ClickHouse())
         server.sql("CREATE TABLE t (id Int32) ENGINE = MergeTree ORDER BY id")
         server.sql("INSERT INTO t VALUES (1), (2)")
-        self.restore(lambda: self.assertEqual(len(self.finish(server.input("t"))), 2))
+        source = server.input("t", **former_defaults(group="c"))
+        self.restore(lambda: self.assertEqual(len(self.finish(source)), 2))
         server.sql("INSERT INTO t VALUES (3)")
-        self.assert_continues(server.input("t"), '{"id":3}')
+        self.assert_continues(source, '{"id":3}')
 
 
 if __name__ == "__main__":

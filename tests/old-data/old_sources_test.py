@@ -84,6 +84,8 @@ class Redis(Case):
         super().setUp()
         self.server = self.enterContext(databases.Redis())
         self.source = self.server.input("é", **former_defaults(group=None))
+        # A route that has named another group may return to the first only by naming it.
+        self.named_source = self.server.input("é", **{"group": "orders"} | former_defaults(group="mq-bridge-é"))
         self.server.command("XGROUP", "CREATE", "é", "mqbridge-incarnation", f"{2**63 - 1}-7", "MKSTREAM")
 
     def add_entries(self, *ids):
@@ -108,7 +110,7 @@ class Redis(Case):
         renamed = self.server.input("é", group="renamed")
         self.finish(renamed, {"sqlx": TABLE["sqlx"] | {"on_new_reader": "stop"}}, code=1, **ONCE)
         self.assertRegex(self.log, "on_new_reader: skip.* new exactly_once_scope")
-        for source in (renamed, self.source):
+        for source in (renamed, self.named_source):
             self.finish(source, {"sqlx": TABLE["sqlx"] | {"on_new_reader": "skip"}}, **ONCE)
             self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
@@ -118,7 +120,7 @@ class Redis(Case):
         for action in ("CREATE", "SETID"):
             self.server.command("XGROUP", action, "é", "later", "5-2")
             self.finish(self.server.input("é", group="later"), TABLE, **ONCE)
-        self.finish(self.source, TABLE, **ONCE)
+        self.finish(self.named_source, TABLE, **ONCE)
         self.assertEqual(self.sqlite("SELECT id FROM t"), [(1,), (2,), (3,)])
 
     def test_by_default_a_group_skips_what_another_group_has_written(self):

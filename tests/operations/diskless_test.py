@@ -60,7 +60,7 @@ class Diskless(deployment.Case):
         def amqp(kind):
             return self.rabbit.output(self.queue(kind, group))
 
-        events = file("events", group=f"g{group}")
+        events = file("events", group=f"g{group}", position_in_state_dir=True)
         window = {"size": f"{WINDOW_SECONDS}s", "time": "at", "id": "${payload:n}", "partitions": 1, "idle_timeout": "0s"}
         window |= {"fields": {"n": "min(n)", "count": "count"}, "store": "windows"}
         queue_window = window | {"allowed_lateness": f"{LATENESS}s"}

@@ -91,7 +91,7 @@ class Fleet(deployment.Case):
     def test_a_host_that_restarts_in_an_outage_keeps_the_pauses(self):
         self.command("pause", "r")
         self.append(["a"])
-        host = self.add_host("a", {"r": route(file("in"), file("out")), "free": IDLE})
+        host = self.add_host("a", {"r": route(file("in", resume=False), file("out")), "free": IDLE})
         self.wait_for_state("paused", host)
         self.until((self.folder / "a.state/pauses").exists)
         self.shut_down(host)
@@ -106,7 +106,7 @@ class Fleet(deployment.Case):
     def test_a_route_that_starts_in_an_outage_is_fenced(self):
         self.use_etcd(lease_seconds=60)
         names = ("r", "isolated")
-        definitions = {name: route(file("in"), file(name, max_message_bytes=5), exclusive=True) for name in names}
+        definitions = {name: route(file("in", resume=False), file(name, max_message_bytes=5), exclusive=True) for name in names}
         definitions["isolated"]["isolate"] = True
         self.append(["a"])
         with self.postgres.down():

@@ -23,7 +23,7 @@ class FullDisk(operations.Case):
         subprocess.run(["mount", "--mkdir", "-t", "tmpfs", "-o", "size=8m,mode=700", "tmpfs", self.disk], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", self.disk], check=True)
         rejecting = with_steps({"null": {}}, {"transform": {"expression": "amount + 1"}})
-        self.definitions = {"r": copying(), "bad": route(self.append(["not JSON"], "bad"), rejecting)}
+        self.definitions = {"r": route(self.append([]), file("out")), "bad": route(self.append(["not JSON"], "bad"), rejecting)}
 
     def fill(self):
         with contextlib.suppress(OSError):
@@ -67,6 +67,17 @@ class FullDisk(operations.Case):
     def test_a_first_start_creates_the_store_later(self):
         self.assert_only_one_route_waits()
         self.assertEqual(len(self.dlq("list")), 1)
+
+    def test_a_route_whose_position_is_on_that_disk_continues_when_there_is_space(self):
+        self.append(["x"])
+        self.fill()
+        running = self.serve({"r": copying()})
+        self.assertTrue(running.wait_for("No space left"), running.text)
+        (self.disk / "fill").unlink()
+        self.until(lambda: running.wait_a_moment() and self.lines() == ["x"])
+        self.stop(running)
+        self.assertEqual(self.bridge("run", "routes.json", "--drain").returncode, 0)
+        self.assertEqual(self.lines(), ["x"])
 
     def test_dead_letters_are_listed_and_purged(self):
         self.store_a_letter()

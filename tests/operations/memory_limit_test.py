@@ -80,8 +80,9 @@ class Shares(operations.Case):
             self.assertEqual(done.returncode, 2, value)
             self.assertIn("routes.json:1:2: memory_limit: must be a size such as 512MiB, auto or none", done.stderr)
 
-    def test_a_route_may_still_have_the_name(self):
-        self.assertEqual(self.bridge("check", self.write("bare.json", json.dumps({"memory_limit": blocked()}))).returncode, 0)
+    def test_a_route_of_mq_bridge_may_have_the_name(self):
+        definition = {"input": {"memory": {"topic": "t"}}, "output": NULL}
+        self.assertEqual(self.bridge("check", self.write("bare.json", json.dumps({"memory_limit": definition}))).returncode, 0)
 
 
 class SmallShare(operations.Case):

@@ -6,10 +6,9 @@ import signal
 import bridge
 import databases
 import deployment
-import operations
 from routes import file, route
 
-SOURCE = file("in", group="g")
+SOURCE = file("in", group="g", position_in_state_dir=True)  # also in exclusive and exactly-once routes
 COPY = route(SOURCE, file("out"))
 
 
@@ -25,9 +24,9 @@ class Placement(deployment.Case):
         self.until(lambda: "files/r" in self.stored())
         self.until(lambda: [one["position"] for one in self.checkpoint("show", "a.json") if one["route"] == "r"] == [end])
 
-    def drain_on(self, disk: str) -> str:
+    def drain_on(self, disk: str, code: int = 0) -> str:
         done = self.bridge("run", "routes.json", "--drain", "--state-dir", disk)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.returncode, code, done.stderr)
         return done.stderr
 
     def test_a_checkpoint_survives_the_disk(self) -> None:
@@ -87,7 +86,7 @@ class Placement(deployment.Case):
         self.append(["1"])
         self.append(["x"], "other")
         with self.postgres.down():
-            host = self.add_host("a", {"r": COPY, "free": operations.copying("other", "free")})
+            host = self.add_host("a", {"r": COPY, "free": route(file("other", position_in_state_dir=False), file("free"))})
             self.until(lambda: self.lines("free") == ["x"] and host.status().get("cause"))
             self.assertEqual(self.lines(), [])
         self.wait_until_saved()
@@ -176,7 +175,7 @@ class Placement(deployment.Case):
         self.configure({"r": COPY})
         self.drain_on("first")
         self.configure({"renamed": COPY})
-        self.assertIn('abandons the position "g" of the route "r"', self.drain_on("second"))
+        self.assertIn('would abandon the position "g" of the route "r"', self.drain_on("second", code=2))
 
     def test_check_names_a_checkpoint_that_stays_local(self) -> None:
         timer = {"interval": "1s", "group": "c"}

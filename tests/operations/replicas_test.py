@@ -42,7 +42,7 @@ class Declared(bridge.Case):
             reading(QUEUE, {"aggregate": totals}),
             reading(QUEUE, deduplication("memory://")),
             reading({"sqlx": STATE | {"table": "t", "cursor_column": "id", "group": "c"}}),
-            reading(file("in", group="g")),
+            reading(file("in", group="g", position_in_state_dir=True)),
             reading({"mqtt": {"url": "mqtt://127.0.0.1:9", "topic": "t"}}),
         ):
             with self.subTest(definition):

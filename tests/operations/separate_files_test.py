@@ -118,7 +118,7 @@ class SeparateFiles(operations.Case):
         self.start_host()
         self.team("a", {"a": copying("a", "a2")})
         self.team("b", {"b": {"input": copying("b")["input"]}})
-        self.assertIn("has no output", self.reload(code=1).stderr)
+        self.assertIn("routes.b.output: is missing", self.reload(code=1).stderr)
         self.restart_host()
         self.assert_flows(a="a2", b="b1")
 
@@ -127,7 +127,7 @@ class SeparateFiles(operations.Case):
         self.team("b", {"b": {"input": self.append(["x"], "b")}})
         done = self.bridge(*ARGUMENTS, "--drain")
         self.assertEqual((done.returncode, self.lines("b1")), (1, ["x"]))
-        self.assertIn("has no output", done.stderr)
+        self.assertIn("routes.b.output: is missing", done.stderr)
 
     def test_a_start_keeps_the_version_that_has_a_position(self):
         definition = {"input": {"file": {"path": "b", "format": "lines"}}, "output": copying(target="b1")["output"]}

@@ -126,7 +126,7 @@ class Shared(LifeCycle, deployment.Case):
     def test_an_outdated_fence_stops_new_letters_but_any_host_replays(self):
         def exclusive(target):
             step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl": "10m"}}
-            return route(with_steps(file("in"), step), file(target), exclusive=True)
+            return route(with_steps(file("in", resume=False), step), file(target), exclusive=True)
 
         self.refuse(long_lines(3), input=file("r"))
         self.use_etcd(lease_seconds=60)
@@ -153,7 +153,7 @@ class Shared(LifeCycle, deployment.Case):
         self.use_etcd(lease_seconds=60)
         self.append([])
         step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl": "10m"}}
-        source = with_steps(file("in"), step)
+        source = with_steps(file("in", resume=False), step)
         self.configure({"r": route(source, file("out"))})
         slow = bridge.Running(self.folder, ["dlq", "replay", "routes.json", "--rate", 1, "--state-dir", "elsewhere"], summary=False)
         self.addCleanup(slow.close)

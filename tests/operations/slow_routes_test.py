@@ -19,7 +19,7 @@ class SlowCalls(operations.Case):
     def block(self):
         self.append(["block"])
         self.bystander = {"other": route(self.append([], "empty"), None)}
-        blocking = route(copying()["input"], {"unstable": {"path": "out"}}, shutdown_timeout_ms=1000)
+        blocking = route(copying()["input"], {"unstable": {"path": "out"}}, shutdown_timeout="1s")
         running = self.serve(self.bystander | {"r": blocking})
         self.assertTrue(running.wait_for("blocked in unstable.send"), running.text)
         return running
@@ -49,7 +49,7 @@ class SlowCalls(operations.Case):
 
     def test_a_route_whose_output_closes_late_starts_again(self):
         self.append(["linger"])
-        running = self.serve({"r": route(copying()["input"], {"unstable": {"path": "out"}}, shutdown_timeout_ms=2000)})
+        running = self.serve({"r": route(copying()["input"], {"unstable": {"path": "out"}}, shutdown_timeout="2s")})
         self.wait_for_route(delivered=1)
         self.configure({"r": copying()})
         self.assertIn("is stuck", self.reload(code=1).stderr)
@@ -60,7 +60,7 @@ class SlowCalls(operations.Case):
     def test_a_drain_with_overlapping_slow_calls_completes(self):
         messages = [f"sleep {400 + number * 137 % 400}" for number in range(40)]
         output = file("out") | {"steps": [{"unstable_step": {}}]}
-        slow = route(self.append(messages), output, concurrency=4, batch_size=1, shutdown_timeout_ms=3000)
+        slow = route(self.append(messages), output, concurrency=4, batch_size=1, shutdown_timeout="3s")
         running = self.host("--drain", r=slow)
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(running.ledgers()["r"]["delivered"], len(messages))
@@ -119,7 +119,7 @@ class LargeReloads(operations.Case):
         self.launch_all(version(0))
         self.assertEqual(self.reload_all(version(1)), "-" * 40 + "+" * 40)
         broken = version(1, batch_size=7)
-        broken["r0"] = route(file("in"), {"nats": {"url": f"nats://127.0.0.1:{servers.free_port()}", "subject": "s"}}, startup_timeout_ms=1)
+        broken["r0"] = route(file("in"), {"nats": {"url": f"nats://127.0.0.1:{servers.free_port()}", "subject": "s"}}, startup_timeout="1ms")
         self.reload_all(broken, code=1)
         self.assertEqual(self.reload_all(version(1)), "")
 

@@ -16,7 +16,7 @@ from routes import file, route
 def unique(target="out", **more):
     """Reads the whole file at each start, so that only its store prevents duplicates."""
     step = {"deduplication": {"store": "./seen", "key": "${message:payload}", "ttl": "10m"}}
-    return route(with_steps(file("in"), step), file(target), **more)
+    return route(with_steps(file("in", resume=False), step), file(target), **more)
 
 
 class Server(deployment.Case):
