@@ -70,8 +70,8 @@ class Surfaces(bridge.Case):
         self.assert_rows(
             "aws",
             {"url": "http://127.0.0.1:9/1/q", "region": "us-east-1"},
-            ("output", {"key": "id", "delay": "1m"}, {"message_group_id": "${payload:id}", "delay_seconds": "60"}),
-            ("output", {"key": "${metadata:k}"}, {"message_group_id": "${metadata:k}"}),
+            ("output", {"key": "id", "delay": "1m"}, {"key": "${payload:id}", "delay": 60_000}),
+            ("output", {"key": "${metadata:k}"}, {"key": "${metadata:k}"}),
         )
 
     def test_zeromq(self):

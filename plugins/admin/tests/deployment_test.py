@@ -24,8 +24,7 @@ class Check(Case):
         self.configure({"r": copying()})
         done = self.bridge("check", "--strict", "routes.json")
         self.assertEqual((done.returncode, done.stdout.splitlines()[-1]), (0, "ok"))
-        self.settings["ui_addr"] = ""
-        self.configure({"r": copying()})
+        self.configure({"r": copying() | {"steps": [{"retry": {"multiplier": 0.5}}]}})
         done = self.bridge("check", "routes.json")
         self.assertEqual((done.returncode, done.stdout.splitlines()[0]), (0, "ok"))
         done = self.bridge("check", "--strict", "--connect", "routes.json")

@@ -19,7 +19,7 @@ def with_steps(*steps, **options):
 
 class Log(operations.Case):
     def logged(self, *steps, **options):
-        self.configure({"r": route(file("in"), file("out"), steps=list(steps), **options)})
+        self.configure({"r": route(file("in", resume=False), file("out"), steps=list(steps), **options)})
         done = self.bridge("run", "routes.json", "--drain", "--log-format", "json")
         self.assertEqual(done.returncode, 0, done.stderr)
         events = map(json.loads, done.stderr.splitlines())

@@ -90,7 +90,7 @@ class Database(operations.Case):
         self.assert_waits_for_resume(running, "it has on_error: stop", 2)
 
     def test_an_input_without_a_position_is_not_read_again_unasked(self):
-        running = self.break_under_traffic({"r": self.load | {"input": file("in")}, "other": IDLE})
+        running = self.break_under_traffic({"r": self.load | {"input": file("in", resume=False)}, "other": IDLE})
         self.assert_waits_for_resume(running, "its input keeps no position", 2)
 
     def test_an_option_turns_restarts_off(self):
@@ -145,7 +145,8 @@ class FullStore(operations.Case):
     def test_a_route_resumes_when_the_state_disk_has_space(self):
         if subprocess.run(["unshare", "--mount", "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("needs the right to mount, for a small file system")
-        self.configure({"r": copying(max_message_bytes=10)})
+        source = file("in", position_in_state_dir=False)  # so that only the store of dead letters needs the disk
+        self.configure({"r": copying(max_message_bytes=10) | {"input": source}})
         script = 'mkdir disk && mount -t tmpfs -o size=8m,mode=700 none disk && exec "$0" run routes.json --state-dir disk/state'
         host = self.spawn("unshare", "--mount", "env", f"MQB_PLUGIN_PATH={bridge.PLUGINS}", "sh", "-c", script, bridge.BINARY)
         self.until(lambda: operations.responds(self.port, "/readyz"))

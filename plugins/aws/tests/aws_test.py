@@ -42,7 +42,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
             [{"payload_base64": "AP8=", "metadata": metadata}], self.server.output(self.name, binary_payload_mode=True)
         )
         self.assertEqual(self.counts(running), {"headers_left_out": 4})
-        (got,) = self.received(self.server.input(self.name), "normal")
+        (got,) = self.received(self.server.input(self.name), "envelope")
         self.assertEqual((got["payload_base64"], sorted(got["metadata"])), ("AP8=", [f"k{n:02}" for n in range(9)] + ["timestamp"]))
 
     def test_a_message_beyond_a_limit_fails_alone(self):
@@ -68,7 +68,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         sns.subscribe(TopicArn=topic, Protocol="sqs", Endpoint=topic.replace(":sns:", ":sqs:"), Attributes={"RawMessageDelivery": "true"})
         target = {"aws": self.server.service_options() | {"topic_arn": topic}}
         self.send_envelopes([{"payload": f"{n} &=+é", "metadata": {"k": "v"}} for n in range(25)], target)
-        got = self.received(source, "text")
+        got = self.received(source, "envelope_text")
         self.assert_all([one["payload"] + one["metadata"]["k"] for one in got], [f"{n} &=+év" for n in range(25)])
         self.assert_fails(self.append(["x"]), {"aws": target["aws"] | {"topic_arn": topic + "x"}}, "NotFound")
 
@@ -92,7 +92,7 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         self.server.client("sqs").send_message(QueueUrl=source, MessageBody="x", MessageAttributes=attributes)
         self.drain(self.server.input(self.name), self.server.output(self.name + "2"))
         (message,) = self.sqs_messages(target)
-        self.assertEqual(message["MessageAttributes"], attributes | {"timestamp": mock.ANY})
+        self.assertEqual(message["MessageAttributes"], attributes)
 
     def test_a_declared_number_matches_a_numeric_filter_policy(self):
         subscription = {"RawMessageDelivery": "true", "FilterPolicy": '{"price": [{"numeric": [">", 10]}]}'}

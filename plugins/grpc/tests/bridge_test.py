@@ -289,7 +289,7 @@ class ClientOutput(Case):
             ({"binary_metadata": {"k": [1]}}, "-bin"),
             ({"method_name": "M"}, "descriptor_set_path"),
             ({"reflection": True}, "service_name"),
-            ({"server_mode": True, "subscribers": [""]}, "must be a consumer_id"),
+            ({"server_mode": True, "subscribers": [""]}, "each name must have"),
             ({"server_mode": True, "subscribers": numbers(65)}, "at most 64"),
             ({"server_mode": True, "method_name": "M"}, "only mqbridge.Bridge"),
         ]
