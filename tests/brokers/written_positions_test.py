@@ -90,7 +90,8 @@ class RecordTimes:
 
     def copy_records(self, records, **more):
         self.write("in", "".join(records))
-        return self.run_routes(lambda _: file("in") | {"steps": [{"metadata": {"set": AS_KAFKA}}]}, **more)
+        source = file("in", source_metadata=False, detect_replacement=False)  # the outputs would prefer the file's own positions
+        return self.run_routes(lambda _: source | {"steps": [{"metadata": {"set": AS_KAFKA}}]}, **more)
 
     def test_a_redelivery_is_not_written_whatever_its_batches(self):
         self.copy_records(self.records(values("a", 5), LONG_AGO_MS), batch_size=2)

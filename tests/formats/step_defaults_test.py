@@ -16,7 +16,7 @@ ROWS = [
     ("json_schema", {"schema": {"type": "object"}}, "on_error", "fail"),
     ("otel", {"url": URL}, "url", URL),
     ("schema_registry", {"url": URL}, "avro_bytes_length", False),
-    ("split", {"format": "csv", "csv": {"trim": True}}, "csv.on_mismatch", "fail"),
+    ("split", {"format": "csv", "csv": {"on_mismatch": "warn"}}, "csv.on_mismatch", "warn"),
     ("split", {"format": "csv", "on_unknown_field": "reject"}, "on_unknown_field", "reject"),
     ("split", {"format": "lines"}, "csv", None),
 ]

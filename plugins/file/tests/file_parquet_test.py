@@ -86,7 +86,9 @@ class Parquet(Routes):
             self.assertNotIn("warning", self.transfer(pattern, target))
             self.assertEqual(self.select("*, typeof(columns(*))", target), self.select("*, typeof(columns(*))", source))
         self.create("t/other.parquet", "i")
-        self.assertIn("inferred again", self.transfer("t/**/*.parquet", "c.parquet"))
+        self.assertNotIn("warning", self.transfer("t/**/*.parquet", "c.parquet"))
+        self.assertEqual(self.select("distinct typeof(\"${d}\"), typeof(f)", "c.parquet"), [("DECIMAL(18,2)", "FLOAT")])
+        self.assertIn("inferred again", self.transfer("t/**/*.parquet?source_types=false", "e.parquet"))
         self.assertIn("its own output", self.bridge("transfer", "t/**/*.parquet", "t/d.parquet").stderr)
 
     def test_a_stopped_conversion_fails_and_leaves_the_name_free(self):

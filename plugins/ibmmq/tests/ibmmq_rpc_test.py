@@ -131,7 +131,7 @@ class Calls(Case):
         got = self.program.get("OUT")
         self.assertEqual(
             [got[key] for key in ("data", "format", "ccsid", "type", "persistence", "correlation")],
-            ["Grüße".encode(), b"MQSTR", 1208, 8, 1, b"c"],
+            ["Grüße".encode("latin-1"), b"MQSTR", 819, 8, 1, b"c"],  # the code page of the queue manager
         )
         self.assertEqual(sent["message_id"], "ID:" + got["id"].ljust(24, b"\0").hex())
         self.assertEqual(self.rpc("receive", wait_ms=250), {"http": 200, "status": "empty"})

@@ -35,9 +35,9 @@ class S3(durable.Served, Case):
         objects = self.server.objects(self.name)
         self.assertEqual([gzip.decompress(content) for content in objects.values()], [b"a\n0\n1\n2\n", b"a\n3\n4\n5\n"])
         self.assertRegex(min(objects), r"^a b\+ü/year=\d{4}/month=\d\d/day=\d\d/[0-9a-f-]{36}\.csv\.gz$")
-        self.assertEqual(
-            self.received(self.server.input(self.name, format="csv", compression="auto")), [f'{{"a":"{n}"}}' for n in range(6)]
-        )
+        date = dict(re.findall(r"(\w+)=(\d+)/", min(objects)))
+        rows = map(json.loads, self.received(self.server.input(self.name, format="csv")))
+        self.assertEqual(list(rows), [{"a": str(n)} | date for n in range(6)])
 
     @unittest.skipUnless(LONG, "runs in ./dev ci long")
     def test_a_large_object_is_uploaded_in_parts_and_read_in_ranges(self):
@@ -67,7 +67,8 @@ class S3(durable.Served, Case):
             self.write("in", "".join(f"{n}\n" for n in range(count)))
             running = self.drain(file("in"), target, batch_size=batch_size)
             self.assertEqual(running.ledgers()["r"]["duplicate"], duplicates)
-            self.assertEqual(b"".join(self.server.objects(self.name).values()).decode().split(), numbers(count))
+            parts = [content for key, content in self.server.objects(self.name).items() if not key.startswith("_mqbridge/")]
+            self.assertEqual(b"".join(parts).decode().split(), numbers(count))
         self.assert_fails(file("in", source_metadata=False), target, "source_metadata: true")
 
     def test_wrong_credentials_and_a_missing_bucket_fail_the_route(self):
@@ -116,7 +117,7 @@ class S3(durable.Served, Case):
         self.transfer("file://in?format=lines", uri)
         self.transfer(uri, f"local-store://{self.folder}/store?format=lines&compression=zstd")
         self.assertEqual(self.transfer(f"local-store://{self.folder}/store?format=lines", "-?format=lines"), ["a", "b"])
-        self.assertIn("gs:// is not supported yet", self.bridge("transfer", "gs://b/p", "null:").stderr)
+        self.assertIn("gs:// is not supported yet", self.bridge("transfer", "gs://b/p/", "null:").stderr)
         self.assert_refused([("input", {"checkpoint_store": f"s3://bucket/{self.name}/p"}, "must be outside url")])
 
 
@@ -222,9 +223,9 @@ class Directory(Case):
         def archive(timestamp):
             position = {"mqb.src.kafka_topic": "t", "mqb.src.kafka_partition": "3", "mqb.src.kafka_offset": "${payload:n}"}
             stamped = {"steps": [{"metadata": {"set": position | {"timestamp": timestamp}}}]}
-            return self.send(
-                [json.dumps({"n": n, "at": timestamp}) for n in range(5)], local(self.store, format="lines") | stamped
-            ).ledgers()["r"]
+            self.write("in", "".join(json.dumps({"n": n, "at": timestamp}) + "\n" for n in range(5)))
+            source = file("in", source_metadata=False)  # the output would prefer the file's own positions
+            return self.drain(source, local(self.store, format="lines") | stamped).ledgers()["r"]
 
         self.assertEqual(
             [archive(time)["duplicate"] for time in ("2020-01-01T00:00:00Z", "2020-01-01T00:00:00Z", "2199-01-01T00:00:00Z")], [0, 5, 0]
