@@ -93,7 +93,7 @@ class Surfaces(bridge.Case):
             ("input", client | {"resume": False}, {"group": None}),
             ("input", client | {"resume": False, "group": "g"}, "cannot be combined with resume"),
             ("input", server, {"server_mode": True, "group": None}),
-            ("input", server | {"token": None}, "has no credentials"),
+            ("input", server | {"token": None}, "a credential is written without a value"),
         )
 
     def test_ibmmq(self):

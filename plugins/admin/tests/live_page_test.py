@@ -85,7 +85,7 @@ class Page(operations.Case):
         self.append([f'{{"id":{n},"customer":null,"total":1}}' for n in range(6, 9)])
         self.append(['{"id":9,"customer":"Bo","total":1,"coupon":"x"}'])
         source = with_steps(copying("queue")["input"], {"transform": {"expression": "omit($root, 'card')"}})
-        table = {"sqlx": {"url": "sqlite://shop.db", "table": "orders", "columns": "auto"}}
+        table = {"sqlx": {"url": "sqlite://shop.db", "table": "orders", "on_unknown_field": "warn"}}
         self.append([], "queue")
         self.serve({"load": route(source, table), "webhook": copying(target="queue")})
         self.wait_for_route("load", dead_lettered=8, delivered=1)

@@ -138,7 +138,8 @@ class Etcd(failover.Case):
     def test_a_failed_route_gives_up_its_lease(self):
         self.append(["too long"])
         self.settings["coordinator"] = self.coordinator(self.coordinator_port)
-        self.serve({"r": copying(max_message_bytes=1) | {"exclusive": True, "on_error": "stop"}, "other": IDLE})
+        failing = route(file("in", resume=True), file("out", max_message_bytes=1), exclusive=True, on_error="stop")
+        self.serve({"r": failing, "other": IDLE})
         self.wait_for_route(state="failed")
         self.until(lambda: not self.leases())
         self.write("in", "")
@@ -193,9 +194,9 @@ class Check(operations.Case):
             {"coordinator": {"kubernetes": {}}},
             {"url": "mongodb://h", "database": "d", "collection": "c", "start": "latest", "group": "c"},
         )
-        sequence = {"endpoints": [file("a"), file("b")], "group": "c"}
+        sequence = {"endpoints": [file("a", resume=False), file("b", resume=False)], "group": "c"}
         for source, is_local in (
-            (copying()["input"], True),
+            (file("in", resume=True), True),
             ({"amqp": {"url": "amqp://h", "queue": "q", "queue_type": "stream"}}, True),
             ({"amqp": {"url": "amqp://h", "queue": "q"}}, False),
             ({"http": {"url": "http://h/", "mode": "sse"}}, True),

@@ -59,6 +59,10 @@ def parsed(value):
     return json_format.ParseDict(value, Order(), descriptor_pool=shop.POOL)
 
 
+def parsed_lines(lines):
+    return [parsed(json.loads(line)) for line in lines]
+
+
 def wait_for_end(context):
     ended = threading.Event()
     if context.add_callback(ended.set):
@@ -71,7 +75,13 @@ class Output(shop.Case):
         self.send(map(json.dumps, VALUES), {"request": {"to": self.endpoint(), "forward_to": file("out")}})
         expected = list(map(parsed, VALUES))
         self.assertCountEqual(self.seen, expected)
-        replies = [json_format.MessageToDict(order, descriptor_pool=shop.POOL) for order in expected]
+        self.assertCountEqual(parsed_lines(self.lines()), expected)
+
+    def test_replies_can_have_the_canonical_json_of_pythons_protobuf(self):
+        self.serve()
+        canonical = self.endpoint(default_values=False, proto_names=False, int64_numbers=False)
+        self.send(map(json.dumps, VALUES), {"request": {"to": canonical, "forward_to": file("out")}})
+        replies = [json_format.MessageToDict(parsed(value), descriptor_pool=shop.POOL) for value in VALUES]
         self.assertCountEqual(map(json.loads, self.lines()), replies)
 
     def test_a_value_that_would_change_is_a_dead_letter_that_names_its_field(self):
@@ -210,7 +220,7 @@ class Descriptors(shop.Case):
         for version in ("v1", "v1alpha"):
             server = self.serve(reflection=version)
             self.drain(self.endpoint(reflection=True, request={"price": {"cents": 5}}), file(version))
-            self.assertEqual(self.lines(version), ['{"price":{"cents":"5"}}'])
+            self.assertEqual([json.loads(line)["price"] for line in self.lines(version)], [{"cents": 5, "parts": []}])
             server.stop(0).wait()
 
     def test_failed_reflection_names_the_cause(self):
@@ -284,7 +294,7 @@ class Input(shop.Case):
     def test_malformed_responses_and_unknown_fields_are_reported(self):
         self.serve(lambda *_: iter([b"\x12\x09cut", b"\x08\x01\xf8\x07\x01", Order(n=2)]))
         running = self.drain(self.endpoint("Watch"), file("out"))
-        self.assertEqual(self.lines(), orders(2))
+        self.assertEqual(parsed_lines(self.lines()), parsed_lines(orders(2)))
         self.assertRegex("".join(self.errors(running)), "not a valid shop.Order")
         self.assertIn("update the descriptors", running.text)
 
@@ -311,7 +321,7 @@ class Input(shop.Case):
 
         self.serve(watch)
         running = self.host(r=route(self.endpoint("Watch", idle_stream_timeout="1500ms"), file("out")))
-        self.assertEqual((running.end(), self.lines()), (0, orders(3)), running.text)
+        self.assertEqual((running.end(), parsed_lines(self.lines())), (0, parsed_lines(orders(3))), running.text)
 
     def test_a_stop_does_not_wait_for_the_server(self):
         def watch(_, context):

@@ -101,7 +101,7 @@ class Client(shop.Case):
         self.serve(compression=grpc.Compression.Gzip)
         request = {"text": "abc" * 50_000}
         self.drain(self.endpoint(request=request, compression="gzip"), file("out"))
-        self.assertEqual(list(map(json.loads, self.lines())), [request])
+        self.assertEqual([json.loads(line)["text"] for line in self.lines()], [request["text"]])
 
     def test_mutual_tls_and_an_untrusted_server(self):
         identity = self.certificates("client")

@@ -54,7 +54,7 @@ class Probes(web.Case):
             response = self.post(None, {"access-control-request-method": method}, method="OPTIONS")
             self.assertEqual((response.status, response.headers[origin], self.lines(method)), (204, method, []))
             self.assertEqual(set(response.headers["allow"].split(", ")), {"POST", "PUT"})
-        self.assertEqual(self.statuses("HEAD"), [405])
+        self.assertEqual(self.statuses("HEAD", "DELETE"), [401, 405])
 
     def test_a_route_for_get_responds_to_head(self):
         self.listen(web.envelopes(), method="GET", token="token")

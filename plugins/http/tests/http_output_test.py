@@ -366,9 +366,9 @@ class Credentials(Case):
         stub = self.stub(tls=self.server_tls())
         tls = {"ca_file": "ca.pem", "cert_file": "client.pem", "key_file": "locked.key", "cert_password": servers.PASSWORD}
         self.send("1", http(stub, tls=tls))
-        running = self.send("2", http(stub, tls=tls | {"ca_file": "stranger.pem"}), max_deliveries=1)
+        running = self.host(r=route(self.append("2"), http(stub, tls=tls | {"ca_file": "stranger.pem"}), max_deliveries=1))
+        running.wait_for("a message will be retried.*certificate is not trusted.*ca_file")
         self.assertEqual(stub.bodies(), ["1"])
-        self.assertRegex(self.errors(running)[0], "certificate is not trusted.*ca_file")
         self.assertIn("tls.ca_file: cannot use 'none.pem'", self.send("3", http(stub, tls={"ca_file": "none.pem"}), code=1).text)
 
     def test_http2_over_tls(self):
