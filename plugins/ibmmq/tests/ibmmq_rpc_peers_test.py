@@ -71,7 +71,7 @@ class Records(Case):
     FIELDS = ({"name": "n", "length": 8}, {"name": "v", "length": 5, "type": "integer"})
 
     def test_lengths_in_bytes_and_integers(self):
-        self.serve(fields=self.FIELDS)
+        self.serve(fields=self.FIELDS, ccsid=1208)
         for value, record in ((42, "Müller 00042"), (-42, "Müller -0042"), (0, "Müller 00000"), (None, "Müller      ")):
             self.ok("send", parameters={"n": "Müller", "v": value})
             self.assertEqual(self.program.get("OUT")["data"], record.encode())

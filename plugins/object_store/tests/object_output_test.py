@@ -137,7 +137,8 @@ class PositionIndex(Local):
         """Each row's `n` is its Kafka offset. Returns the number of duplicates."""
         position = {"mqb.src.kafka_topic": "t", "mqb.src.kafka_partition": "0", "mqb.src.kafka_offset": "${payload:n}"}
         target = self.output(name_by="source_position", **options) | {"steps": [{"metadata": {"set": position | more}}]}
-        self.running = self.send(rows, target)
+        self.write("in", "".join(f"{row}\n" for row in rows))
+        self.running = self.drain(file("in", source_metadata=False), target)  # the output would prefer the file's own positions
         return self.running.ledgers()["r"]["duplicate"]
 
     def stored(self):

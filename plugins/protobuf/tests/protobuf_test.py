@@ -90,7 +90,7 @@ class Protobuf(conversion.Case):
     def test_an_encoded_value_takes_the_form_of_its_field(self):
         types = {"id": "timestamp(ms) as ms", "paid_at": "timestamp(ms) as ms", "raw": "binary as hex", "total": "decimal(9,2)"}
         self.write("in", '{"id":1000,"paid_at":1000,"raw":"00ff","total":1.50,"rates":{"1":"inf"}}\n')
-        steps = [{"types": types}, {"protobuf": SCHEMA | {"to": "protobuf"}}, {"protobuf": SCHEMA | {"to": "json"}}]
+        steps = [{"types": types}, {"protobuf": SCHEMA | {"to": "protobuf"}}, {"protobuf": SCHEMA | {"to": "json", "source_types": False}}]
         self.drain(file("in") | {"steps": steps}, file("out", format="envelope_json"))
         (message,) = self.messages()
         values = {"id": 1000, "raw": "AP8=", "prices": [], "rates": {"1": "Infinity"}, "paid_at": "1970-01-01T00:00:01Z", "total": "1.50"}

@@ -62,6 +62,12 @@ class Split(Case):
                          [{"n": 1, "note": "a\nb"}, {"n": 2, "note": "c"}, {"n": 3, "note": "d"}, {"other": "x", "n": 4}])
         self.assertEqual((got[2]["metadata"], self.ledger["delivered"], self.ledger["filtered"]), ({"tenant": "t"}, 2, 1))
 
+    def test_a_csv_row_with_an_extra_cell_rejects_the_payload_unless_it_is_allowed(self):
+        files = ["a,b\n1,2\n3,4,5\n"]
+        self.assertEqual((self.run_through(files, {"split": {"format": "csv"}}), self.ledger["dead_lettered"]), ([], 1))
+        got = self.run_through(files, {"split": {"format": "csv", "on_unknown_field": "warn"}})
+        self.assertEqual([row["payload"] for row in got], ['{"a":"1","b":"2"}', '{"a":"3","b":"4"}'])
+
     def test_a_malformed_or_oversized_file_is_one_dead_letter_and_gives_no_element(self):
         got = self.run_through(["1\nx\n3", "[\n4\n]", "5\n" * 100, "6\n7"], {"split": {"format": "jsonl", "max_decoded_bytes": 200}})
         self.assertEqual(([row["payload"] for row in got], self.ledger["dead_lettered"]), (["6", "7"], 3))
