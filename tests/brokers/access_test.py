@@ -120,7 +120,7 @@ super.users=User:ANONYMOUS;User:ada
         for side in ("input", "output"):
             self.assert_connects(side, **login)
         self.assert_connects("input", **login | {"url": server.url("localhost"), "sasl_mechanism": "external"})
-        self.assert_connects("input", "access to queue 'other'", queue="other", **login)
+        self.assert_connects("input", "access to queue 'other'", queue="other", create=True, **login)
         self.assert_connects("output", "access to exchange 'amq.direct'", exchange="amq.direct", **login)
         self.assertEqual(self.received(server.input(self.name, **login)), ["a"])
 

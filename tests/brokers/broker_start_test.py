@@ -55,7 +55,9 @@ class SendWindow(bridge.Case):
             self.write("r.yaml", f"routes:\n  r: {{input: {{static: x}}, output: {{kafka: {{url: '127.0.0.1:1', topic: '{topic}'}}}}{more}}}")
             return json.loads(self.bridge("explain", "r.yaml", "--json").stdout)["routes"]["r"]["max_being_sent"] // 512
 
-        self.assertEqual([window("t_${payload:k}"), window("t"), window("t_${payload:k}", ", send_window: 4")], [128, 32, 4])
+        growth = 4  # up to send_window_ceiling, unless send_window is set
+        windows = [window("t_${payload:k}"), window("t"), window("t_${payload:k}", ", send_window: 4")]
+        self.assertEqual(windows, [128 * growth, 32 * growth, 4])
 
 
 if __name__ == "__main__":

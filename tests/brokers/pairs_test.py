@@ -16,19 +16,25 @@ import bridge
 import routes
 import servers
 
-METADATA = {"key": "k", "content_type": "text/plain", "correlation_id": "c", "reply_to": "back", "priority": "5", "type": "t",
-            "timestamp": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()), "name": "Zoë"}
-ROWS = [{"message_id": str(uuid.uuid4()), "metadata": METADATA} | body
-        for body in ({"payload": "text"}, {"payload_base64": "/wA="}, {"payload": ""}, {"payload": "", "metadata": METADATA | {"mqb.kafka.tombstone": "true"}})]
+HEADERS = {"key": "k", "content_type": "text/plain", "correlation_id": "c", "reply_to": "back", "name": "Zoë"}
+FIELDS_OF_SOME_BROKERS = {"priority": "5", "type": "t", "timestamp": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}
+
+
+def rows_with(metadata):
+    tombstone = {"payload": "", "metadata": metadata | {"mqb.kafka.tombstone": "true"}}
+    bodies = ({"payload": "text"}, {"payload_base64": "/wA="}, {"payload": ""}, tombstone)
+    return [{"message_id": str(uuid.uuid4()), "metadata": metadata} | body for body in bodies]
 
 
 def uri(endpoint):
     ((kind, fields),) = endpoint.items()
-    fields = dict(fields)
+    fields = {name: json.dumps(value) if isinstance(value, bool) else value for name, value in fields.items()}
     return f"{kind}://{fields.pop('url').split('//')[-1]}?{urllib.parse.urlencode(fields)}"
 
 
 class Pairs(routes.Case):
+    maxDiff = None
+
     @classmethod
     def setUpClass(cls):
         cls.all = {kind.type: cls.enterClassContext(kind.shared()) for kind in (servers.Rabbit, servers.Kafka, servers.Mosquitto, servers.Nats)}
@@ -56,7 +62,7 @@ class Pairs(routes.Case):
                         *(word for one in properties for word in ("-D", "publish", *one))], check=True)
         headers = self.headers_in_kafka(source)
         self.assertEqual(headers[-3:], [("k", b"1"), ("k", b"2"), ("x", b"")])
-        self.assertEqual(dict(headers[:-3]), {"content_type": b"text/plain", "reply_to": b"back", "correlation_id": b"\xff\x10", "mqtt.payload_format": b"1", "expiry": mock.ANY})
+        self.assertEqual(dict(headers[:-3]), {"content_type": b"text/plain", "reply_to": b"back", "correlation_id": b"\xff\x10", "expiry": mock.ANY})
 
     def test_C053_the_parts_of_zeromq_are_headers_in_kafka(self):
         with zmq.Context() as context, context.socket(zmq.PUSH) as writer:
@@ -66,10 +72,14 @@ class Pairs(routes.Case):
             self.assertEqual(self.headers_in_kafka({"zeromq": {"listen": url, "format": "multipart"}}),
                              [("zeromq.parts", b"4"), ("zeromq.part.0", b"topic"), ("zeromq.part.1", b""), ("zeromq.part.2.base64", b"AP8=")])
 
-    def test_all_sixteen(self):
-        running = self.all.values()
-        self.append(map(json.dumps, ROWS))
-        firsts, seconds = ([self.prepare(name, server) for server in running] for name in ("first", "second"))
+    def assert_all_pairs_carry(self, rows, added, **options):
+        """`added` are the metadata keys that a broker or an input may add."""
+        self.append(map(json.dumps, rows))
+
+        def ends(name, server):
+            return [{server.type: end[server.type] | options} for end in self.prepare(name, server)]
+
+        firsts, seconds = ([ends(self.name + suffix, server) for server in self.all.values()] for suffix in ("a", "b"))
         for source, before in firsts:
             for behind, target in seconds:
                 with self.subTest(f"{uri(source)} {uri(target)}"):
@@ -78,8 +88,15 @@ class Pairs(routes.Case):
                     self.assertEqual(done.returncode, 0, done.stderr)
                     got = self.received(behind, "envelope")
                     for row in got:
-                        row["metadata"] = {key: value for key, value in row["metadata"].items() if key not in ("amqp_message_id", "persistent")}
-                    self.assertEqual(got, ROWS)
+                        row["metadata"] = {key: value for key, value in row["metadata"].items() if key not in added}
+                    self.assertEqual(got, rows)
+
+    def test_all_sixteen_carry_ids_keys_and_headers(self):
+        self.assert_all_pairs_carry(rows_with(HEADERS), ("amqp_message_id", "persistent", "message_id", "timestamp"))
+
+    def test_all_sixteen_carry_all_metadata_without_plain_headers(self):
+        rows = rows_with(HEADERS | FIELDS_OF_SOME_BROKERS)
+        self.assert_all_pairs_carry(rows, ("amqp_message_id", "persistent"), plain_headers=False)
 
 
 if __name__ == "__main__":

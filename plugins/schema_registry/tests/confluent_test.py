@@ -105,11 +105,11 @@ class Serializers(ConfluentCase):
         producer.produce(self.name, None, b"plain", partition=0)
         self.assertEqual(producer.flush(120), 0)
         self.drain(self.kafka.input(self.name, group=self.name + "-raw"), file("raw", format="envelope"))
-        self.last = self.drain(file("raw", format="envelope") | self.middleware(parts="key"), file("out", format="envelope"))
+        self.last = self.drain(file("raw", format="envelope") | self.registry_step(parts="key"), file("out", format="envelope"))
         self.assertEqual([json.loads(line)["metadata"]["key"] for line in self.lines()], ['{"id":1000}', '{"id":1}', "", '{"id":1000}'])
         self.assert_errors("key: the record does not begin with a zero byte")
-        target = self.kafka.output(self.name + "-copy", partitions=1) | self.middleware(parts="both", topic=self.name)
-        self.drain(self.kafka.input(self.name) | self.middleware(parts="both"), target)
+        target = self.kafka.output(self.name + "-copy", partitions=1) | self.registry_step(parts="both", topic=self.name)
+        self.drain(self.kafka.input(self.name) | self.registry_step(parts="both"), target)
         self.assertEqual(self.consume(self.name + "-copy", 4), records)
 
     def test_the_records_of_debezium_survive_avro_with_their_schemas(self):
@@ -127,7 +127,7 @@ class Serializers(ConfluentCase):
 
     def test_without_auto_register_a_derived_schema_is_awaited(self):
         source = self.append(['{"n":1}', '{"payload": "x", "schema": {"type":"string"}}'])
-        running = self.host(r=route(source, file("encoded", format="envelope") | self.middleware(topic=self.name, connect_schema=True)))
+        running = self.host(r=route(source, file("encoded", format="envelope") | self.registry_step(topic=self.name, connect_schema=True)))
         self.assertTrue(running.wait_for("does not have this schema"))
         self.server.register(self.name + "-value", '"string"')
         self.until(self.encoded)
@@ -144,7 +144,7 @@ class Capture(ConfluentCase):
         options = {"url": database.url(), "format": "debezium", "topic_prefix": "shop", "connect_schema": True}
         source = {"postgres_cdc": options | {"slot_name": "s", "publication": "p", "create_publication": True}}
         topic = "${metadata:cdc.topic}"
-        target = self.kafka.output(topic, partitions=1) | self.middleware(topic=topic, parts="both", **DERIVED)
+        target = self.kafka.output(topic, partitions=1) | self.registry_step(topic=topic, parts="both", **DERIVED)
         self.drain(source, target)
         database.sql("alter table t add note text", "insert into t values (2, 0.5, '2024-01-03', 'new')", "delete from t where id = 1")
         self.drain(source, target)
@@ -156,7 +156,7 @@ class Capture(ConfluentCase):
         self.assertEqual([self.client.get_versions(f"shop.public.t-{part}") for part in ("key", "value")], [[1], [1, 2]])
         database.sql("create table replica (like t including all)")
         sink = {"sqlx": {"url": database.url(), "table": "replica", "columns": "auto", "mirror": True, "format": "debezium"}}
-        self.drain(self.kafka.input("shop.public.t") | self.middleware(parts="both", connect_schema=True), sink)
+        self.drain(self.kafka.input("shop.public.t") | self.registry_step(parts="both", connect_schema=True), sink)
         self.assertEqual(database.sql("select * from replica"), database.sql("select * from t"))
 
 

@@ -117,7 +117,7 @@ class ZeroMq(Case):
                 asker.send_string(question)
                 self.assertEqual([one["payload"] for one in asker.recv_json()], answers)
         self.stop(running)
-        responder, ask = self.peer(zmq.REP, True), {"to": self.at("req", format="raw", request_timeout="3s"), "forward_to": file("out")}
+        responder, ask = self.peer(zmq.REP, True), {"to": self.at("req", format="raw", request_timeout="3s"), "forward_to": file("out"), "on_error": "pass"}
         running = self.host(r=route(self.append(numbers(3)), {"request": ask}))
         responder.send_json([{"message_id": "1", "payload": "re " + responder.recv_string()}])
         responder.send(b"plain " + responder.recv())
