@@ -108,7 +108,7 @@ class Host(Case):
             self.assertEqual(self.received(file(self.write(form, f"{MARK}{line}\n" * 2), format=form)), ["[1]"] * 2)
 
     def test_csv(self):
-        output = file("out", format="csv", csv={"columns": ["n", "s", "x"]})
+        output = file("out", format="csv", csv={"columns": ["n", "s", "x"]}, on_unknown_field="warn")  # most rows lack a column
         self.assert_agrees("csv", output=output, stored=lambda: self.written(r"\n(\d\d),"))
 
 

@@ -77,7 +77,7 @@ TIMESTAMPS = [
     time(
         "2024-03-01T10:00:00.1201Z",
         "2024-03-01T10:00:00.120Z",
-        Difference("avro clickhouse parquet", Refused(), "A typed column never drops a digit unless an option allows it."),
+        Difference("avro clickhouse mariadb parquet postgres", Refused(), "A typed column never drops a digit unless an option allows it."),
     ),
     time(
         "2016-12-31T23:59:60Z",
@@ -98,11 +98,7 @@ TIMESTAMPS = [
     time("2024-03-01T10:60:00Z", Refused("expected a minute from 00 to 59 at character 15"), SERVER_ERROR),
     time("2024-03-01T10:00:00+25:00", Refused("at character 21"), SERVER_ERROR),
     time("2024-03-01T10:00:00Zx", Refused("at character 21"), SERVER_ERROR),
-    time(
-        "01.03.2024 10:00:00Z",
-        Refused(),
-        Difference("postgres", milliseconds("2024-01-03T10:00:00Z"), "Without date_order, the server's DateStyle applies."),
-    ),
+    time("01.03.2024 10:00:00Z", Refused()),
 ]
 
 JSON_FORM_ONLY = Difference("clickhouse", Refused(), "It takes a string for a number only in JSON's form.")
@@ -127,12 +123,7 @@ NUMBERS = [
     number('".5"', "0.5", JSON_FORM_ONLY, Difference("expression", Refused(), "isNumeric is released, and is false for this text.")),
     number('"5."', "5", JSON_FORM_ONLY, Difference("expression parquet window", Refused(), "A point without digits may be a cut value.")),
     number("1e21", Refused(), Difference("expression window", Decimal("1e21"), NO_COLUMN)),
-    number(
-        "1e-11",
-        Refused(),
-        Difference("expression window", Decimal("1e-11"), NO_COLUMN),
-        Difference("mariadb postgres", Decimal(0), "With `columns: auto` alone, the server rounds to the column."),
-    ),
+    number("1e-11", Refused(), Difference("expression window", Decimal("1e-11"), NO_COLUMN)),
     number('"1,5"', Refused()),
     number('"1e"', Refused()),
     number('"0x10"', Refused()),

@@ -83,7 +83,7 @@ std::string_view csv_writer::refuse_payload(std::string_view payload) {
     if (const base::scanned_json scanned = base::scan_json(payload); !scanned)
         cause = why_not_json(payload);
     else if (const char first = scanned.value.front(); first != '{')
-        cause = first == '[' ? "it is an array (`format: json_array` or the `split` middleware makes one message per element)"
+        cause = first == '[' ? "it is an array (`format: json_array` or the `split` step makes one message per element)"
                              : "it is a single value";
     refuse(sdk::join("CSV format requires a non-empty JSON object payload, but the payload is `", excerpt(payload), "`: ", cause));
     return why_;
@@ -150,8 +150,8 @@ bool csv_writer::fill(std::string_view payload) {
             ++found;
         } else {
             is_lossy_ = true;
-            if (!told_twice_ && !mismatch(told_twice_, sdk::join("the key '", leaves_.path(), "' occurs twice; the last value is used")))
-                return false;
+            const std::string_view effect = strict_ ? "" : "; the last value is used";
+            if (!told_twice_ && !mismatch(told_twice_, sdk::join("the key '", leaves_.path(), "' occurs twice", effect))) return false;
         }
         one = {leaves_.value(), row_};
     }

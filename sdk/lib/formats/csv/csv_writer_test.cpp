@@ -100,7 +100,7 @@ TEST_CASE("the rejection of a nested key names the option that keeps it") {
 TEST_CASE("with on_mismatch fail every key needs a column and every column a value") {
     sheet s({}, true, true);
     CHECK(s({R"({"a":1,"b":2})", R"({"a":1})", R"({"a":1,"b":2,"c":3})", R"({"a":1,"b":2,"a":3})", R"({"b":null,"a":4})"}) ==
-          "a,b\n1,2\n<the column 'b' has no value><the key 'c' has no column><the key 'a' occurs twice; the last value is used>4,\n");
+          "a,b\n1,2\n<the column 'b' has no value><the key 'c' has no column><the key 'a' occurs twice>4,\n");
     CHECK(s.writer.take_warnings().empty());
 }
 
