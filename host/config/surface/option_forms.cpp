@@ -66,7 +66,7 @@ private:
     // False if the entry is to be left out.
     [[nodiscard]] bool replace_retired(entry& member, const node& map, const schema& against, const place& where,
                                        const std::string& parents) const {
-        std::optional<retirement> retired = retirement_of(member, against, parents, owner_, where.side, &map);
+        std::optional<retirement> retired = retirement_of(member, against, parents, owner_, &map, where.side);
         if (!retired) return true;
         found_.retired(member.at, where.path, std::move(retired->text));
         if (!retired->replacement || (retired->replacement->key != member.key && map.find(retired->replacement->key))) return false;

@@ -117,7 +117,7 @@ std::optional<retirement> unit_retirement(const entry& given, const schema& map)
 }  // namespace
 
 std::optional<retirement> retirement_of(const entry& given, const schema& map, const std::string& parents, const option_owner& owner,
-                                        std::uint32_t side, const node* siblings) {
+                                        const node* siblings, std::uint32_t side) {
     if (map.takes_others && !map.find(given.key)) return std::nullopt;
     for (const boost::json::value& row : core::lenient::items(retired_table().at("options"), parents + given.key)) {
         if (!concerns_type(row, owner.type) || (siblings && is_exempt(row, *siblings))) continue;

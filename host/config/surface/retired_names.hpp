@@ -24,6 +24,6 @@ struct retirement {
 // `given` is an entry of a map with the schema `map`, and `parents` names that map, with a dot after each level. None: it is not retired.
 // `siblings` is that map, if the caller has it.
 [[nodiscard]] std::optional<retirement> retirement_of(const entry& given, const schema& map, const std::string& parents,
-                                                      const option_owner& owner, std::uint32_t side, const node* siblings = nullptr);
+                                                      const option_owner& owner, const node* siblings = nullptr, std::uint32_t side = 3);
 
 }  // namespace mqb::config
