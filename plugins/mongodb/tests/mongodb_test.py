@@ -45,13 +45,13 @@ class MongoDb(contract.Contract, routes.Case):
     def fail_command(self, command, times=1, **how):
         self.db.client.admin.command("configureFailPoint", "failCommand", mode={"times": times}, data={"failCommands": [command], "appName": "mqbridge"} | how)
 
-    def test_O09_the_lag_is_known_before_the_output_connects(self):
+    def test_the_lag_is_known_before_the_output_connects(self):
         source, target = self.prepare()
         self.send(numbers(5), target)
         self.until_early_lag(source, lambda lag: lag == {"messages": 5})
         self.assertEqual(self.received(source), numbers(5))
 
-    def test_C043_a_position_that_is_lost_fails_once_or_is_one_warning(self):
+    def test_a_position_that_is_lost_fails_once_or_is_one_warning(self):
         self.own.insert_many({"_id": n} for n in range(3))
         self.assertEqual(len(self.received(self.capture())), 3)
         self.fail_command("aggregate", errorCode=286)
@@ -85,7 +85,7 @@ class MongoDb(contract.Contract, routes.Case):
         releases = list(self.db.system.profile.find({"ns": self.own.full_name, "command.u.$unset": {"$exists": True}}))
         self.assertEqual({one["planSummary"] for one in releases}, {"IXSCAN { _id: 1 }"})
 
-    def test_C045_a_change_that_holds_sixteen_megabytes_twice_arrives_whole(self):
+    def test_a_change_that_holds_sixteen_megabytes_twice_arrives_whole(self):
         source, large = self.capture("latest"), "x" * ((16 << 20) - 200)
         self.received(source)
         self.own.insert_many({"_id": n} for n in (1, 2, 3))
@@ -95,7 +95,7 @@ class MongoDb(contract.Contract, routes.Case):
         self.assertEqual([(one.pop("_id"), *((key, value == large) for key, value in one.items())) for one in self.documents(source)],
                          [(1,), (2,), (3,), (3, ("x", True)), (3, ("y", True)), (4,), (5,)])
 
-    def test_C046_every_type_is_the_same_after_json(self):
+    def test_every_type_is_the_same_after_json(self):
         self.own.insert_one({"date": datetime.datetime(2025, 1, 2, 3, 4, 5, 6000), "old": datetime.datetime(1960, 1, 1), "decimal": bson.Decimal128("0.1000"), "large": 9007199254740993,
                              "small": bson.Int64(1), "int": 1, "reals": [1.0, 0.1, 1e300, 1e22, float("nan"), -0.0, float("-inf")], "uuid": uuid.uuid4(), "bytes": b"", "at": bson.Timestamp(1, 2),
                              "regex": bson.Regex("a.", "i"), "null": None, "text": 'ë\0"', "": {"a": [[], {}]}, "ends": [bson.MinKey(), bson.MaxKey()], "code": [bson.Code("f"), bson.Code("g", {"a": 1})]})
@@ -130,7 +130,7 @@ class MongoDb(contract.Contract, routes.Case):
         expected = [json.dumps({"_id": n, "text": text}, ensure_ascii=False, separators=(",", ":")) for n, text in enumerate(texts)]
         self.assertEqual(self.received(self.capture("snapshot", resume=False)), expected)
 
-    def test_C047_a_duplicate_in_the_middle_of_a_batch_is_alone(self):
+    def test_a_duplicate_in_the_middle_of_a_batch_is_alone(self):
         lines = [json.dumps({"_id": n}) for n in range(1, 11)]
         for policy, counter in (("ignore", "duplicate"), ("refuse", "dead_lettered")):
             self.own.delete_many({}), self.own.insert_one({"_id": 3, "old": True})
@@ -140,7 +140,7 @@ class MongoDb(contract.Contract, routes.Case):
         self.assertIn("dup key: { _id: 3 }", self.drain(self.append(lines), self.raw(), code=1, batch_size=5, on_error="stop").text)
         self.assertEqual(self.received(self.append([]))[-8:], lines[2:])
 
-    def test_C049_a_pool_that_is_used_up_says_so_and_a_stop_ends(self):
+    def test_a_pool_that_is_used_up_says_so_and_a_stop_ends(self):
         target = self.server.output(self.name, url=self.server.url() + "&maxPoolSize=2&waitQueueTimeoutMS=2000")
         running = self.host(**{name: route(self.append([], name), target, shutdown_timeout="3s") for name in "abcdefgh"})
 
@@ -164,7 +164,7 @@ class MongoDb(contract.Contract, routes.Case):
             self.until(lambda: self.status(running, "h")["in_flight"] == 1)
             self.stop(running, code=1)
 
-    def test_C049_eight_writers_share_two_connections(self):
+    def test_eight_writers_share_two_connections(self):
         """Under ThreadSanitizer a report is another exit code."""
         target = self.raw(url=self.server.url() + "&maxPoolSize=2&waitQueueTimeoutMS=60000")
         source = {"static": {"body": "{}", "raw": True}, "steps": [{"limiter": {"messages_per_second": 50}}]}
@@ -278,20 +278,20 @@ class MongoDb(contract.Contract, routes.Case):
     def server_list(self, *ports):
         return "mongodb://" + ",".join(f"127.0.0.1:{port}" for port in (*ports, self.server.port)) + "/?replicaSet=tests"
 
-    def test_M07_changes_are_filtered_with_the_collation_of_the_collection(self):
+    def test_changes_are_filtered_with_the_collation_of_the_collection(self):
         self.db.create_collection(self.name, collation={"locale": "en", "strength": 2})
         source = self.capture(receive_query='{"s":"paid"}')
         for n in range(2):
             self.own.insert_many([{"_id": n, "s": "PAID"}, {"s": "open"}])
             self.assertEqual(self.documents(source), [{"_id": n, "s": "PAID"}])
 
-    def test_M17_throttling_is_retried(self):
+    def test_throttling_is_retried(self):
         self.own.insert_one({"_id": 1})
         for code in (261, 16500):
             self.fail_command("find", errorCode=code)
             self.assertEqual(self.documents(self.capture("snapshot", resume=False)), [{"_id": 1}])
 
-    def test_M20_an_auth_mechanism_takes_its_user_from_the_options(self):
+    def test_an_auth_mechanism_takes_its_user_from_the_options(self):
         self.db.client.admin.command("createUser", self.name, pwd=servers.PASSWORD, roles=["root"])
         url = self.server.url() + "&authMechanism=SCRAM-SHA-256"
         for password, code in ((servers.PASSWORD, 0), ("wrong", 1)):

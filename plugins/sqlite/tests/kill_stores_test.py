@@ -18,7 +18,7 @@ class Kills(routes.Case):
         store = {"mortal": {"real": real} | how}
         return route(through(self.append(lines, f"in{name}"), make_step(store)), file(f"out{name}"), batch_size=1, send_window=1)
 
-    def test_C099_kill_before_and_behind_every_reserve_and_confirm(self):
+    def test_kill_before_and_behind_every_reserve_and_confirm(self):
         """A send stands between them, and the acknowledgement behind. The restarts run side by side: leases in a shared file take 5 s."""
         lines, again = list("1231451"), {}
         for scheme in ("sled", "sqlite"):
@@ -38,7 +38,7 @@ class Kills(routes.Case):
                 self.assert_all(self.lines(f"out{name}"), list("12345"), 1)
         self.assertEqual({len(self.lines(f"out{name}")) for name in again}, {5, 6})
 
-    def test_C099_kill_while_the_output_has_the_message(self):
+    def test_kill_while_the_output_has_the_message(self):
         source = through(self.append("ab"), once("keys"))
         running = self.host(r=route(source, self.scripted({"answer": "never"})))
         self.until(self.sends)

@@ -23,11 +23,11 @@ std::unique_ptr<connection> connect_to_source(const config& settings, support::i
     if (!is_checkpoint_in_source(settings)) return connect_to(settings, access::read, cancellation);
     try {
         return connect_to(settings, access::write, cancellation);
-    } catch (const sql_error& error) {
+    } catch (const sdk::failure& error) {
         // libpq has no code for a standby. The error stays retryable, because a failover also looks like this.
         if (!std::string_view(error.what()).contains("read-only")) throw;
-        throw sql_error(error.answer,
-                        sdk::join(error.what(), "; to read from a standby, set checkpoint_store to save the cursor elsewhere"));
+        throw sdk::failure(error.answer,
+                           sdk::join(error.what(), "; to read from a standby, set checkpoint_store to save the cursor elsewhere"));
     }
 }
 

@@ -79,7 +79,7 @@ class Capture(Case):
         self.drain(self.source(), self.mirror())
         self.assert_mirrored()
 
-    def test_O09_the_lag_is_known_before_the_output_connects(self):
+    def test_the_lag_is_known_before_the_output_connects(self):
         self.changes()
         self.sql("INSERT INTO {t} VALUES (1, 'a'), (2, 'b')")
         self.until_early_lag(self.source(), lambda lag: lag["bytes"] > 0)
