@@ -26,6 +26,10 @@ def rows_with(metadata):
     return [{"message_id": str(uuid.uuid4()), "metadata": metadata} | body for body in bodies]
 
 
+def without(keys, rows):
+    return [row | {"metadata": {key: value for key, value in row["metadata"].items() if key not in keys}} for row in rows]
+
+
 def uri(endpoint):
     ((kind, fields),) = endpoint.items()
     fields = {name: json.dumps(value) if isinstance(value, bool) else value for name, value in fields.items()}
@@ -77,7 +81,10 @@ class Pairs(routes.Case):
         self.append(map(json.dumps, rows))
 
         def ends(name, server):
-            return [{server.type: end[server.type] | options} for end in self.prepare(name, server)]
+            source, target = (end[server.type] | options for end in self.prepare(name, server))
+            if server.type == "nats":
+                source["group"] = name  # without it, each transfer reads the whole stream
+            return {server.type: source}, {server.type: target}
 
         firsts, seconds = ([ends(self.name + suffix, server) for server in self.all.values()] for suffix in ("a", "b"))
         for source, before in firsts:
@@ -86,13 +93,13 @@ class Pairs(routes.Case):
                     self.drain(routes.file("in", format="envelope"), before)
                     done = self.bridge("transfer", uri(source), uri(target), "--drain")
                     self.assertEqual(done.returncode, 0, done.stderr)
-                    got = self.received(behind, "envelope")
-                    for row in got:
-                        row["metadata"] = {key: value for key, value in row["metadata"].items() if key not in added}
-                    self.assertEqual(got, rows)
+                    self.assertEqual(without(added, self.received(behind, "envelope")), without(added, rows))
 
     def test_all_sixteen_carry_ids_keys_and_headers(self):
-        self.assert_all_pairs_carry(rows_with(HEADERS), ("amqp_message_id", "persistent", "message_id", "timestamp"))
+        rows = rows_with(HEADERS)
+        for row in rows:
+            row["metadata"] = row["metadata"] | {"message_id": row["message_id"]}  # only an id that a sender gave travels by default
+        self.assert_all_pairs_carry(rows, ("amqp_message_id", "persistent", "message_id", "timestamp"))
 
     def test_all_sixteen_carry_all_metadata_without_plain_headers(self):
         rows = rows_with(HEADERS | FIELDS_OF_SOME_BROKERS)

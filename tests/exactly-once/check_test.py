@@ -38,11 +38,11 @@ class Check(routes.Case):
         self.check(0, a=first | {"enabled": False}, b=second)
         self.check(0, a=first, b=once(file("in"), table(url="sqlite://other.db", exactly_once_scope="a")))
 
-    def test_mysql_cdc_needs_a_position_that_outlives_the_host(self):
-        for options in ({}, {"group": "c"}):
+    def test_mysql_cdc_needs_a_position_that_outlives_the_host_and_the_name(self):
+        name, store = {"group": "c"}, {"checkpoint_store": "shared/positions.json"}
+        for options in ({}, name, store):
             self.assertRegex(self.check(2, r=once({"mysql_cdc": CAPTURE | options})), "needs a group, a checkpoint_store.* start: latest")
-        store = {"checkpoint_store": "shared/positions.json"}
-        self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | store})), "limit: .*another checkpoint_store")
+        self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | name | store})), "limit: .*another checkpoint_store")
 
     def test_an_exclusive_mysql_cdc_route_warns_of_a_local_position(self):
         coordinator = {"etcd": {"url": "http://127.0.0.1:2379"}}

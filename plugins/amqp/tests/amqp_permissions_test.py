@@ -23,6 +23,7 @@ class Permissions(option_routes.Case):
         for commands in (READER, WRITER, BINDER):
             for command in commands:
                 cls.server.control(*command)
+            cls.addClassCleanup(cls.server.control, "delete_user", commands[0][1])  # the server outlives this test
 
     def setUp(self):
         super().setUp()
