@@ -42,7 +42,7 @@ class Describe(QuietCase):
 
     def test_describe_states_each_default_as_a_value(self):
         text = self.succeed("describe", "file", "--input", "--all")
-        self.assertRegex(text, r"\n  csv.on_mismatch +string +fail ")
+        self.assertRegex(self.succeed("describe", "file", "--output", "--all"), r"\n  csv.escape_formulas +boolean +true\b")
         self.assertRegex(text, r"\n  source_metadata +boolean +false\* .* It is on if the route reads such metadata\.")
 
     def test_describe_writes_the_default_of_a_duration_with_its_unit(self):

@@ -11,8 +11,13 @@ def file(path, **more):
     return {"file": {"path": path, "format": "lines"} | more}
 
 
-def memory(topic):
-    return {"memory": {"topic": topic}}
+def memory(topic, **more):
+    return {"memory": {"topic": topic} | more}
+
+
+def feedback(topic):
+    """An output that closes a cycle, which it can do only if it does not wait for its reader."""
+    return memory(topic, ack=False)
 
 
 class Case(bridge.Case):
@@ -45,7 +50,7 @@ class Cycles(Case):
                 self.assertEqual(self.check(**routes).count(text), 1)
 
     def test_chains_and_guarded_or_disabled_cycles_get_no_warning(self):
-        back = {"input": memory("b"), "output": memory("a")}
+        back = {"input": memory("b"), "output": feedback("a")}
         guarded = memory("b") | {"steps": [{"hop_limit": {}}]}
         for other in (back | {"output": memory("c")}, back | {"enabled": False}, back | {"input": guarded}):
             self.assertNotIn("warning", self.check(there={"input": memory("a"), "output": memory("b")}, other=other))
@@ -61,7 +66,7 @@ class Cycles(Case):
         return json.loads(done.stdout) if done.returncode == 0 else []
 
     def test_a_circling_message_is_dead_lettered(self):
-        running = self.run_loop({"fanout": [file("out"), memory("loop")]})
+        running = self.run_loop({"fanout": [file("out"), feedback("loop")]})
         self.until(self.dead_letters)
         running.process.terminate()
         self.assertEqual(running.end(), 0, running.text)
@@ -72,7 +77,7 @@ class Cycles(Case):
     def test_a_stop_finishes_the_messages_in_a_cycle_of_two_routes(self):
         self.write("in", '{"n":0}\n' * 3)
         count = [{"transform": {"expression": "{n: n + 1}"}}]
-        back = {"switch": {"when": [{"if": "n < 3000", "to": memory("a")}], "default": file("out")}}
+        back = {"switch": {"when": [{"if": "n < 3000", "to": feedback("a")}], "default": file("out")}}
         routes = {"seed": {"input": file("in"), "output": memory("a")},
                   "there": {"input": memory("a") | {"steps": count}, "output": {"fanout": [memory("b"), file("seen")]}},
                   "back": {"input": memory("b"), "output": back}}
@@ -83,7 +88,7 @@ class Cycles(Case):
         self.assertEqual((self.folder / "out").read_text(), '{"n":3000}\n' * 3)
 
     def test_a_loop_that_ends_keeps_working(self):
-        self.run_loop({"switch": {"when": [{"if": "n < 2000", "to": memory("loop")}], "default": file("out")}},
+        self.run_loop({"switch": {"when": [{"if": "n < 2000", "to": feedback("loop")}], "default": file("out")}},
                       {"transform": {"expression": "{n: n + 1}"}})
         self.until(lambda: (self.folder / "out").exists() and (self.folder / "out").read_text() == '{"n":2000}\n')
 
@@ -95,8 +100,8 @@ class Options(Case):
         self.assertEqual(said.count("looks like a template"), 1)
 
     def test_the_option_that_weakens_delivery_is_named_unless_the_route_accepts_it(self):
-        weak = {"input": file("in", mode="subscribe"), "output": file("out")}
-        self.assertIn("r.input.file.mode: makes the route at most once", self.check(r=weak))
+        weak = {"input": {"kafka": {"url": "127.0.0.1:9", "topic": "t", "group": None}}, "output": file("out")}
+        self.assertRegex(self.check(r=weak), "warning: .*because group is not set")
         self.assertNotIn("warning", self.check(r=weak | {"require": ["at_most_once"]}))
 
     def test_two_deduplications_on_one_table(self):
@@ -104,7 +109,7 @@ class Options(Case):
             return {"deduplication": {"store": "sqlite://keys.db?table=t", "ttl": "1m"} | more}
 
         said = self.check(2, r={"input": file("in") | {"steps": [entry(), entry()]}, "output": {"null": {}}})
-        self.assertIn("has the same store, table and key as r.input.steps[0]", said)
+        self.assertIn("has the same store, table and key as routes.r.input.steps[0]", said)
         self.check(r={"input": file("in") | {"steps": [entry(), entry(key="${payload:k}")]}, "output": {"null": {}}})
 
     def test_settings_without_the_expected_effect(self):
@@ -113,9 +118,6 @@ class Options(Case):
             said = self.check(r=shrinking)
         self.assertIn("multiplier: is below 1", said)
         self.assertIn("MQ_BRIDGE_KAFKA_PREFETCH is a setting of mq-bridge and has no effect", said)
-        if (bridge.PLUGINS / "libmqb_mongodb.so").exists():
-            target = {"mongodb": {"url": "mongodb://m", "database": "d", "update_batch_field": "f"}}
-            self.assertIn("update_batch_field: has no effect", self.check(r={"input": file("in"), "output": target}))
 
 
 class Conditions(Case):

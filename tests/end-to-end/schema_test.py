@@ -16,11 +16,11 @@ except ImportError:
     raise unittest.SkipTest("needs the Debian packages python3-jsonschema and python3-yaml")
 
 GALLERY = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent / "examples/gallery"
-GOOD = ["{input: {file: {path: x}}, output: null}", "{input: {file: {path: x}}, output: 'null'}", "{input: {static: x}, output: {'null': {}}}",
-        "{log: {level: debug}, routes: {r: {input: {file: {path: x}}, output: {file: {path: y}}, batch_size: '${SIZE:-5}'}}}"]
+GOOD = ["{input: {file: {path: x.jsonl}}, output: null}", "{input: {file: {path: x.jsonl}}, output: 'null'}", "{input: {static: x}, output: {'null': {}}}",
+        "{log: {level: debug}, routes: {r: {input: {file: {path: x.jsonl}}, output: {file: {path: y.jsonl}}, batch_size: '${SIZE:-5}'}}}"]
 # Mistakes of form. Those of meaning, such as two routes that write one file, are beyond a schema.
-BAD = ["{output: null}", "{input: 'file://x', output: null}", "{input: {file: {path: x}, static: x}, output: null}",
-       "{input: {fiel: {path: x}}, output: null}", "{input: {file: {}}, output: null}", "{input: {static: x}, output: null, batch_size: 0}",
+BAD = ["{output: null}", "{input: 'file://x', output: null}", "{input: {file: {path: x.jsonl}, static: x}, output: null}",
+       "{input: {fiel: {path: x.jsonl}}, output: null}", "{input: {file: {}}, output: null}", "{input: {static: x}, output: null, batch_size: 0}",
        "{input: {static: x}, output: null, reconnect_interval_ms: 5}", "{input: {static: x}, output: null, reconnect_interval: 5}",
        "{input: {static: x}, output: null, required_delivery: at_most_once}", "{log_level: info, routes: {}}"]
 
@@ -72,7 +72,7 @@ class Schema(bridge.Case):
                 self.assert_verdicts(yaml.load(text, Loader), text in GOOD)
 
     def test_what_check_says_of_a_key_the_schema_says_too(self):
-        good = {"input": {"file": {"path": "x"}}, "output": {"memory": {"topic": "t"}, "steps": [{"retry": {"max_attempts": 2}}]}}
+        good = {"input": {"file": {"path": "x.jsonl"}}, "output": {"memory": {"topic": "t"}, "steps": [{"retry": {"max_attempts": 2}}]}}
         self.assert_verdicts({"routes": {"r": good}}, True)
         for path, value in ((["concurency"], 1), (["input", "file", "pth"], "x"), (["output", "memory", "capacity"], "many"),
                             (["output", "steps", 0, "retry", "tries"], 2), (["output", "steps", 0], {"rety": {}})):
@@ -85,8 +85,8 @@ class Schema(bridge.Case):
                 self.assert_verdicts({"routes": {"r": bad}}, False)
 
     def test_custom_is_the_long_spelling_of_endpoints_and_steps(self):
-        good = {"input": {"custom": {"name": "file", "config": {"path": "x"}}, "steps": [{"custom": {"name": "filter", "config": "a > 1"}}]},
-                "output": {"file": {"path": "y"}, "steps": [{"custom": {"name": "retry", "config": {"multiplier": 3}}}]}}
+        good = {"input": {"custom": {"name": "file", "config": {"path": "x.jsonl"}}, "steps": [{"custom": {"name": "filter", "config": "a > 1"}}]},
+                "output": {"file": {"path": "y.jsonl"}, "steps": [{"custom": {"name": "retry", "config": {"multiplier": 3}}}]}}
         self.assertEqual(self.assert_verdicts({"routes": {"r": good}}, True), "")
         for side in ("input", "output"):
             with self.subTest(side):
@@ -114,7 +114,7 @@ class Schema(bridge.Case):
                  "output": {"fanout": [{"stdout": None}, {"kafka": kafka}]}, "reconnect_interval": "5s"}
         good = {"shutdown_timeout": "1m", "routes": {"r": route}}
         for document, is_valid in ((good, True), (good | {"shutdown_timeout": 5}, False),
-                                   (route | {"input": {"stdin": {"path": "x"}}}, False),
+                                   (route | {"input": {"stdin": {"path": "x.jsonl"}}}, False),
                                    (route | {"input": {"timer": {"every": "1s"}}}, True),
                                    (route | {"input": {"timer": {"every": 1000}}}, False),
                                    ({"routes": {"r": route | {"input": {"kafka": kafka | {"topic": "in", "group": None}}}}}, True),

@@ -188,7 +188,7 @@ class Lookup(KeysCase):
         self.server.request_queue_size = socket.SOMAXCONN
         self.server.server_bind()
         self.addCleanup(self.server.server_close)
-        service = {"http": {"url": f"http://127.0.0.1:{self.server.server_port}/"}}
+        service = {"http": {"url": f"http://127.0.0.1:{self.server.server_port}/", "method": "POST"}}
         self.step = {"when": "link != null", "on_error": "pass", "lookup": {"from": service, "into": "text"}}
 
     def serve(self):

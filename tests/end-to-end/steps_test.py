@@ -96,7 +96,7 @@ class Diagnostics(StepsCase):
             (route(input=SOURCE | {"steps": [RETRY, LARGE]}), 'input.steps[0].retry: "retry" cannot be used on an input'),
             (route(output={"steps": [LARGE]}), 'use "steps" beside the type of an endpoint'),
             (route(steps=LARGE), "steps: must be a list"),
-            ("input: {static: x}\nsteps:\n  - filter: a\n  - retry\n", "r.yaml:4:5: steps[1]: must be a map with one key"),
+            ("input: {static: x}\nsteps:\n  - filter: a\n  - retry\noutput: null\n", "r.yaml:4:5: steps[1]: must be a map with one key"),
         ):
             with self.subTest(text):
                 (line,) = self.diagnostics(document, 2).splitlines()
@@ -146,7 +146,7 @@ class Diagnostics(StepsCase):
     def test_an_association_within_one_broker_is_no_cycle(self):
         server = {"url": "nats://127.0.0.1", "stream": "s"}
         for key, is_cycle in (("mqb.src.association_to", False), ("subject", True)):
-            document = route(input={"nats": server | {"subject": "replies.*"}},
+            document = route(input={"nats": server | {"subject": "replies.*", "group": "g"}},
                              output={"nats": server | {"subject": f"${{metadata:{key}}}"}})
             self.assertEqual("feeds its own input" in self.diagnostics(document), is_cycle)
 
@@ -169,7 +169,7 @@ class OtherTools(StepsCase):
             (route(pipeline={"processors": []}), 'under "steps"'),
             (route(input=SOURCE | {"processors": []}), 'under "steps"'),
             ({"sources": {"a": {"type": "stdin"}}}, 'did you mean "input"?'),
-            (route(input={"kafka": {"url": "127.0.0.1", "consumer_group": "g"}}), 'did you mean "group_id"?'),
+            (route(input={"kafka": {"url": "127.0.0.1", "consumer_group": "g"}}), 'did you mean "group"?'),
         ):
             with self.subTest(document):
                 self.assertIn(text, self.diagnostics(document, 2))
@@ -192,7 +192,7 @@ class OtherTools(StepsCase):
         text = self.bridge("new", "route", "load", "-", "--from", "nats", "--to", "postgres").stdout
         self.assertLess(text.count("\n"), 45, text)
         self.assertNotIn("no effect", text)
-        self.assertIn('\n        columns: "auto"', text)
+        self.assertIn('\n        table: orders', text)
         self.assertEqual(self.diagnostics(text), "")
         self.command("test", text.replace("# steps:", "steps:").replace("#   - filter", "  - filter"))
 
