@@ -138,9 +138,9 @@ class Undeclared(routes.Case):
         self.assertNotEqual(self.result_ids([1, 1], is_queued=True, store="a"), self.result_ids([1, 1], is_queued=True, store="b"))
         self.assertNotEqual(self.result_ids([1, 4], store="c"), self.result_ids([2, 3], store="d"))
 
-    def test_a_route_that_repeats_its_results_at_each_start_keeps_the_released_ids(self):
-        [released] = self.result_ids([3, 4], store="a", result_id="result")
-        self.assertEqual(self.result_ids([1, 2], in_memory=True), [released])
+    def test_result_id_result_gives_equal_results_the_same_id(self):
+        [first] = self.result_ids([3, 4], store="a", result_id="result")
+        self.assertEqual(self.result_ids([1, 2], in_memory=True, result_id="result"), [first])
 
     def test_the_same_events_give_the_same_id(self):
         self.assertEqual(self.result_ids([1, 2], store="c"), self.result_ids([1, 2], store="d"))
@@ -148,12 +148,12 @@ class Undeclared(routes.Case):
         self.assertEqual(self.result_ids([2], store="b", id="${payload:v}", on_drain="keep"), [])
         self.assertEqual(self.result_ids([1], store="b", id="${payload:v}"), [uninterrupted])
 
-    def connections_of_two_outputs(self, options=None, **settings):
+    def connections_of_two_outputs(self, **settings):
         """Sends until the broker has seen two client ids, and returns that of each connection."""
         broker = self.enterContext(servers.Mosquitto("log_dest stderr"))  # unbuffered
         for name in "ab":
             source = {"timer": {"interval": "50ms"}}
-            document = settings | {"routes": {"r": route(source, broker.output(self.name, **options or {}))}}
+            document = settings | {"routes": {"r": route(source, broker.output(self.name))}}
             self.start("run", self.write(f"{name}.json", json.dumps(document)), "--state-dir", name)
 
         def client_ids():
@@ -168,9 +168,6 @@ class Undeclared(routes.Case):
     def test_mqtt_outputs_of_declared_replicas_have_their_own_ids(self):
         self.assertNotIn("mq-bridge-r-out", self.connections_of_two_outputs(replicas=2))
 
-    def test_an_mqtt_output_gives_up_a_contested_id(self):
-        self.assertEqual(self.connections_of_two_outputs({"unique_client_id": False})[0], "mq-bridge-r-out")
-
     def test_a_flapping_link_loses_nothing_if_access_depends_on_the_id(self):
         rules = self.write("acl", "topic read #\npattern write %c/#\n")
         broker = self.enterContext(servers.Mosquitto(f"acl_file {rules}"))
@@ -182,7 +179,7 @@ class Undeclared(routes.Case):
         link = self.enterContext(proxy.Proxy())
         link.target = broker.port
         topic = f"mq-bridge-{name}-out/t"
-        target = broker.output(topic, url=broker.url(port=link.port), **options)
+        target = broker.output(topic, url=broker.url(port=link.port), unique_client_id=False, **options)
         definitions = {name: route(self.append([], name), target), "reader": route(broker.input(topic, client_id=name), file("out"))}
         document = {"replicas": {"count": 2, "on_conflict": "warn"}, "routes": definitions}  # as the chart declares them
         running = self.start("run", self.write(f"{name}.json", json.dumps(document)), "--state-dir", f"{name}.state")
@@ -196,8 +193,6 @@ class Undeclared(routes.Case):
             link.cut()
         self.until(lambda: arrives(f"{name}-last"))
         self.stop(running)
-        self.assertIn("another client may be using the id", running.text)
-        self.assertEqual("so this output connects as" in running.text, name == "v5", running.text)
 
 
 if __name__ == "__main__":

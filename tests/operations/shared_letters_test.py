@@ -104,7 +104,7 @@ class Shared(LifeCycle, deployment.Case):
         self.assertEqual(left, {"letters/counts": [b"0"], "letters/sizes": [b"0"], "letters/sequence": [b"20"]})
 
     def test_an_outage_pauses_the_route_until_it_is_over(self):
-        self.serve({"r": copying(max_message_bytes=5)})
+        self.serve({"r": route(self.append([]), file("out", max_message_bytes=5))})  # its position is not on the server
         self.append(["ok"])  # the first batch would wait for the server
         self.wait_for_route(delivered=1)
         with self.postgres.down():
@@ -132,7 +132,7 @@ class Shared(LifeCycle, deployment.Case):
         self.use_etcd(lease_seconds=60)
         self.shared["coordinator"]["balance"] = False
         self.append([], "late")
-        late = route(file("late"), file("none", max_message_bytes=5), exclusive=True)
+        late = route(file("late", resume=False), file("none", max_message_bytes=5), exclusive=True)
         holder = self.add_host("a", {"r": exclusive("a"), "late": late})
         self.until(lambda: holder.status().get("state") == holder.status("late").get("state") == "running")
         standby = self.add_host("b", {"r": exclusive("b")})

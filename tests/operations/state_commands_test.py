@@ -119,7 +119,10 @@ class Directory(Case):
     def test_a_rename_without_a_move_is_reported(self) -> None:
         self.open_window()
         self.configure({"renamed": COUNTING})
+        self.assertIn("--from-route r --to-route renamed", self.run_once(code=2))
+        self.configure({"renamed": COUNTING | {"input": file("in", group="other")}})
         self.assertIn("--from-route r --to-route renamed", self.run_once())
+        self.configure({"renamed": COUNTING})
         self.assertIn("--force", self.state(*RENAME, code=1).stderr)
         self.call("dlq", "purge", "--route", "renamed")
         self.state(*RENAME, "--force")
