@@ -101,6 +101,10 @@ class ReleasedSurface(bridge.Case):
         self.call("run", self.define(), "--drain")
         self.assertIn('set "group: r"', self.call("run", self.define("renamed"), "--drain", code=2))
 
+    def test_the_text_of_a_warning_rule_says_that_its_position_is_in_the_state_directory(self):
+        self.call("run", self.define(), "--drain")
+        self.assertNotIn("is not in the backup", self.call("state", "backup", "routes.json", "--to", "backup"))
+
     def test_describe_shows_the_names_of_the_manual(self):
         described = self.call("describe", "surfaced", "--all")
         for name in ("group", "request_timeout", "linger", "tags", "case"):

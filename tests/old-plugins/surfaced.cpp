@@ -14,7 +14,10 @@ struct config {
 
     static constexpr auto options() {
         return sdk::options(sdk::option("path", &config::path).required().not_empty().uri_path().doc("The file to read or append to."),
-                            sdk::option("cursor_id", &config::cursor_id).consumer_only().doc("Names the position."),
+                            sdk::option("cursor_id", &config::cursor_id)
+                                .consumer_only()
+                                .warns(R"([{"local_state":true,"text":"the position is saved in the state directory"}])")
+                                .doc("Names the position."),
                             sdk::option("request_timeout_ms", &config::request_timeout_ms).by_default(1000).doc("Is only logged."),
                             sdk::option("linger_secs", &config::linger_secs).by_default(0).doc("Is only logged."),
                             sdk::option("tag_list", &config::tag_list).doc("Is only logged."),
