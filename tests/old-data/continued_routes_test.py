@@ -54,7 +54,9 @@ class Continued:
     def call(self, program, *arguments):
         environment = bridge.environment() | {"MQB_PLUGIN_PATH": str(program["plugins"])}
         command = [program["binary"], *arguments]
-        return subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=bridge.PATIENCE, check=False)
+        return subprocess.run(
+            command, cwd=self.folder, env=environment, capture_output=True, text=True, timeout=bridge.PATIENCE, check=False
+        )
 
     def define(self, wrap, ends, source, target):
         for role, definition in zip(ROLES, ({"input": ends[0], "output": target}, {"input": source, "output": ends[1]}), strict=True):

@@ -31,7 +31,9 @@ class Parts:
         self.assert_adopts(whole(f"{HERE}/in", source_metadata=True), old=[0, 1, 2], new=[3, 4])
 
     def test_kafka_offsets(self):
-        self.assert_adopts(through(whole(f"{HERE}/in", source_metadata=False), {"metadata": {"set": KAFKA_POSITION}}), old=[0, 1, 2, 5, 7], new=[3, 8])
+        self.assert_adopts(
+            through(whole(f"{HERE}/in", source_metadata=False), {"metadata": {"set": KAFKA_POSITION}}), old=[0, 1, 2, 5, 7], new=[3, 8]
+        )
 
 
 class FileParts(Parts, samples.Case):

@@ -29,7 +29,9 @@ class Case(samples.Case):
             self.feed(row, name=f"{name}.in")
 
     def save(self, path, *names, states_edition=False, **output):
-        document = ({"edition": 2} if states_edition else {}) | self.settings | {"routes": {name: copying(name, **output) for name in names}}
+        document = (
+            ({"edition": 2} if states_edition else {}) | self.settings | {"routes": {name: copying(name, **output) for name in names}}
+        )
         return self.write(path, json.dumps(document) + "\n")
 
     def call(self, *arguments, code=0):
@@ -93,7 +95,9 @@ class Origins(Case):
         self.assert_refused("stated")
 
     def test_a_file_in_the_dialect_of_mq_bridge_is_refused_too(self):
-        definition = {"unstated": {"input": {"file": {"path": "unstated.in", "format": "raw"}}, "output": {"file": {"path": "unstated.jsonl"}}}}
+        definition = {
+            "unstated": {"input": {"file": {"path": "unstated.in", "format": "raw"}}, "output": {"file": {"path": "unstated.jsonl"}}}
+        }
         self.assertIn(REFUSAL, self.call("run", self.write("routes.json", json.dumps(definition)), "--drain", code=2))
 
     def test_the_key_does_not_let_such_a_file_start(self):
@@ -207,7 +211,9 @@ class OriginsOnServer(Case):
         shutil.rmtree(self.folder / "state")
         self.assert_refused("unstated")
         self.server.sql("DELETE FROM mqb_state WHERE table_name = 'hosts'")  # a host does not wait long for the removal of its registration
-        self.call("state", "move", self.write("server.json", json.dumps(on_server | {"routes": {"new": copying("new")}})), "--to", "directory")
+        self.call(
+            "state", "move", self.write("server.json", json.dumps(on_server | {"routes": {"new": copying("new")}})), "--to", "directory"
+        )
         self.settings = {}
         self.drain("stated")
         self.call("run", self.save("new.json", "new"), "--drain")

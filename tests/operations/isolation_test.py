@@ -53,7 +53,9 @@ class Isolation(operations.Case):
     def test_fifty_faults_lose_nothing_and_do_not_touch_a_neighbour(self):
         count = 200_000
         self.put([], "other")
-        running = self.serve({"r": unstable({"hang_timeout": "300ms"}, fail_after=3900, failures=50), "next": copying("other", "other.out")})
+        running = self.serve(
+            {"r": unstable({"hang_timeout": "300ms"}, fail_after=3900, failures=50), "next": copying("other", "other.out")}
+        )
         self.wait_for_route("next", state="running")
         since = self.route_status("next")["since"]
         self.put(range(count))

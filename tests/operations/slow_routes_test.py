@@ -119,7 +119,9 @@ class LargeReloads(operations.Case):
         self.launch_all(version(0))
         self.assertEqual(self.reload_all(version(1)), "-" * 40 + "+" * 40)
         broken = version(1, batch_size=7)
-        broken["r0"] = route(file("in"), {"nats": {"url": f"nats://127.0.0.1:{servers.free_port()}", "subject": "s"}}, startup_timeout="1ms")
+        broken["r0"] = route(
+            file("in"), {"nats": {"url": f"nats://127.0.0.1:{servers.free_port()}", "subject": "s"}}, startup_timeout="1ms"
+        )
         self.reload_all(broken, code=1)
         self.assertEqual(self.reload_all(version(1)), "")
 

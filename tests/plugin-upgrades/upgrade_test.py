@@ -489,7 +489,9 @@ class OwnThreads(Case):
         self.assertTrue(running.wait_for(r"crashed: versioned\.send called exit\(\)"))
 
     def test_a_hang_is_logged_and_named_at_shutdown(self):
-        running = self.serve({"r": self.writer(shutdown_timeout="500ms"), "apart": self.writer("2", isolate=True, shutdown_timeout="500ms")})
+        running = self.serve(
+            {"r": self.writer(shutdown_timeout="500ms"), "apart": self.writer("2", isolate=True, shutdown_timeout="500ms")}
+        )
         self.append(["hang"])
         self.append(["hang"], "in2")
         self.assertTrue(running.wait_until(lambda: running.text.count("versioned.send has been running for 10 s") == 2))
