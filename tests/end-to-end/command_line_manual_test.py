@@ -34,6 +34,7 @@ class Manual(bridge.Case):
     def test_examples_of_the_page_run(self):
         self.write("orders.csv", "id;name\n1;a\n2;b\n")
         self.write("orders.yaml", "routes: {r: {input: {file: {path: orders.csv, csv: {separator: ';'}}}, output: {null: {}}}}\n")
+        self.write("old.yaml", "r: {exit_on_empty: true, input: {file: {path: orders.csv, format: raw}}, output: null}\n")
         lines = [line for block in re.findall(r"```sh\n(.*?)```", PAGE.read_text().split(MARK)[0], flags=re.S) for line in block.splitlines()]
         self.assertGreater(len(lines), 5)
         env = bridge.environment() | {"PATH": f"{pathlib.Path(bridge.BINARY).parent}:{os.environ['PATH']}", "NAME": "orders"}
@@ -57,7 +58,7 @@ class Manual(bridge.Case):
                     self.assertRegex(option, r"^--[a-z]+(-[a-z]+)*$")
 
     def test_help_groups_the_commands_with_the_everyday_ones_first(self):
-        sections = re.findall(r"^([A-Z][a-z ]+):\n((?:  [a-z].*\n)+)", self.bridge("--help").stdout, flags=re.M)
+        sections = re.findall(r"^([A-Z][a-z -]+):\n((?:  [a-z].*\n)+)", self.bridge("--help").stdout, flags=re.M)
         groups = {heading: [line.split()[0] for line in lines.splitlines()] for heading, lines in sections if heading != "Example"}
         self.assertEqual(next(iter(groups.items())), ("Everyday commands", ["run", "check", "try", "transfer", "peek", "describe", "plugins"]))
         self.assertCountEqual([name for names in groups.values() for name in names], [words for words in self.commands() if words and " " not in words])

@@ -78,7 +78,8 @@ class Surface(bridge.Case):
                 self.assertEqual({"names", "without_effect"} & set(surface), set())
                 self.assertEqual([rule for rule in surface.get("rules", []) if {"edition", "effect"} & set(rule)], [])
                 for option, schema in options_of(component["schema"]):
-                    self.assertNotRegex(option, UNIT_IN_NAME)
+                    if not schema.get("x-mqb-template"):  # a template gives a number for each message
+                        self.assertNotRegex(option, UNIT_IN_NAME)
                     self.assertNotIn("compatibility with mq-bridge", json.dumps(schema), option)
 
     def check_component(self, component):
