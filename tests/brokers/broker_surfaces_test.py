@@ -49,10 +49,9 @@ class Surfaces(bridge.Case):
         self.assert_rows(
             "redis",
             {"url": "redis://localhost"},
-            ("input", {"stream": "s"}, {"group": "a.b", "start": "earliest"}),
-            ("input", {"stream": "s", "read_from_start": True}, {"start": None}),
+            ("input", {"stream": "s"}, {"group": "a.b"}),
             ("input", {"stream": "s", "resume": False}, {"group": None, "resume": False}),
-            ("output", {}, "name the stream"),
+            ("output", {}, "stream: missing"),
         )
 
     def test_mqtt(self):

@@ -170,7 +170,8 @@ class Refusals(web.Case):
         self.assertEqual(self.counts(self.send(partial + whole, {"http": {"url": stub.url}})).get("partial_responses"), 2)
 
     def test_request_forwards_a_refused_login_as_an_error(self):
-        self.send("1", {"request": {"to": {"http": {"url": self.stub(lambda h: h.reply(401)).url}}, "forward_to": web.envelopes()}})
+        refusing = {"http": {"url": self.stub(lambda h: h.reply(401)).url}}
+        self.send("1", {"request": {"to": refusing, "forward_to": web.envelopes(), "on_error": "pass"}})
         self.assertIn("status 401", self.messages()[0]["metadata"]["mqb.request.error"])
 
     def test_one_forbidden_message_is_one_dead_letter(self):

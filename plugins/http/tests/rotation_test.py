@@ -84,12 +84,13 @@ class Clients(web.Case):
         names = []
         stub = self.stub(lambda h: (names.append(h.connection.getpeercert()["subject"][0][0][1]), h.reply()), self.server_tls())
         tls = {"ca_file": "ca.pem", "cert_file": "client.both", "key_file": "client.both"}
-        running = self.host(r=route(self.append("12"), {"http": {"url": stub.url, "tls": tls, "concurrency": 1}}))
-        self.until(lambda: self.status(running).get("delivered") == 2)
+        running = self.host(r=route(self.append("123"), {"http": {"url": stub.url, "tls": tls, "concurrency": 1}}))
+        self.until(lambda: self.status(running).get("delivered") == 3)
         (self.folder / "server.both").replace(self.folder / "client.both")
-        self.append("3")
-        self.until(lambda: len(names) == 3)
-        self.assertEqual((names, stub.requests[0].port), (["client", "client", "server"], stub.requests[1].port))
+        self.append("4")
+        self.until(lambda: len(names) == 4)
+        self.assertEqual(names, ["client", "client", "client", "server"])
+        self.assertEqual(stub.requests[1].port, stub.requests[2].port)  # libcurl sends the first request, on a connection of its own
 
     def test_a_certificate_authority(self):
         stub = self.stub(tls=self.server_tls())

@@ -350,7 +350,7 @@ class OpenSearch(OnBothServers, Output):
             (change("update", row), {"index": self.name + "${payload:k}"}, "index: an update can change"),
             (change("update", row), {"key": "k"}, "set old_row"),
             (change("insert", row, key=row), {"key": "k"}, "only a part of"),
-            ((row, {"postgres.operation": "insert"}), {}, "has no key"),
+            ((row, {"postgres.operation": "insert"}), {"infer_id": True}, "has no key"),
         ):
             with self.subTest(warning):
                 self.assertIn(warning, self.deliver([message], mirror=True, **options).text)

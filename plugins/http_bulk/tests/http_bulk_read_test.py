@@ -14,9 +14,9 @@ def source(stub, path, **read):
 
 
 class Read(listings.Case):
-    def test_an_offset_is_saved_only_with_a_cursor_id(self):
+    def test_an_offset_is_saved_for_each_group(self):
         stub = self.stub(lambda handler: handler.reply(*page(rows(3)[int(listings.query(handler.seen)["o"]) :][:2])))
-        for options, expected in (({}, rows(3)), ({}, rows(3)), ({"group": "c"}, rows(3)), ({"group": "c"}, [])):
+        for options, expected in (({}, rows(3)), ({}, []), ({"group": "c"}, rows(3)), ({"group": "c"}, [])):
             self.assertEqual(self.read(source(stub, "/d?o={cursor}&n={limit}", **options), batch_size=2), expected)
         self.assertEqual(self.targets(stub)[:3], ["/d?o=0&n=2", "/d?o=1&n=2", "/d?o=2&n=2"])
 

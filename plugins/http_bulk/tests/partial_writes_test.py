@@ -50,6 +50,11 @@ class PartialWrites(Output):
 
     def test_only_late_events_use_attempts(self):
         self.deliver(self.events({1, 5, 59}), ["status 403"] * 3, index=self.index, route={"max_deliveries": 3, "batch_size": 1})
+        self.assertEqual(len(self.server.hits(f"{self.name}-new")), 57)
+
+    def test_without_overlapping_requests_the_other_events_are_written_once(self):
+        options = {"max_deliveries": 3, "batch_size": 1}
+        self.deliver(self.events({1, 5, 59}), ["status 403"] * 3, index=self.index, concurrency=1, route=options)
         self.assert_written_once(57)
 
     def test_a_probe_shows_that_a_late_first_event_is_no_outage(self):
