@@ -12,78 +12,75 @@ DIALECT = ("--dialect", "mq-bridge")
 # Of each file: "first", it loads; "later", it lacks a plugin; "never", it is of another form.
 WHEN = dict(line.split("\t")[:2] for line in (GOLDEN / "EXPECT.tsv").read_text().splitlines() if not line.startswith("#"))
 
+NO_PEER_NAME = "has no peer_name, so any server with a certificate from a trusted authority is accepted, whatever its name"
 # No other file has a warning. Those of 38 are of its disabled routes.
+# The translator's findings have the path in the file as it is written, and later ones the path in its translation.
 WARNINGS = {
-    "02-routes-key.yaml": ["ui_addr: is ignored"],
     "07-null-forms.yaml": [
         f"{route}.output: is missing or empty, so all messages will be acknowledged and discarded" for route in "ad"
     ],
     "13-object-store-local.yaml": ["put.output.object_store.fsync_interval_ms: has no effect"],
-    "14-memory-forms.yaml": ["b.output: is missing or empty, so all messages will be acknowledged and discarded"],
-    "16-fanout-switch.yaml": ["spread.output.fanout[2].middlewares[0].metrics: exports nothing"],
-    "26-pace-and-observe.yaml": [f"slow.{place}.metrics: exports nothing" for place in ("input.middlewares[0]", "output.middlewares[3]")],
+    "14-memory-forms.yaml": [
+        "a.input.memory.enable_nack: has no effect",
+        "b.output: is missing or empty, so all messages will be acknowledged and discarded",
+    ],
+    "15-ipc.yaml": ["listen.input.memory.enable_nack: has no effect"],
     "29-sqlite.yaml": ["fill.output.sqlite.max_connections: has no effect"] + [
         f"tokens.output.sqlx.{name}: has no effect"
-        for name in ("shared", "min_connections", "acquire_timeout_ms", "idle_timeout_ms", "max_lifetime_ms", "test_before_acquire")
+        for name in ("min_connections", "acquire_timeout_ms", "idle_timeout_ms", "max_lifetime_ms", "test_before_acquire")
     ],
-    "32-http-echo.yaml": ["echo.input.http.workers: has no effect", "echo.input.http.inline_response_fast_path: has no effect"],
+    "32-http-echo.yaml": ["echo.input.http.workers: has no effect"],
     "33-brokers-kafka-nats.yaml": [
         "k2n.output.nats.delayed_ack: has no effect",
-        "k2n.output.nats.shared: has no effect",
         "n2k.output.kafka.delayed_ack: has no effect",
         "n2k.output.kafka.shared: has no effect",
-        "n2k.output.kafka.partitions: has no effect with create_topic: false",
+        "routes.n2k.output.kafka.partitions: has no effect with create: false",
     ],
     "34-brokers-amqp-mqtt-zmq.yaml": [
-        "a2m.input.amqp.subscribe_mode: makes the route at most once: the input's queue is deleted when its connection ends. Set required_delivery: at_most_once to accept that",
-        "a2m.output.mqtt.queue_capacity: has no effect, because max_inflight is set",
-        "a2m.output.mqtt.protocol: v3 has no headers, so a message with metadata is sent in a JSON envelope. Set envelope: false to send the payload unchanged, or true to keep this",
-        "a2m.output.mqtt.session_expiry_interval: has no effect with clean_session: true",
-        "a2m.output.mqtt.session_expiry_interval: has no effect with protocol: v3",
+        "a2m.output.mqtt.queue_capacity: has no effect with these options",
+        "a2m.output.mqtt.clean_session: has no effect on an output",
+        "a2m.output.mqtt.session_expiry_interval: has no effect on an output",
         "a2m.output.mqtt.delayed_ack: has no effect",
-        "m2a.input.mqtt.qos: makes the route at most once: messages with QoS 0 are not acknowledged. Set required_delivery: at_most_once to accept that",
+        'm2a.input.mqtt.client_id: is not set, so it is "mq-bridge-ui_collector_route_…", as in mq-bridge\'s program',
         "m2a.output.amqp.delayed_ack: has no effect",
         "z.input.zeromq.internal_buffer_size: has no effect",
         "z.input.zeromq.backend: has no effect",
         "z.output.zeromq.backend: has no effect",
     ],
     "35-stores-mongo-redis-click.yaml": [
-        "mongo_in.input.mongodb.change_stream: has no effect, because consume is set",
+        "mongo_in.input.mongodb.checkpoint_store: has no effect with these options",
+        "mongo_in.input.mongodb.cursor_id: has no effect with these options",
         "mongo_in.input.mongodb.meta_collection: has no effect",
         "redis_in.input.redis_streams.internal_buffer_size: has no effect",
         "redis_in.input.redis_streams.reader_connections: has no effect",
-        "click.input.click_house.single_writer: makes the route at most once: "
-        "a cursor skips a row that is inserted after a row with a higher value",
-        "click.output.clickhouse: the route click feeds its own input: "
+        'redis_in.output.mongodb.collection: is not set, so it is "ui_collector_route_…", as in mq-bridge\'s program',
+        "routes.click: can lose messages of a durable source: input.click_house does not acknowledge messages because single_writer is not set. "
+        "Write require: [at_most_once] to accept that",
+        "routes.click.output.clickhouse: the route click feeds its own input: "
         "add the step echo_guard to a two-way bridge, or hop_limit to an intended loop",
-        "click.output.clickhouse.wait_for_async_insert: makes the route at most once: "
-        "the server confirms rows before it stores them. Set required_delivery: at_most_once to accept that",
-        "mongo_lookup.output.file.format: is not set, so each payload is wrapped in an envelope with its id and metadata",
     ],
     "36-ibmmq-aws-grpc-ws.yaml": [
-        "i.input.ibmmq.tls: has no peer_name, so any server with a certificate from a trusted authority is accepted, whatever its name",
+        f"routes.i.input.ibmmq.tls: {NO_PEER_NAME}",
         "i.input.ibmmq.internal_buffer_size: has no effect",
-        "i.output.ibmmq.tls: has no peer_name, so any server with a certificate from a trusted authority is accepted, whatever its name",
-        "g.input.grpc.topic: has no effect with method_name",
-        "g.input.grpc.consumer_id: has no effect with method_name",
+        f"routes.i.output.ibmmq.tls: {NO_PEER_NAME}",
+        "routes.g.input.grpc.topic: has no effect with method_name",
+        "routes.g.input.grpc.consumer_id: has no effect with method_name",
         "g.input.grpc.server_streaming: has no effect",
-        "g.output.grpc.shared: has no effect",
-        "g.output.grpc.descriptor_set_bytes: has no effect with server_mode",
+        "routes.g.output.grpc.descriptor_set_bytes: has no effect with server_mode",
         "w.input.websocket.execution_mode: has no effect",
     ],
     "37-http-client-bulk.yaml": [
-        "client.output.http.shared: has no effect",
-        "bulk.output.http-bulk.delete.envelope: has no effect with line",
-        "qd.output.qdrant.wait: makes the route at most once: a point that the server fails to apply counts as delivered. "
-        "Set required_delivery: at_most_once to accept that",
+        "routes.bulk.output.http-bulk.delete.envelope: has no effect with line",
+        "routes.qd: can lose messages of a durable source: output.qdrant does not confirm delivery because wait is false. "
+        "Write require: [at_most_once] to accept that",
     ],
     "38-cdc-and-reader.yaml": [
-        'named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
-        'named.output.my_sink: no plugin offers the endpoint "my_sink"',
-        'named2.input.custom.config: no plugin offers the endpoint "my_source"',
-        'named2.output.custom.config: no plugin offers the endpoint "my_sink"',
-        'named2.output.middlewares[0].my_enricher: no plugin offers the middleware "my_enricher"',
-        'named2.output.middlewares[1].custom.config: no plugin offers the middleware "other"',
+        'routes.named.input.ref: there is no "some_registered_endpoint" under "endpoints"',
+        'routes.named.output.my_sink: no plugin offers the endpoint "my_sink"',
+        'routes.named2.input.custom.config: no plugin offers the endpoint "my_source"',
+        'routes.named2.output.custom.config: no plugin offers the endpoint "my_sink"',
+        'routes.named2.output.steps[1].my_enricher: no plugin offers the middleware "my_enricher"',
+        'routes.named2.output.steps[0].custom.config: no plugin offers the middleware "other"',
     ],
 }
 REFUSED = {
@@ -96,36 +93,36 @@ REFUSED = {
 MISSING = {}
 # Each bad file: how its one finding begins; … stands for any text.
 BAD = {
-    "01-route-unknown-field.yaml": '2:3: r.concurency: unknown key (did you mean "concurrency"?)',
+    "01-route-unknown-field.yaml": '2:3: r.concurency: unknown key in … dialect (did you mean "concurrency"?)',
     "02-no-input.yaml": "2:3: routes.r.input: missing",
-    "03-endpoint-unknown-field.yaml": '5:7: r.input.file.delet: unknown key (did you mean "delete"?)',
-    "04-wrong-type.yaml": '2:15: r.batch_size: "many" is not valid here; expected integer',
-    "05-two-types.yaml": '4:5: r.input: two endpoint types, "file" and "memory": an endpoint has one type and, optionally, "middlewares"; '
+    "03-endpoint-unknown-field.yaml": '5:7: r.input.file.delet: unknown key in … dialect (did you mean "delete"?)',
+    "04-wrong-type.yaml": '2:15: routes.r.batch_size: "many" is not valid here; expected integer',
+    "05-two-types.yaml": '4:5: routes.r.input: two endpoint types, "file" and "memory": an endpoint has one type and, optionally, "steps"; '
                          'if one is an option, indent it under the type',
-    "07-uri-as-endpoint.yaml": '2:10: r.input: an endpoint must be a map such as "TYPE: {…}", or null',
-    "08-middleware-unknown-field.yaml": "6:35: r.output.middlewares[0].retry.backoff: unknown key; expected an option such as max_attempts, ",
-    "09-middleware-wrong-side.yaml": '6:9: r.input.middlewares[0].retry: "retry" cannot be used on an input: it is for outputs',
-    "10-dedup-on-output.yaml": '7:9: r.output.middlewares[0].deduplication: "deduplication" cannot be used on an output: it is for inputs',
-    "11-filter-syntax.yaml": "6:9: r.input.middlewares[0].filter: expected a value, but the expression ends",
+    "07-uri-as-endpoint.yaml": '2:10: routes.r.input: an endpoint must be a map such as "TYPE: {…}", or null',
+    "08-middleware-unknown-field.yaml": "6:35: r.output.middlewares[0].retry.backoff: unknown key in … dialect, which has max_attempts, ",
+    "09-middleware-wrong-side.yaml": '6:9: routes.r.input.steps[0].retry: "retry" cannot be used on an input: it is for outputs',
+    "10-dedup-on-output.yaml": '7:9: routes.r.output.steps[0].deduplication: "deduplication" cannot be used on an output: it is for inputs',
+    "11-filter-syntax.yaml": "6:9: routes.r.input.steps[0].filter: expected a value, but the expression ends",
     "13-switch-both-modes.yaml":
-        "8:7: r.output.switch.when: conflicting routing rules: use either \"metadata_key\" with \"cases\", or \"when\"",
-    "14-fanout-empty.yaml": "4:13: r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost",
-    "15-switch-as-input.yaml": '3:12: r.input.switch: "switch" cannot be used on an input: it is for outputs',
-    "16-ref-missing.yaml": '3:17: r.input.ref: there is no "nowhere" under "endpoints"',
-    "17-batch-size-zero.yaml": "2:15: r.batch_size: must be at least 1",
-    "18-csv-header-false.yaml": "3:51: r.input.file.csv: an input with `header: false` needs `columns`",
-    "19-id-without-token.yaml": "5:22: r.input.middlewares[0].id: would be the same for all messages: add a token",
-    "20-lookup-without-into.yaml": "6:…: r.input.middlewares[0].lookup.into: ",
-    "21-transform-two-schemas.yaml": "7:9: r.output.middlewares[0].transform: set either schema or schema_file, not both",
-    "22-same-file.yaml": '4:27: r.output.file.path: "in.jsonl" is read by the same route, at r.input.file.path (22-same-file.yaml:3:26)',
-    "23-delivery-not-met.yaml": "3:3: r.required_delivery: requires effectively_once, but the route is at least once: input.file ",
-    "24-unknown-endpoint.yaml": '4:13: r.output.kafak: no plugin offers the endpoint "kafak"',
+        "8:7: routes.r.output.switch.when: conflicting routing rules: use either \"metadata_key\" with \"cases\", or \"when\"",
+    "14-fanout-empty.yaml": "4:13: routes.r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost",
+    "15-switch-as-input.yaml": '3:12: routes.r.input.switch: "switch" cannot be used on an input: it is for outputs',
+    "16-ref-missing.yaml": '3:17: routes.r.input.ref: there is no "nowhere" under "endpoints"',
+    "17-batch-size-zero.yaml": "2:15: routes.r.batch_size: must be at least 1",
+    "18-csv-header-false.yaml": "3:51: routes.r.input.file.csv: an input with `header: false` needs `columns`",
+    "19-id-without-token.yaml": "5:22: routes.r.input.steps[0].id: would be the same for all messages: add a token",
+    "20-lookup-without-into.yaml": "6:…: routes.r.input.steps[0].lookup.into: ",
+    "21-transform-two-schemas.yaml": "7:9: routes.r.output.steps[0].transform: set either schema or schema_file, not both",
+    "22-same-file.yaml": '4:27: routes.r.output.file.path: "in.jsonl" is read by the same route, at routes.r.input.file.path (22-same-file.yaml:3:26)',
+    "23-delivery-not-met.yaml": "3:22: routes.r.require: requires effectively_once, but the route is at least once: input.file ",
+    "24-unknown-endpoint.yaml": '4:13: routes.r.output.kafak: no plugin offers the endpoint "kafak"',
     "25-yaml-syntax.yaml": "3:3: ",
-    "26-memory-no-topic.yaml": "3:12: r.input.memory.topic: missing",
+    "26-memory-no-topic.yaml": "3:12: routes.r.input.memory.topic: missing",
     "27-panic-not-allowed.yaml":
-        '6:22: r.output.middlewares[0].random_panic: injects faults, which needs "allow_fault_injection: true" in the route',
-    "28-aggregate-no-store.yaml": "6:…: r.input.middlewares[0].aggregate…store",
-    "29-request-no-reply.yaml": '6:7: r.output.request.to: "file" returns no responses as configured',
+        '6:22: routes.r.output.steps[0].random_panic: injects faults, which needs "allow_fault_injection: true" in the route',
+    "28-aggregate-no-store.yaml": "6:…: routes.r.input.steps[0].aggregate…store",
+    "29-request-no-reply.yaml": '6:7: routes.r.output.request.to: "file" returns no responses as configured',
 }
 
 
@@ -147,7 +144,7 @@ def said(code, text):
     warnings, missing, errors = [], set(), []
     for line in text.splitlines():
         if warning := re.match(r"\S+:\d+:\d+: warning: ([^;]*)", line):
-            warnings.append(warning[1])
+            warnings.append(re.sub("[0-9a-f]{72}", "…", warning[1]))
         elif lack := re.match(r'\S+:\d+:\d+: \S+: no plugin offers the endpoint "([\w-]+)";.* [Ll]ooked in ', line):
             missing.add(lack[1])
         else:

@@ -48,6 +48,12 @@ bool is_blank(const node& value) {
 
 std::string item_path(const std::string& list, std::size_t index) { return std::format("{}[{}]", list, index); }
 
+std::string comma_separated(const std::vector<std::string>& names) {
+    std::string text;
+    for (const std::string& name : names) text.append(text.empty() ? "" : ", ").append(name);
+    return text;
+}
+
 // Keeps what protects a secret, and what lets it be read again.
 void append_scalar(node& text, const node& part) {
     for (const file_span& file : part.files) text.files.push_back({file.path, text.text.size() + file.offset, file.size});
@@ -313,8 +319,9 @@ private:
     }
 
     void refuse_key(const entry& member, const std::string& owner, const std::vector<std::string>& known) {
-        to_.error(member.at, joined(owner, member.key),
-                  std::format("unknown key in mq-bridge's dialect{}; {}", did_you_mean(member.key, known), options_.advice));
+        std::string hint = did_you_mean(member.key, known);
+        if (hint.empty() && !known.empty()) hint = ", which has " + comma_separated(known);
+        to_.error(member.at, joined(owner, member.key), std::format("unknown key in mq-bridge's dialect{}; {}", hint, options_.advice));
     }
 
     void drop(const entry& member, const option_map& map, std::string_view where) {
@@ -379,9 +386,10 @@ private:
                 put_entry(map.result, std::string{ours.key()}, {{}, member.at, node_of_json(ours.value(), member.value->at)});
             return;
         }
-        std::string names;
-        for (const auto& choice : choices) names.append(names.empty() ? "" : ", ").append(choice.key());
-        to_.error(member.value->at, path, std::format("must be one of {} in mq-bridge's dialect; {}", names, options_.advice));
+        std::vector<std::string> names;
+        for (const auto& choice : choices) names.emplace_back(choice.key());
+        to_.error(member.value->at, path,
+                  std::format("must be one of {} in mq-bridge's dialect; {}", comma_separated(names), options_.advice));
     }
 
     // The value with its variables expanded. Null after an error.

@@ -38,6 +38,7 @@ bool is_host_setting(const config::entry& member, const config::node& root) {
     constexpr std::array<std::string_view, 6> of_file{"endpoints", "env_vars", "envVars", "shutdown_timeout", "consumers", "publishers"};
     if (!config::is_setting(member.key) || member.value->find("input") != nullptr) return false;
     if (root.find("input") != nullptr && config::is_route_key(member.key)) return false;
+    if (member.key == "log_level" || member.key == "logger") return true;  // the translator makes them the setting `log`
     return std::ranges::count(of_file, std::string_view{member.key}) == 0 && !config::is_retired_setting(member.key);
 }
 

@@ -181,7 +181,7 @@ std::string uri_reader::option_of(const uri_parameters::value_type& parameter, c
     const std::string& name = parameter.first;
     if (name.starts_with(option_prefix)) {
         std::string rest = name.substr(option_prefix.size());
-        if (is_shared_with_url(rest, options) || common_name_of(rest, options, side_)) return rest;
+        if (options.find(rest.substr(0, rest.find('.'))) || common_name_of(rest, options, side_)) return rest;
     }
     if (!field_of(options, "driver")) return name;
     if (!uri.authority.empty() && is_shared_with_url(name, options)) return {};

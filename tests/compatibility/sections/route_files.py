@@ -69,8 +69,8 @@ RUNS = {
     8: (lambda s: (s.lines("out08.jsonl"), s.lines("b-out08.jsonl")), (IN, IN)),
     9: (every_file_field, (WRAPPED, IN, b"00000000000000000267", IN, IN)),
     10: (lambda s: [s.lines(f"parts10/{name}") for name in s.names("parts10")], [IN]),
-    11: (lambda s: (s.lines("out11a.csv"), s.lines("out11b.csv")),
-         (["name\tid", "Ann; B\t1", "Bob\t2", "O'Neil\t3"], ["id|name|name_2", "1|Ann; B|x", "2|Bob|"])),
+    11: (lambda s: (s.lines("out11a.csv"), s.lines("out11b.csv"), len(s.dead_letters())),
+         (["name\tid", "Ann; B\t1", "Bob\t2"], ["id|name|name_2", "1|Ann; B|x"], 2)),
     12: (lambda s: (s.records("out12.jsonl"), list(s.folder.glob("spool12/*/*")), "FINISHED" in s.names("spool12")), (WRAPPED, [], True)),
     13: (stored_objects, (IN, 1)),
     14: (lambda s: [s.ledger(route) for route in "abc"], [{"delivered": 5}, {}, {"delivered": 5}]),
@@ -101,6 +101,7 @@ RUNS = {
 NEED_SERVERS = {32, 33, 34, 35, 36, 37, 38}  # 32 needs a client; plugins/http/tests runs it
 DIFFERS = {
     5: "`consumers` and `publishers` are refused, with the advice to write them as routes",
+    11: "the two rows that lack a cell are dead letters",
     24: "both routes end; in mq-bridge the second one never does",
 }
 
