@@ -18,10 +18,14 @@ routes:
         username: u
         slot_name: debezium
         publication: dbz_publication
-        consume: capture_all
+        start: earliest
+        # Without this, a table is sent again when ALTER TABLE rewrites its rows.
+        on_schema_change: warn
+        # Without this, changes are sent during the snapshot.
+        initial_snapshot: before_changes
         create_publication: true
         # A new publication needs each table to exist, with this spelling.
-        publication_tables: [public.a]
+        tables: [public.a]
         format: debezium
         topic_prefix: p
         connect_schema: true
@@ -58,6 +62,8 @@ routes:
         username: u
         slot_name: b
         publication: dbz_publication
+        # Without this, a new capture reads the existing rows.
+        start: latest
         create_publication: true
         format: debezium
         topic_prefix: p
@@ -88,6 +94,8 @@ routes:
         username: u
         slot_name: c_pgoutput
         publication: dbz_publication
+        # Without this, a new capture reads the existing rows.
+        start: latest
         create_slot: false
         format: debezium
         topic_prefix: p
@@ -116,7 +124,11 @@ routes:
         slot_name: d
         publication: dbz_publication
         snapshot_at_start: true
-        consume: capture_all
+        start: earliest
+        # Without this, a table is sent again when ALTER TABLE rewrites its rows.
+        on_schema_change: warn
+        # Without this, changes are sent during the snapshot.
+        initial_snapshot: before_changes
         create_publication: true
         format: debezium
         topic_prefix: p
@@ -145,7 +157,9 @@ routes:
         url: mysql://127.0.0.1:3306/information_schema
         username: u
         tables: ["*.*"]
-        consume: capture_all
+        start: earliest
+        # Without this, a table is sent again when ALTER TABLE rewrites its rows.
+        on_schema_change: warn
         start_gtids: "${C4_GTIDS}"
         format: debezium
         topic_prefix: p
@@ -172,6 +186,8 @@ routes:
         url: mysql://127.0.0.1:3306/information_schema
         username: u
         tables: ["*.*"]
+        # Without this, a new capture reads the existing rows.
+        start: latest
         start_gtids: "${C5_GTIDS}"
         format: debezium
         topic_prefix: p
@@ -194,12 +210,15 @@ routes:
     input:
       mongodb:
         url: mongodb://127.0.0.1:9
-        cursor_id: c6
+        group: c6
         format: debezium
         topic_prefix: p
         connect_schema: true
         database: d
         collection: c
+      steps:
+        # Without this, a record's timestamp is the time of its change.
+        - metadata: {remove: [timestamp]}
     output:
       kafka:
         url: "127.0.0.1:9"
@@ -218,13 +237,16 @@ routes:
     input:
       mongodb:
         url: mongodb://127.0.0.1:9
-        consume: capture_new
-        cursor_id: c7
+        start: latest
+        group: c7
         format: debezium
         topic_prefix: p
         connect_schema: true
         database: d
         collection: c
+      steps:
+        # Without this, a record's timestamp is the time of its change.
+        - metadata: {remove: [timestamp]}
     output:
       kafka:
         url: "127.0.0.1:9"
@@ -242,10 +264,16 @@ routes:
         # Write SCHEMA.NAME if it is outside the connection's default schema.
         table: a
         read_once: true
-        reread_interval_ms: 5000
+        reread_interval: 5000ms
         connect_record: with_schema
     output:
-      kafka: {url: "127.0.0.1:9", topic: pa, partitioner: murmur2, message_id_header: never, partitions: 3}
+      kafka:
+        url: "127.0.0.1:9"
+        topic: pa
+        partitioner: murmur2
+        message_id_header: never
+        partitions: 3
+        on_missing_key: no_key
 
   # Before the first start, run `mqbridge checkpoint set ROUTE FILE --to 'text:YYYY-MM-DD HH:MM:SS'`, with a
   #   UTC time just before `timestamp` in GET /connectors/c9/offsets. Otherwise all rows are sent again.
@@ -257,19 +285,24 @@ routes:
         url: postgresql://127.0.0.1:9/d
         # Write SCHEMA.NAME if it is outside the connection's default schema.
         table: a
-        polling_interval_ms: 5000
+        poll_interval: 5000ms
         cursor_column: at
         checkpoint_store: cursors.json
-        cursor_delay_ms: 1500
-        cursor_id: c9
+        cursor_delay: 1500ms
+        group: c9
         connect_record: with_schema
     output:
-      kafka: {url: "127.0.0.1:9", topic: pa, partitioner: murmur2, message_id_header: never, partitions: 1}
+      kafka:
+        url: "127.0.0.1:9"
+        topic: pa
+        partitioner: murmur2
+        message_id_header: never
+        partitions: 1
+        on_missing_key: no_key
 
   # The route reads new rows with brief shared locks, so that it does not skip those of an open transaction.
   # Before the first start, run `mqbridge checkpoint set ROUTE FILE --to N`, with `incrementing` in GET
   #   /connectors/c10/offsets. Otherwise all rows are sent again.
-  # Create new topics yourself, because the route cannot apply topic.creation.default.cleanup.policy.
   c10:
     require: [ordered]
     on_error: stop
@@ -278,10 +311,10 @@ routes:
         url: mysql://127.0.0.1:9/d
         # Write SCHEMA.NAME if it is outside the connection's default schema.
         table: a
-        polling_interval_ms: 5000
+        poll_interval: 5000ms
         cursor_column: id
         checkpoint_store: cursors.json
-        cursor_id: c10
+        group: c10
         connect_record: with_schema
     output:
       kafka:
@@ -289,11 +322,12 @@ routes:
         topic: pa
         partitioner: murmur2
         message_id_header: never
-        create_topic: false
+        partitions: 1
+        topic_settings: {cleanup.policy: compact}
+        on_missing_key: no_key
 
   # A NULL stays null, where JsonConverter uses the column's default. For that, import with
   #   value.converter.replace.null.with.default=true.
-  # Create new topics yourself, because the route cannot apply topic.creation.default.cleanup.policy.
   # Dead letters have mqbridge's error headers instead of __connect.errors.*.
   c11:
     require: [ordered]
@@ -301,7 +335,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c11
+        group: connect-c11
         consumer_options: {isolation.level: read_uncommitted}
     output:
       sqlx:
@@ -311,6 +345,10 @@ routes:
         format: debezium
         key_from: none
         on_unknown_field: reject
+        # Without this, a value that its column would round is an error.
+        on_rounding: null
+        # Without this, a date that is not ISO 8601 is an error.
+        date_order: null
     dead_letters:
       stop_after: 0
       endpoint:
@@ -319,7 +357,8 @@ routes:
           topic: dead
           partitioner: murmur2
           message_id_header: never
-          create_topic: false
+          partitions: 1
+          topic_settings: {cleanup.policy: compact}
 
   # Columns that the route creates can have other types than the connector would choose.
   # A NULL stays null, where JsonConverter uses the column's default. For that, import with
@@ -331,7 +370,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: [a, b]
-        group_id: connect-c12
+        group: connect-c12
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
     output:
@@ -342,11 +381,19 @@ routes:
         format: debezium
         key: auto
         key_from: message_key
-        auto_create_table: true
+        create: true
         table_changes: [add_columns]
         on_rounding: warn
         stop_at_refusal: true
         quote_table: true
+        # Without this, a field that gets no column is an error.
+        on_unknown_field: warn
+        # Without this, a date that is not ISO 8601 is an error.
+        date_order: null
+        # Without this, a topic cannot choose the schema.
+        schemas: null
+        # Without this, a tombstone deletes.
+        on_delete: null
 
   # Columns that the route creates can have other types than the connector would choose.
   # A NULL stays null, where JsonConverter uses the column's default. For that, import with
@@ -358,7 +405,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: [a, b]
-        group_id: connect-c13
+        group: connect-c13
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
     output:
@@ -371,11 +418,15 @@ routes:
         key_from: message_key
         on_delete: delete
         on_unknown_field: reject
-        auto_create_table: true
+        create: true
         table_changes: [create]
         on_rounding: warn
         stop_at_refusal: true
         quote_table: true
+        # Without this, a date that is not ISO 8601 is an error.
+        date_order: null
+        # Without this, a topic cannot choose the schema.
+        schemas: null
 
   # A NULL stays null, where JsonConverter uses the column's default. For that, import with
   #   value.converter.replace.null.with.default=true.
@@ -386,7 +437,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c14
+        group: connect-c14
         consumer_options: {isolation.level: read_uncommitted}
         source_metadata: true
     output:
@@ -399,6 +450,12 @@ routes:
         key_from: kafka_position
         on_unknown_field: reject
         stop_at_refusal: true
+        # Without this, a value that its column would round is an error.
+        on_rounding: null
+        # Without this, a date that is not ISO 8601 is an error.
+        date_order: null
+        # Without this, a tombstone deletes.
+        on_delete: null
 
   # Columns that the route creates can have other types than the connector would choose.
   # A NULL stays null, where JsonConverter uses the column's default. For that, import with
@@ -410,7 +467,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: [a, b]
-        group_id: connect-c15
+        group: connect-c15
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
     output:
@@ -421,11 +478,17 @@ routes:
         format: debezium
         key: auto
         key_from: message_key
-        auto_create_table: true
+        create: true
         table_changes: [create, add_columns]
         lowercase_columns: true
         on_rounding: warn
         stop_at_refusal: true
+        # Without this, a field that gets no column is an error.
+        on_unknown_field: warn
+        # Without this, a date that is not ISO 8601 is an error.
+        date_order: null
+        # Without this, a topic cannot choose the schema.
+        schemas: null
         on_delete: ignore
         on_truncate: ignore
 
@@ -438,7 +501,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c16
+        group: connect-c16
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
       steps:
@@ -453,8 +516,10 @@ routes:
         url: http://127.0.0.1:9
         basic_auth: [u, "${C16_CONNECTION_PASSWORD}"]
         index: t
-        id_field: "${metadata:key}"
+        key: "${metadata:key}"
         version_field: "${metadata:mqb.src.kafka_offset}"
+        # Without this, a tombstone deletes.
+        on_delete: null
 
   # The Protobuf value becomes its standard JSON, in which 64-bit integers and timestamps are strings.
   # The route stops at a record that its output refuses, but later records of that batch may already be
@@ -466,16 +531,21 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c17
+        group: connect-c17
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
       steps:
-        - schema_registry: {url: "http://127.0.0.1:9"}
+        - schema_registry:
+            url: http://127.0.0.1:9
+            # Without this, Protobuf's 64-bit integers are numbers.
+            int64_numbers: false
     output:
       elasticsearch:
         url: http://127.0.0.1:9
         index: t
-        id_field: "t+${metadata:mqb.src.kafka_partition}+${metadata:mqb.src.kafka_offset}"
+        key: "t+${metadata:mqb.src.kafka_partition}+${metadata:mqb.src.kafka_offset}"
+        # Without this, a tombstone deletes.
+        on_delete: null
 
   # The route stops at a record that its output refuses, but later records of that batch may already be
   #   written.
@@ -486,7 +556,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c18
+        group: connect-c18
         consumer_options: {isolation.level: read_uncommitted}
         source_metadata: true
       steps:
@@ -503,7 +573,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c19
+        group: connect-c19
         consumer_options: {isolation.level: read_uncommitted}
         source_metadata: true
       steps:
@@ -518,7 +588,7 @@ routes:
         url: http://127.0.0.1:9
         index: t
         mode: update
-        id_field: "${metadata:key}"
+        key: "${metadata:key}"
         on_delete: delete
 
   # Objects keep their directories and extension, but get other names. They end by size and time, not by
@@ -532,7 +602,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c20
+        group: connect-c20
         consumer_options: {isolation.level: read_uncommitted}
         source_metadata: true
       steps:
@@ -547,6 +617,8 @@ routes:
         format: jsonl
         compression: gzip
         extension: json.gz
+        # Without this, the values in directory names are percent-encoded.
+        escape_partitions: false
         rolling: {every: "1m"}
         region: us-west-2
         endpoint_url: http://127.0.0.1:9
@@ -562,7 +634,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c21
+        group: connect-c21
         consumer_options: {isolation.level: read_uncommitted}
         source_metadata: true
       steps:
@@ -575,6 +647,8 @@ routes:
         date_partition: false
         format: jsonl
         extension: json
+        # Without this, the values in directory names are percent-encoded.
+        escape_partitions: false
         rolling: {every: "1m"}
         region: us-west-2
         endpoint_url: http://127.0.0.1:9
@@ -592,7 +666,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c22
+        group: connect-c22
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
       steps:
@@ -621,7 +695,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c23
+        group: connect-c23
         source_metadata: true
         consumer_options: {isolation.level: read_uncommitted}
       steps: [{filter: 'not $tombstone or error("a tombstone cannot be stored")'}]
@@ -631,8 +705,12 @@ routes:
         key_prefix: "t/partition=${metadata:mqb.src.kafka_partition}"
         name_by: source_position
         position_index: true
-        format: raw
+        format: lines
         extension: gz
+        # Without this, the extension selects a compression.
+        compression: none
+        # Without this, the values in directory names are percent-encoded.
+        escape_partitions: false
         rolling: {every: "1m"}
         region: us-west-2
         endpoint_url: http://127.0.0.1:9
@@ -647,10 +725,12 @@ routes:
         url: mongodb://127.0.0.1:9
         database: d
         collection: c
-        cursor_id: c24
-        consume: capture_new
+        group: c24
+        start: latest
         format: change_event
       steps:
+        # Without this, a record's timestamp is the time of its change.
+        - metadata: {remove: [timestamp]}
         - connect: {key: line, key_to: connect_json, value: line, value_to: connect_json}
     output:
       kafka: {url: "127.0.0.1:9", topic: d.c, partitioner: murmur2, message_id_header: never, partitions: 3}
@@ -661,13 +741,10 @@ routes:
     require: [ordered]
     on_error: stop
     input:
-      mongodb:
-        url: mongodb://127.0.0.1:9
-        database: d
-        collection: c
-        cursor_id: c25
-        format: change_event
+      mongodb: {url: "mongodb://127.0.0.1:9", database: d, collection: c, group: c25, format: change_event}
       steps:
+        # Without this, a record's timestamp is the time of its change.
+        - metadata: {remove: [timestamp]}
         - connect: {key: line, key_to: connect_json, value: line, value_to: connect_json}
     output:
       kafka: {url: "127.0.0.1:9", topic: d.c, partitioner: murmur2, message_id_header: never, partitions: 1}
@@ -683,7 +760,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c26
+        group: connect-c26
         consumer_options: {isolation.level: read_uncommitted}
     output:
       mongodb: {url: "mongodb://127.0.0.1:9", database: d, collection: t, format: connect}
@@ -697,7 +774,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c27
+        group: connect-c27
         consumer_options: {isolation.level: read_uncommitted}
         source_metadata: true
       steps:
@@ -739,7 +816,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c30
+        group: connect-c30
         consumer_options: {isolation.level: read_uncommitted}
     output:
       ibmmq:
@@ -747,6 +824,7 @@ routes:
         channel: C
         queue_manager: QM1
         queue: Q
+        target: mq
         properties: false
         new_message_id: true
       steps:
@@ -761,7 +839,7 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c31
+        group: connect-c31
         consumer_options: {isolation.level: read_uncommitted}
     output:
       ibmmq:
@@ -781,7 +859,7 @@ routes:
     require: [ordered]
     on_error: stop
     input:
-      file: {path: "-", format: raw, keep_empty_lines: true}
+      file: {path: "-", format: lines, keep_empty_lines: true}
       steps:
         - transform: {expression: 'trimSuffix($text, "\r")', format: text}
         - metadata:
@@ -798,11 +876,13 @@ routes:
     input:
       file:
         path: in.gz
-        format: raw
+        format: lines
         keep_empty_lines: true
-        mode: group_subscribe
-        group_id: connect
+        resume: true
+        group: connect
         position_in_state_dir: true
+        # Without this, the extension selects a compression.
+        compression: none
       steps:
         - transform: {expression: 'trimSuffix($text, "\r")', format: text}
         - metadata:
@@ -818,10 +898,10 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c34
+        group: connect-c34
         consumer_options: {isolation.level: read_uncommitted}
     output:
-      file: {path: "-", format: raw}
+      file: {path: "-", format: lines}
       steps:
         - transform: {expression: '$tombstone ? "null" : $bytes', format: bytes}
 
@@ -832,10 +912,14 @@ routes:
       kafka:
         url: "127.0.0.1:9"
         topic: t
-        group_id: connect-c35
+        group: connect-c35
         consumer_options: {isolation.level: read_uncommitted}
     output:
-      file: {path: out.csv.gz, format: raw}
+      file:
+        path: out.csv.gz
+        format: lines
+        # Without this, the extension selects a compression.
+        compression: none
       steps:
         - transform: {expression: '$tombstone ? "null" : $bytes', format: bytes}
 
@@ -848,7 +932,7 @@ routes:
     input:
       kafka:
         url: "127.0.0.1:1"
-        group_id: mirror-c36
+        group: mirror-c36
         topic: "^.*$"
         mirror:
           exclude: ['(.*\.)?target\..*']
