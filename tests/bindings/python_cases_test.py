@@ -529,7 +529,7 @@ class Channels(unittest.TestCase):
 
     def test_a_consumer_does_not_name_a_position_after_its_label(self):
         source = json.loads(os.environ["MQB_TEST_ENDS"])[0]["nats"]
-        with self.assertRaisesRegex(mqbridge.ConfigError, "has no name"):
+        with self.assertRaisesRegex(mqbridge.ConfigError, 'group: is missing; set it, because only a route under "routes"'):
             Consumer.from_config({"nats": {"url": source["url"], "stream": "label", "subject": "label.a"}})
 
 

@@ -56,7 +56,7 @@ class NamedByRoute(Positions):
     def test_the_default_position_needs_a_name_for_the_route(self):
         done = self.bridge("check", self.write("lone.json", json.dumps({"input": self.source(), "output": file("out")})))
         self.assertEqual(done.returncode, 2)
-        self.assertIn("this route has no name", done.stderr)
+        self.assertIn('only a route under "routes" has a default', done.stderr)
 
 
 class Streams(NamedByRoute):

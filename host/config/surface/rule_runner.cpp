@@ -111,8 +111,7 @@ void rule_runner::apply_default(const surface_rule& rule, findings& found) {
     const boost::json::value value = default_of(rule);
     if (value.is_null()) return;
     if (rule.needs_route_name && context_.route.at("named") == false)
-        report(rule, severity::error,
-               R"(is named after the route by default, but this route has no name; set it, or put the route under "routes")", found);
+        report(rule, severity::error, R"(is missing; set it, because only a route under "routes" has a default for it)", found);
     set(rule.option, node_of_json(value, component_.at));
 }
 

@@ -37,7 +37,7 @@ TEST_CASE("null turns a default off, unless the rule replaces it") {
 TEST_CASE("a default that is the route's name needs a named route") {
     const fakes::lines found = broker.plan_file("{input: {broker: {}}, output: {sink: {}}}").lines;
     REQUIRE(found.size() == 1);
-    CHECK(found.front().starts_with("input.broker.group: is named after the route"));
+    CHECK(found.front().starts_with("input.broker.group: is missing; set it, because only a route under"));
 }
 
 TEST_CASE("a default can depend on a branch of the other side") {
