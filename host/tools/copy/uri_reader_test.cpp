@@ -94,7 +94,7 @@ TEST_CASE("what a URI says nothing of is said for the side that has the field") 
     CHECK(read("-", core::publisher_side) == "{file: {path: /dev/stdout}}");
     // What is nested has a side of its own, and what stands behind it that of the whole.
     CHECK(read("all:?to=sided%3A&to=file%3A-") == "{all: {to: [{sided: {out: o}}, {file: {path: /dev/stdout}}]}}");
-    CHECK(read("sided:|keep?where=sided%3A") == "{sided: {in: i}, middlewares: [{keep: {where: {sided: {out: o}}}}]}");
+    CHECK(read("sided:|keep?where=sided%3A") == "{sided: {in: i}, steps: [{keep: {where: {sided: {out: o}}}}]}");
     CHECK(read("both:?first=sided%3A&then=sided%3A") == "{both: {first: {sided: {out: o}}, then: {sided: {in: i}}}}");
 }
 
@@ -122,8 +122,8 @@ TEST_CASE("parameters are texts, JSON, lists or endpoints") {
     CHECK(read(R"(file:a?lines={"b":"c%7Cd"})") == "{file: {path: a, lines: {b: c|d}}}");
     CHECK(read("all:?to=file%3Aa&to=host%3A%2F%2Fb%2Ft") == "{all: {to: [{file: {path: a}}, {host: {url: b, topic: t}}]}}");
     CHECK(read("file:a|keep?names=x&names=y&where=file%3Ad%2520e") ==
-          "{file: {path: a}, middlewares: [{keep: {names: [x, y], where: {file: {path: d e}}}}]}");
-    CHECK(read("file:a|keep") == "{file: {path: a}, middlewares: [{keep: null}]}");
+          "{file: {path: a}, steps: [{keep: {names: [x, y], where: {file: {path: d e}}}}]}");
+    CHECK(read("file:a|keep") == "{file: {path: a}, steps: [{keep: null}]}");
 }
 
 TEST_CASE("U26: a path after an authority selects the destination") {
