@@ -5,6 +5,7 @@
 #include "embedding/detail/open_consumer.hpp"
 #include "embedding/detail/open_publisher.hpp"
 #include "embedding/detail/running_route.hpp"
+#include "host/config/shared_positions.hpp"
 
 #include <atomic>
 #include <utility>
@@ -52,6 +53,13 @@ route around(const endpoint& what, const open_options& options) {
         .set("reconnect_interval", std::to_string(options.reconnect_interval.count()) + "ms")
         .set("max_in_flight_bytes", static_cast<std::int64_t>(options.most_uncommitted_bytes))
         .set("exit_on_empty", options.until_empty);
+}
+
+// A consumer whose name changes between runs finds its position in the state directory by its group. Empty if it has no such position.
+std::string state_name_of_group(const config::planned_route& planned) {
+    for (const config::reader_position& reader : planned.positions)
+        if (config::is_local(reader) && !reader.name.empty()) return "consumer group " + reader.name;
+    return {};
 }
 
 std::shared_ptr<running_route> route_of(const engine& in, std::string_view name) {
@@ -152,10 +160,11 @@ core::result<consumer> bridge::open_consumer(const endpoint& from, const open_op
     auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}), has_lasting_name);
     if (!checked) return checked.error();
     if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
-    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), options](const std::shared_ptr<engine>& owner) {
+    const std::string state_name = has_lasting_name ? "" : state_name_of_group(checked->routes.front());
+    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), options, state_name](const std::shared_ptr<engine>& owner) {
         const config::planned_route& planned = plan.routes.front();
         return std::make_shared<embedding::open_consumer>(planned.definition, plan.types, owner, options.most_uncommitted, options.timeout,
-                                                          planned.input_resumes);
+                                                          planned.input_resumes, state_name);
     });
     if (!slot) return slot.error();
     return consumer{*slot, options.timeout};

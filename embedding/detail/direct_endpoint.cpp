@@ -7,6 +7,7 @@
 #include <boost/asio/detached.hpp>
 
 #include <exception>
+#include <filesystem>
 #include <utility>
 
 namespace mqb::embedding {
@@ -21,19 +22,30 @@ std::uint64_t nanoseconds(std::chrono::milliseconds time) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
 }
 
-core::instance_directories directories_of(const std::weak_ptr<engine>& in) {
-    return [in](std::string_view name, std::string_view path) {
+core::instance_directories directories_of(const std::weak_ptr<engine>& in, const std::string& state_name) {
+    return [in, state_name](std::string_view name, std::string_view path) -> std::string {
         const auto still = in.lock();
-        return still ? still->instance_directory(name, path) : std::string{};
+        if (!still) return {};
+        const std::string own = still->instance_directory(name, path);
+        if (own.empty() || state_name.empty()) return own;
+        const std::string lasting = still->instance_directory(state_name, path);
+        if (lasting.empty()) return {};
+        // Release 0.5.0 saved every position under the endpoint's own name.
+        std::error_code error;
+        std::filesystem::copy(own, lasting, std::filesystem::copy_options::recursive | std::filesystem::copy_options::skip_existing, error);
+        if (!error) return lasting;
+        still->log().write(core::log_level::warning, name, path, "cannot copy the saved positions from " + own + ": " + error.message());
+        return {};
     };
 }
 
 }  // namespace
 
 direct_endpoint::direct_endpoint(core::route_definition definition, std::shared_ptr<const config::known_types> types,
-                                 const std::shared_ptr<engine>& in)
+                                 const std::shared_ptr<engine>& in, const std::string& state_name)
     : occupant(definition.name, definition.shutdown_timeout, channels_of(definition), in), definition_(std::move(definition)),
-      types_(std::move(types)), directory_of_(directories_of(in)), log_(in->log()), executor_(in->executor()), clock_(executor_, box_) {
+      types_(std::move(types)), directory_of_(directories_of(in, state_name)), log_(in->log()), executor_(in->executor()),
+      clock_(executor_, box_) {
     wake_.deliver = [](core::mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
     pause_.deliver = [](core::mail& m) noexcept { static_cast<own_timer&>(m).pending = false; };
     deadline_.self = this;

@@ -27,7 +27,9 @@ namespace mqb::embedding {
 // start, submit, cancel, why_closed and what an occupant has: any thread. Everything else: its coroutine.
 class direct_endpoint : public occupant, public std::enable_shared_from_this<direct_endpoint>, protected core::event_sink {
 public:
-    direct_endpoint(core::route_definition definition, std::shared_ptr<const config::known_types> types, const std::shared_ptr<engine>& in);
+    // `state_name` replaces the endpoint's own name in the state directory, unless it is empty.
+    direct_endpoint(core::route_definition definition, std::shared_ptr<const config::known_types> types, const std::shared_ptr<engine>& in,
+                    const std::string& state_name = {});
 
     void start();
     // Done at once, as failed, where it has ended or is closing.

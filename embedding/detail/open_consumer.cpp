@@ -63,8 +63,8 @@ settle_request::settle_request(std::shared_ptr<held_batch> of, std::vector<std::
 
 open_consumer::open_consumer(core::route_definition definition, std::shared_ptr<const config::known_types> types,
                              const std::shared_ptr<engine>& in, std::size_t most_uncommitted, std::chrono::milliseconds timeout,
-                             bool input_resumes)
-    : direct_endpoint(std::move(definition), std::move(types), in), most_uncommitted_(most_uncommitted), timeout_(timeout),
+                             bool input_resumes, const std::string& state_name)
+    : direct_endpoint(std::move(definition), std::move(types), in, state_name), most_uncommitted_(most_uncommitted), timeout_(timeout),
       input_resumes_(input_resumes) {
     receive_.self = this;
     receive_.done = [](core::call& c, status answer) noexcept {

@@ -87,7 +87,7 @@ class open_consumer final : public direct_endpoint {
 public:
     // `timeout`: of a commit.
     open_consumer(core::route_definition definition, std::shared_ptr<const config::known_types> types, const std::shared_ptr<engine>& in,
-                  std::size_t most_uncommitted, std::chrono::milliseconds timeout, bool input_resumes);
+                  std::size_t most_uncommitted, std::chrono::milliseconds timeout, bool input_resumes, const std::string& state_name);
 
     // Only after the application has seen the error, and not if the input would deliver its messages again.
     [[nodiscard]] bool may_reopen() const override {

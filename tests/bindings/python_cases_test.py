@@ -527,6 +527,20 @@ class Channels(unittest.TestCase):
 
         asyncio.run(main())
 
+    def test_a_file_consumer_continues_from_the_position_of_its_group(self):
+        def read(group):
+            with Consumer.from_config({"file": {"path": "grouped.txt", "group": group}}, until_empty=True) as consumer:
+                lines = [message.text() for message in consumer.poll(timeout_ms=PATIENCE * 1000)]
+                consumer.commit()
+            return lines
+
+        pathlib.Path("grouped.txt").write_text("a\n")
+        self.assertEqual(read("first"), ["a"])
+        with pathlib.Path("grouped.txt").open("a") as file:
+            file.write("b\n")
+        self.assertEqual(read("first"), ["b"])
+        self.assertEqual(read("second"), ["a", "b"])
+
     def test_a_consumer_does_not_name_a_position_after_its_label(self):
         source = json.loads(os.environ["MQB_TEST_ENDS"])[0]["nats"]
         with self.assertRaisesRegex(mqbridge.ConfigError, 'group: is missing; set it, because only a route under "routes"'):
