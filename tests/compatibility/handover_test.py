@@ -32,7 +32,9 @@ def id_of(number):
 
 
 def rows(first, count):
-    envelopes = ({"message_id": id_of(n), "payload": f'{{"n":"row-{n}"}}', "metadata": {"tenant": "a"}} for n in range(first, first + count))
+    envelopes = (
+        {"message_id": id_of(n), "payload": f'{{"n":"row-{n}"}}', "metadata": {"tenant": "a"}} for n in range(first, first + count)
+    )
     return "".join(json.dumps(envelope) + "\n" for envelope in envelopes)
 
 
@@ -56,8 +58,14 @@ class Handover:
         homes = {"HOME": str(self.folder), "XDG_RUNTIME_DIR": str(self.folder), "MQB_STATE_DIR": role}
         with open(self.folder / "log", "a") as log:
             print(f"--- the {role} under {program}", file=log, flush=True)
-            process = subprocess.Popen([*COMMANDS[program], f"{role}.json", *options], cwd=self.folder, env=bridge.environment() | homes,
-                                       stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            process = subprocess.Popen(
+                [*COMMANDS[program], f"{role}.json", *options],
+                cwd=self.folder,
+                env=bridge.environment() | homes,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+            )
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
         return process
@@ -240,7 +248,9 @@ class CoreNats(OnServer, routes.Case):
     test_nothing_is_missing_or_repeated = test_mq_bridge_reads_what_mqbridge_writes = None
 
     def queue_groups(self):
-        return [one.get("qgroup") for one in monitored(self.server, "subsz?subs=1").get("subscriptions_list", []) if one["subject"] == self.name]
+        return [
+            one.get("qgroup") for one in monitored(self.server, "subsz?subs=1").get("subscriptions_list", []) if one["subject"] == self.name
+        ]
 
     def test_both_programs_join_one_queue_group(self):
         self.define(*self.on_server(stream="a.b", subject=self.name, no_jetstream=True))
@@ -378,8 +388,11 @@ class PostgresCapture(OnServer, routes.Case):
     keeps_metadata = False
 
     def ends(self):
-        self.server.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots",
-                        f"CREATE TABLE {self.name} (n text PRIMARY KEY)", f"CREATE PUBLICATION {self.name} FOR TABLE {self.name}")
+        self.server.sql(
+            "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots",
+            f"CREATE TABLE {self.name} (n text PRIMARY KEY)",
+            f"CREATE PUBLICATION {self.name} FOR TABLE {self.name}",
+        )
         capture = {"postgres_cdc": {"url": self.server.url(), "publication": self.name}}
         return capture, {"sqlx": {"url": self.server.url(), "table": self.name, "columns": "auto"}}
 

@@ -1,4 +1,5 @@
 """Route files of the mq-bridge family: what loads, and where the mistakes of the bad ones are said to be."""
+
 import os
 import pathlib
 import re
@@ -16,16 +17,15 @@ NO_PEER_NAME = "has no peer_name, so any server with a certificate from a truste
 # No other file has a warning. Those of 38 are of its disabled routes.
 # The translator's findings have the path in the file as it is written, and later ones the path in its translation.
 WARNINGS = {
-    "07-null-forms.yaml": [
-        f"{route}.output: is missing or empty, so all messages will be acknowledged and discarded" for route in "ad"
-    ],
+    "07-null-forms.yaml": [f"{route}.output: is missing or empty, so all messages will be acknowledged and discarded" for route in "ad"],
     "13-object-store-local.yaml": ["put.output.object_store.fsync_interval_ms: has no effect"],
     "14-memory-forms.yaml": [
         "a.input.memory.enable_nack: has no effect",
         "b.output: is missing or empty, so all messages will be acknowledged and discarded",
     ],
     "15-ipc.yaml": ["listen.input.memory.enable_nack: has no effect"],
-    "29-sqlite.yaml": ["fill.output.sqlite.max_connections: has no effect"] + [
+    "29-sqlite.yaml": ["fill.output.sqlite.max_connections: has no effect"]
+    + [
         f"tokens.output.sqlx.{name}: has no effect"
         for name in ("min_connections", "acquire_timeout_ms", "idle_timeout_ms", "max_lifetime_ms", "test_before_acquire")
     ],
@@ -54,8 +54,8 @@ WARNINGS = {
         "redis_in.input.redis_streams.internal_buffer_size: has no effect",
         "redis_in.input.redis_streams.reader_connections: has no effect",
         'redis_in.output.mongodb.collection: is not set, so it is "ui_collector_route_…", as in mq-bridge\'s program',
-        "routes.click: can lose messages of a durable source: input.click_house does not acknowledge messages because single_writer is not set. "
-        "Write require: [at_most_once] to accept that",
+        "routes.click: can lose messages of a durable source: input.click_house does not acknowledge messages "
+        "because single_writer is not set. Write require: [at_most_once] to accept that",
         "routes.click.output.clickhouse: the route click feeds its own input: "
         "add the step echo_guard to a two-way bridge, or hop_limit to an intended loop",
     ],
@@ -98,14 +98,13 @@ BAD = {
     "03-endpoint-unknown-field.yaml": '5:7: r.input.file.delet: unknown key in … dialect (did you mean "delete"?)',
     "04-wrong-type.yaml": '2:15: routes.r.batch_size: "many" is not valid here; expected integer',
     "05-two-types.yaml": '4:5: routes.r.input: two endpoint types, "file" and "memory": an endpoint has one type and, optionally, "steps"; '
-                         'if one is an option, indent it under the type',
+    "if one is an option, indent it under the type",
     "07-uri-as-endpoint.yaml": '2:10: routes.r.input: an endpoint must be a map such as "TYPE: {…}", or null',
     "08-middleware-unknown-field.yaml": "6:35: r.output.middlewares[0].retry.backoff: unknown key in … dialect, which has max_attempts, ",
     "09-middleware-wrong-side.yaml": '6:9: routes.r.input.steps[0].retry: "retry" cannot be used on an input: it is for outputs',
     "10-dedup-on-output.yaml": '7:9: routes.r.output.steps[0].deduplication: "deduplication" cannot be used on an output: it is for inputs',
     "11-filter-syntax.yaml": "6:9: routes.r.input.steps[0].filter: expected a value, but the expression ends",
-    "13-switch-both-modes.yaml":
-        "8:7: routes.r.output.switch.when: conflicting routing rules: use either \"metadata_key\" with \"cases\", or \"when\"",
+    "13-switch-both-modes.yaml": '8:7: routes.r.output.switch.when: conflicting routing rules: use either "metadata_key" with "cases", or "when"',
     "14-fanout-empty.yaml": "4:13: routes.r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost",
     "15-switch-as-input.yaml": '3:12: routes.r.input.switch: "switch" cannot be used on an input: it is for outputs',
     "16-ref-missing.yaml": '3:17: routes.r.input.ref: there is no "nowhere" under "endpoints"',
@@ -119,8 +118,7 @@ BAD = {
     "24-unknown-endpoint.yaml": '4:13: routes.r.output.kafak: no plugin offers the endpoint "kafak"',
     "25-yaml-syntax.yaml": "3:3: ",
     "26-memory-no-topic.yaml": "3:12: routes.r.input.memory.topic: missing",
-    "27-panic-not-allowed.yaml":
-        '6:22: routes.r.output.steps[0].random_panic: injects faults, which needs "allow_fault_injection: true" in the route',
+    "27-panic-not-allowed.yaml": '6:22: routes.r.output.steps[0].random_panic: injects faults, which needs "allow_fault_injection: true" in the route',
     "28-aggregate-no-store.yaml": "6:…: routes.r.input.steps[0].aggregate…store",
     "29-request-no-reply.yaml": '6:7: routes.r.output.request.to: "file" returns no responses as configured',
 }

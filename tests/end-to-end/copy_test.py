@@ -18,8 +18,16 @@ class CopyCase(bridge.Case):
         self.write("in", ROWS)
 
     def copy(self, *arguments, data="", **variables):
-        return subprocess.run([bridge.BINARY, "copy", *arguments], cwd=self.folder, env=bridge.environment() | variables, input=data,
-                              capture_output=True, text=True, timeout=bridge.PATIENCE, check=False)
+        return subprocess.run(
+            [bridge.BINARY, "copy", *arguments],
+            cwd=self.folder,
+            env=bridge.environment() | variables,
+            input=data,
+            capture_output=True,
+            text=True,
+            timeout=bridge.PATIENCE,
+            check=False,
+        )
 
     def drain(self, *arguments, **how):
         done = self.copy(*arguments, "--drain", **how)
@@ -104,15 +112,38 @@ class Uris(CopyCase):
     def test_each_scheme_gives_a_valid_endpoint(self):
         """The batch size is invalid, so that nothing connects."""
         host = "127.0.0.1:9"
-        sources = [f"kafka://{host},{host}?topic=t&group_id=g", f"nats://{host}/a.b?stream=s", f"rabbitmq://u:p@{host}/v?queue=q&heartbeat=5",
-                   f"mqtt://{host}?topic=t", f"valkey://{host}/0?stream=s", f"ibm-mq://{host}?queue_manager=m&channel=c&queue=q",
-                   f"aws://_/?queue_url=http://{host}/1/q&region=r", f"zmq://{host}?socket_type=pull", f"zeromq://tcp://{host}?socket_type=sub",
-                   f"postgres://u@{host}/d?table=t&cursor_column=id&sslmode=disable", "sqlite://a.db?table=t", f"pgcdc://u@{host}/d?publication=p",
-                   f"mongodb://{host}?database=d&collection=c&directConnection=true", f"clickhouse://{host}?table=t&cursor_column=id",
-                   "spool://spool", f"local-store://{self.folder}/objects", "s3://bucket/prefix?format=raw", f"http://{host}", f"ws://{host}",
-                   f"grpc://{host}?topic=t", "memory://channel?capacity=5", f"meilisearch://{host}?index=i", f"qdrant://{host}/c"]
-        targets = [f"elasticsearch+https://{host}/i", f"typesense://{host}/c", f"mongodb://_/?url=mongodb%3A%2F%2F{host}&database=d&collection=c",
-                   f"http-bulk:?url=http://{host}&config={{http_bulk: {{upsert: {{path: /p}}}}}}", f"mariadb://u@{host}/d?table=t&columns=auto"]
+        sources = [
+            f"kafka://{host},{host}?topic=t&group_id=g",
+            f"nats://{host}/a.b?stream=s",
+            f"rabbitmq://u:p@{host}/v?queue=q&heartbeat=5",
+            f"mqtt://{host}?topic=t",
+            f"valkey://{host}/0?stream=s",
+            f"ibm-mq://{host}?queue_manager=m&channel=c&queue=q",
+            f"aws://_/?queue_url=http://{host}/1/q&region=r",
+            f"zmq://{host}?socket_type=pull",
+            f"zeromq://tcp://{host}?socket_type=sub",
+            f"postgres://u@{host}/d?table=t&cursor_column=id&sslmode=disable",
+            "sqlite://a.db?table=t",
+            f"pgcdc://u@{host}/d?publication=p",
+            f"mongodb://{host}?database=d&collection=c&directConnection=true",
+            f"clickhouse://{host}?table=t&cursor_column=id",
+            "spool://spool",
+            f"local-store://{self.folder}/objects",
+            "s3://bucket/prefix?format=raw",
+            f"http://{host}",
+            f"ws://{host}",
+            f"grpc://{host}?topic=t",
+            "memory://channel?capacity=5",
+            f"meilisearch://{host}?index=i",
+            f"qdrant://{host}/c",
+        ]
+        targets = [
+            f"elasticsearch+https://{host}/i",
+            f"typesense://{host}/c",
+            f"mongodb://_/?url=mongodb%3A%2F%2F{host}&database=d&collection=c",
+            f"http-bulk:?url=http://{host}&config={{http_bulk: {{upsert: {{path: /p}}}}}}",
+            f"mariadb://u@{host}/d?table=t&columns=auto",
+        ]
         for ends in [*((source, "null:") for source in sources), *((SOURCE, target) for target in targets)]:
             with self.subTest(ends):
                 errors = [line for line in self.copy(*ends, "--batch-size", "0").stderr.splitlines() if "warning: " not in line]
@@ -175,7 +206,13 @@ class Mistakes(CopyCase):
         self.refuse("none", "file://none", TARGET, "--drain")
 
     def test_a_password_is_never_shown(self):
-        for source in ("kafka://me:pw1@127.0.0.1:9?nope=1", "nope://me:pw1@h", "file://in?format=x://me:pw1@h", "file://in?x://me:pw1@h", "//me:pw1@h"):
+        for source in (
+            "kafka://me:pw1@127.0.0.1:9?nope=1",
+            "nope://me:pw1@h",
+            "file://in?format=x://me:pw1@h",
+            "file://in?x://me:pw1@h",
+            "//me:pw1@h",
+        ):
             with self.subTest(source):
                 done = self.copy(source, "null:")
                 self.assertEqual(done.returncode, 1)

@@ -11,7 +11,8 @@ import yaml
 
 GOLDEN = pathlib.Path(os.environ["MQB_TEST_GOLDEN"])
 ENDS = "input: {file: {path: in, format: raw}}, output: {file: {path: out}}"
-UNMARKED = "routes: {r: {%s}}" % ENDS
+MARKED = "r: {" + ENDS + "}"
+UNMARKED = "routes: {" + MARKED + "}"
 # From mq-bridge's ARCHITECTURE.md.
 IPC_TO_KAFKA = """\
 ipc_ingest:
@@ -32,8 +33,16 @@ class DialectCase(bridge.Case):
         self.write("in", "a\n")
 
     def call(self, *arguments, code=0, **variables):
-        done = subprocess.run([bridge.BINARY, *arguments], cwd=self.folder, env=bridge.environment() | variables, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, timeout=bridge.PATIENCE, check=False)
+        done = subprocess.run(
+            [bridge.BINARY, *arguments],
+            cwd=self.folder,
+            env=bridge.environment() | variables,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=bridge.PATIENCE,
+            check=False,
+        )
         self.assertEqual(done.returncode, code, done.stderr)
         return done
 
@@ -48,7 +57,7 @@ class DialectCase(bridge.Case):
 class Selection(DialectCase):
     def test_check_and_the_log_name_the_dialect_first(self):
         for text, options, reason in (
-            ("r: {%s}" % ENDS, [], "its routes are at the top level"),
+            (MARKED, [], "its routes are at the top level"),
             (UNMARKED.replace("out}", "out}, middlewares: []"), [], 'it has the key "middlewares"'),
             (UNMARKED, ["--dialect", "mq-bridge"], "that dialect was requested"),
         ):
@@ -63,8 +72,14 @@ class Selection(DialectCase):
 
     def test_each_command_that_reads_route_files_takes_the_flag(self):
         self.write("r.yaml", UNMARKED)
-        for command in (["explain", "r.yaml"], ["graph", "r.yaml"], ["try", "r.yaml", "in"], ["state", "list", "r.yaml"],
-                        ["checkpoint", "show", "r.yaml"], ["dlq", "list", "r.yaml"]):
+        for command in (
+            ["explain", "r.yaml"],
+            ["graph", "r.yaml"],
+            ["try", "r.yaml", "in"],
+            ["state", "list", "r.yaml"],
+            ["checkpoint", "show", "r.yaml"],
+            ["dlq", "list", "r.yaml"],
+        ):
             with self.subTest(command):
                 self.call("run", "r.yaml", "--drain", "--dialect", "mq-bridge")
                 self.call(*command, "--dialect", "mq-bridge")
@@ -72,16 +87,18 @@ class Selection(DialectCase):
 
     def test_each_file_has_its_own_dialect(self):
         self.write("ours.yaml", "routes: {ours: {input: {file: {path: in, format: lines}}, output: {file: {path: plain.txt}}}}")
-        self.on_text("r: {%s}" % ENDS, "run", "ours.yaml", "--drain")
+        self.on_text(MARKED, "run", "ours.yaml", "--drain")
         self.assertEqual(((self.folder / "plain.txt").read_text(), json.loads((self.folder / "out").read_text())["payload"]), ("a\n", "a"))
 
     def test_an_old_name_selects_nothing_and_advises_import_only_for_a_file_that_translates(self):
         text = "routes: {r: {input: {file: {path: in.jsonl}}, output: {file: {path: out.jsonl}}, reconnect_interval_ms: 5000%s}}"
-        self.assertRegex(self.on_text(text % "", "check", code=2).stderr, r'\A.*write "reconnect_interval: 5s".*: mqbridge import r.yaml\n\Z')
+        self.assertRegex(
+            self.on_text(text % "", "check", code=2).stderr, r'\A.*write "reconnect_interval: 5s".*: mqbridge import r.yaml\n\Z'
+        )
         self.assertNotIn("import", self.on_text(text % ", max_deliveries: 3", "check", code=2).stderr)
 
     def test_the_dialect_has_no_option_of_mqbridge(self):
-        for text in ("r: {%s, steps: []}" % ENDS, "state_dir: s\nr: {%s}" % ENDS, "r: {%s}" % ENDS.replace("raw", "lines")):
+        for text in (f"r: {{{ENDS}, steps: []}}", "state_dir: s\n" + MARKED, MARKED.replace("raw", "lines")):
             self.assertIn("mqbridge import FILE", self.on_text(text, "check", code=2).stderr)
 
     def test_an_unknown_top_level_key_is_ignored_as_in_mq_bridge(self):
@@ -90,17 +107,33 @@ class Selection(DialectCase):
 
     def test_overrides_address_the_file_as_it_is_written(self):
         text = "r: {input: {file: {path: in}, middlewares: [{filter: 'false'}, {delay: {delay_ms: x}}]}, output: {file: {path: out}}}"
-        self.on_text(text, "run", "--drain", MQB__R__INPUT__MIDDLEWARES__0__FILTER="true", MQB__R__INPUT__MIDDLEWARES__1__DELAY__DELAY_MS="1",
-                     MQB__R__OUTPUT__FILE__FORMAT="raw", MQB__LOG_LEVEL="warn", MQB__MEMORY_LIMIT="1GiB")
+        self.on_text(
+            text,
+            "run",
+            "--drain",
+            MQB__R__INPUT__MIDDLEWARES__0__FILTER="true",
+            MQB__R__INPUT__MIDDLEWARES__1__DELAY__DELAY_MS="1",
+            MQB__R__OUTPUT__FILE__FORMAT="raw",
+            MQB__LOG_LEVEL="warn",
+            MQB__MEMORY_LIMIT="1GiB",
+        )
         self.assertEqual((self.folder / "out").read_text(), "a\n")
 
 
 class Translation(DialectCase):
     def test_the_example_of_mq_bridge_states_what_kafka_clients_see(self):
         self.on_text(IPC_TO_KAFKA, "check", "--strict")
-        self.assertEqual(self.imported(IPC_TO_KAFKA)["routes"]["ipc_ingest"]["output"]["kafka"],
-                         {"topic": "orders", "url": "localhost:9092", "plain_headers": False, "message_id_header": "always",
-                          "partitioner": "crc32", "on_missing_key": "message_id"})
+        self.assertEqual(
+            self.imported(IPC_TO_KAFKA)["routes"]["ipc_ingest"]["output"]["kafka"],
+            {
+                "topic": "orders",
+                "url": "localhost:9092",
+                "plain_headers": False,
+                "message_id_header": "always",
+                "partitioner": "crc32",
+                "on_missing_key": "message_id",
+            },
+        )
 
     def test_the_spellings_of_its_sample_files(self):
         text = 'logger: plain\nlog_level: "warn,mq_bridge=trace"\nr: {input: {file: {path: in}}, output: {http: {url: "127.0.0.1:9/p"}}}'
@@ -119,7 +152,7 @@ class Translation(DialectCase):
             ("postgres_cdc", "publication: p", {"slot_name": "mq_bridge_slot", "start": "latest"}),
         ):
             with self.subTest(kind):
-                result = self.imported("r: {input: {%s: {url: u, %s}}, output: null}" % (kind, options))["routes"]["r"]["input"][kind]
+                result = self.imported("r: {input: {" + kind + ": {url: u, " + options + "}}, output: null}")["routes"]["r"]["input"][kind]
                 self.assertEqual({name: result.get(name) for name in expected}, expected)
 
 
@@ -136,7 +169,8 @@ class Import(DialectCase):
                 self.assertEqual(self.resolved("new.yaml"), self.resolved(name, "--dialect", "mq-bridge"))
 
     def test_variables_stay_unexpanded(self):
-        text = 'r: {input: {kafka: {url: "${URL}", topic: "${TOPIC:-t}"}}, output: {"null": {}, middlewares: [{delay: {delay_ms: "${PAUSE}"}}]}}'
+        text = 'r: {input: {kafka: {url: "${URL}", topic: "${TOPIC:-t}"}}, '
+        text += 'output: {"null": {}, middlewares: [{delay: {delay_ms: "${PAUSE}"}}]}}'
         route = self.imported(text, URL="set")["routes"]["r"]
         self.assertEqual((route["input"]["kafka"]["url"], route["input"]["kafka"]["topic"]), ("${URL}", "${TOPIC:-t}"))
         self.assertEqual(route["output"]["steps"], [{"delay": {"delay": "${PAUSE}ms"}}])
@@ -150,7 +184,7 @@ class Import(DialectCase):
         self.assertEqual(yaml.safe_load(done.stdout)["routes"]["r"]["input"]["nats"]["durable"], "mq-bridge-s-a-b")
 
     def test_nothing_is_printed_for_a_file_that_does_not_translate(self):
-        for text, expected in (("", "must be a map of routes"), ("r: {", "r.yaml:"), ("r: {%s, nope: 1}" % ENDS, "r.nope: unknown key")):
+        for text, expected in (("", "must be a map of routes"), ("r: {", "r.yaml:"), (f"r: {{{ENDS}, nope: 1}}", "r.nope: unknown key")):
             done = self.on_text(text, "import", code=2)
             self.assertEqual((done.stdout, expected in done.stderr), ("", True), done.stderr)
 

@@ -1,4 +1,5 @@
 """`mqbridge transfer` with plain paths, and with the URIs of brokers."""
+
 import gzip
 import json
 import os
@@ -21,9 +22,14 @@ class PlainPaths(CliCase):
         self.assertNotIn("warning", done.stderr)
 
     def test_extensions_select_formats_in_any_letter_case(self):
-        for name, parse, expected in (("b.TSV", str, CSV.replace(",", "\t")), ("b.Csv", str, CSV), ("b.NDJSON", str, JSONL),
-                                      ("b.JSON", json.loads, [json.loads(line) for line in JSONL.splitlines()]),
-                                      ("b.txt", str, JSONL), ("b", str, JSONL)):
+        for name, parse, expected in (
+            ("b.TSV", str, CSV.replace(",", "\t")),
+            ("b.Csv", str, CSV),
+            ("b.NDJSON", str, JSONL),
+            ("b.JSON", json.loads, [json.loads(line) for line in JSONL.splitlines()]),
+            ("b.txt", str, JSONL),
+            ("b", str, JSONL),
+        ):
             with self.subTest(name):
                 self.succeed("transfer", "a.csv", name)
                 self.assertEqual(parse(self.text(name)), expected)
@@ -53,8 +59,9 @@ class PlainPaths(CliCase):
     def test_dotted_parameters_and_steps(self):
         self.write("a.txt", "id;name\n1;bolt\n2;nut\n")
         for source in ("a.txt", "file:a.txt"):
-            done = self.succeed("transfer", source + "?format=csv&csv.separator=;&csv.types.id=integer|filter?expression=id>1", "-?format=lines",
-                                "--drain")
+            done = self.succeed(
+                "transfer", source + "?format=csv&csv.separator=;&csv.types.id=integer|filter?expression=id>1", "-?format=lines", "--drain"
+            )
             self.assertEqual(done.stdout, '{"id":2,"name":"nut"}\n')
         self.refuse('"file.csv" has no parameter "seperator" (did you mean "separator"?)', "transfer", "a.csv?csv.seperator=;", "-")
 
@@ -106,8 +113,10 @@ class PlainPaths(CliCase):
         self.write("f.jsonl", '{"a":"=1+1","b":-5}\n')
         for target in ("b.csv", "b.tsv", "c.csv?csv.escape_formulas=false", "file:d.csv?format=csv"):
             self.succeed("transfer", "f.jsonl", target)
-        self.assertEqual([self.text(name) for name in ("b.csv", "b.tsv", "c.csv", "d.csv")],
-                         ["a,b\n'=1+1,-5\n", "a\tb\n'=1+1\t-5\n", "a,b\n=1+1,-5\n", "a,b\n'=1+1,-5\n"])
+        self.assertEqual(
+            [self.text(name) for name in ("b.csv", "b.tsv", "c.csv", "d.csv")],
+            ["a,b\n'=1+1,-5\n", "a\tb\n'=1+1\t-5\n", "a,b\n=1+1,-5\n", "a,b\n'=1+1,-5\n"],
+        )
 
 
 class BrokerUris(CliCase):
@@ -129,8 +138,10 @@ class BrokerUris(CliCase):
         self.assertIn('write "poll_interval: 50ms"', error)
 
     def test_a_path_that_selects_no_destination_names_the_parameter(self):
-        for plugin, uri, option in (("amqp", "amqp://localhost/orders?", "queue"),
-                                    ("mongodb", "mongodb://localhost/orders?database=d&", "collection")):
+        for plugin, uri, option in (
+            ("amqp", "amqp://localhost/orders?", "queue"),
+            ("mongodb", "mongodb://localhost/orders?database=d&", "collection"),
+        ):
             with self.subTest(plugin):
                 self.require_plugin(plugin)
                 self.assertIn(f"add ?{option}=NAME", "".join(self.diagnostics(uri)))

@@ -1,4 +1,5 @@
 """mqbridge transfer: two URIs are one route; what it says, how it ends, and what it says of a URI that is wrong."""
+
 import json
 import os
 import pty
@@ -26,8 +27,12 @@ BAD = [
     ("file:in.txt", "null:x", 'TARGET: "null" does not accept a path; remove "x"'),
     ("file:in.txt", "file:o|rety?max_attempts=1", 'TARGET: no plugin offers the middleware "rety"'),
     ("file:in.txt", "file:o|rety?max_attempts=1", '(did you mean "retry"?)'),
-    ("file:in.txt", "file:o.txt|retry?max_attempts=many", 'TARGET: output.steps[0].retry.max_attempts: "many" is not valid here; expected integer'),
-    ("file:in.txt", "file:o|?x=1", "TARGET: the middleware \"\" after | has no valid name"),
+    (
+        "file:in.txt",
+        "file:o.txt|retry?max_attempts=many",
+        'TARGET: output.steps[0].retry.max_attempts: "many" is not valid here; expected integer',
+    ),
+    ("file:in.txt", "file:o|?x=1", 'TARGET: the middleware "" after | has no valid name'),
     ("file:in.txt", "file:o|dlq?endpoint=nowhere", 'TARGET: "nowhere" has no scheme'),
     ("file:in.txt", "file:o?csv={", 'TARGET: parameter "csv" is not valid JSON'),
     ("file:in.txt", "file:in.txt", '"in.txt" is read by the same route'),
@@ -41,8 +46,15 @@ class Transfer(bridge.Case):
         self.write("in.txt", "a\nb\nc\n")
 
     def transfer(self, *words, data=None, **extra):
-        return subprocess.run([bridge.BINARY, "transfer", *words], cwd=self.folder, env=bridge.environment() | extra, input=data,
-                              stdin=None if data is not None else subprocess.DEVNULL, capture_output=True, timeout=bridge.PATIENCE)
+        return subprocess.run(
+            [bridge.BINARY, "transfer", *words],
+            cwd=self.folder,
+            env=bridge.environment() | extra,
+            input=data,
+            stdin=None if data is not None else subprocess.DEVNULL,
+            capture_output=True,
+            timeout=bridge.PATIENCE,
+        )
 
     def ledger(self):
         return json.loads((self.folder / "s.json").read_text())["routes"]["copy"]
@@ -69,8 +81,19 @@ class Transfer(bridge.Case):
         self.assertRegex(done.stderr.decode(), r"(?m)^copy +completed +3 +3 +0 ")
 
     def test_forms_of_a_path(self):
-        for number, uri in enumerate(["file:in.txt", "file://in.txt", f"file:{self.folder}/in.txt", f"file://{self.folder}/in.txt", "file:i%6e.txt",
-                                      "file:${NAME}.txt", "file:${NAME:-x}.txt", "file:${OTHER:-in.txt}", "file:${env:NAME}.txt"]):
+        for number, uri in enumerate(
+            [
+                "file:in.txt",
+                "file://in.txt",
+                f"file:{self.folder}/in.txt",
+                f"file://{self.folder}/in.txt",
+                "file:i%6e.txt",
+                "file:${NAME}.txt",
+                "file:${NAME:-x}.txt",
+                "file:${OTHER:-in.txt}",
+                "file:${env:NAME}.txt",
+            ]
+        ):
             with self.subTest(uri):
                 done = self.transfer(uri + "?format=lines", f"file:out{number}?format=lines", "--drain", NAME="in")
                 self.assertEqual(done.returncode, 0, done.stderr)
@@ -84,21 +107,34 @@ class Transfer(bridge.Case):
         self.assertEqual((done.returncode, self.text("out${X}")), (0, "x\n"), done.stderr)
 
     def test_standard_streams_carry_data_and_nothing_else(self):
-        for source, target in (("-?format=lines", "-?format=lines"), ("stdio:?format=lines", "stdio:?format=lines|retry?max_attempts=2"),
-                               ("file:-?format=lines", "file:-?format=lines")):
+        for source, target in (
+            ("-?format=lines", "-?format=lines"),
+            ("stdio:?format=lines", "stdio:?format=lines|retry?max_attempts=2"),
+            ("file:-?format=lines", "file:-?format=lines"),
+        ):
             done = self.transfer(source, target, data=b"x\ny\n")
             self.assertEqual((done.returncode, done.stdout), (0, b"x\ny\n"), done.stderr)
             self.assertIn(b"copied 2 messages", done.stderr)
         self.assertEqual(self.transfer("file:in.txt", "-", "--summary", "-").returncode, 2)
 
     def test_standard_streams_in_a_route_file(self):
-        self.write("r.yaml", '{exit_on_empty: true, input: {file: {path: "-", format: csv}}, output: {file: {path: "-", format: csv, csv: {separator: tab}}}}\n')
+        self.write(
+            "r.yaml",
+            '{exit_on_empty: true, input: {file: {path: "-", format: csv}}, output: {file: {path: "-", format: csv, csv: {separator: tab}}}}\n',
+        )
         for before in ("", "x\ty\n0\t0\n"):
             with open(self.folder / "out.txt", "w") as out:
                 out.write(before)
                 out.flush()
-                done = subprocess.run([bridge.BINARY, "run", "r.yaml"], cwd=self.folder, env=bridge.environment(), input=b"x,y\n1,2\n3,\n",
-                                      stdout=out, stderr=subprocess.PIPE, timeout=bridge.PATIENCE)
+                done = subprocess.run(
+                    [bridge.BINARY, "run", "r.yaml"],
+                    cwd=self.folder,
+                    env=bridge.environment(),
+                    input=b"x,y\n1,2\n3,\n",
+                    stdout=out,
+                    stderr=subprocess.PIPE,
+                    timeout=bridge.PATIENCE,
+                )
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(self.text("out.txt"), (before or "x\ty\n") + "1\t2\n3\t\n")
         self.assertEqual(sorted(path.name for path in self.folder.glob("*.writing")), [])
@@ -111,9 +147,15 @@ class Transfer(bridge.Case):
                 reading, writing = os.pipe()
                 if not wanted:
                     os.close(reading)
-                process = subprocess.Popen([bridge.BINARY, "transfer", "file:many.txt?format=lines", "-?format=lines", "--summary", "s.json"],
-                                           cwd=self.folder, env=bridge.environment(), stdin=subprocess.DEVNULL, stdout=writing,
-                                           stderr=subprocess.PIPE, text=True)
+                process = subprocess.Popen(
+                    [bridge.BINARY, "transfer", "file:many.txt?format=lines", "-?format=lines", "--summary", "s.json"],
+                    cwd=self.folder,
+                    env=bridge.environment(),
+                    stdin=subprocess.DEVNULL,
+                    stdout=writing,
+                    stderr=subprocess.PIPE,
+                    text=True,
+                )
                 self.addCleanup(process.kill)
                 os.close(writing)
                 if wanted:
@@ -128,7 +170,12 @@ class Transfer(bridge.Case):
                 self.assertLess(ledger["delivered"], size)
 
     def test_the_steps_and_the_endpoint_in_one(self):
-        done = self.transfer("static:?body=%7B%7D&count=5", "file:out.txt?format=lines|dlq?endpoint=file%3Adead.txt|retry?max_attempts=2", "--summary", "s.json")
+        done = self.transfer(
+            "static:?body=%7B%7D&count=5",
+            "file:out.txt?format=lines|dlq?endpoint=file%3Adead.txt|retry?max_attempts=2",
+            "--summary",
+            "s.json",
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assert_delivered(self.ledger(), 5)
         self.assertEqual(self.text("out.txt"), "{}\n" * 5)
@@ -143,10 +190,19 @@ class Transfer(bridge.Case):
         for limit in (1, 2, 3):
             with self.subTest(limit):
                 (self.folder / "out.txt").unlink(missing_ok=True)
-                done = self.transfer("file:in.txt?format=lines", "file:out.txt?format=lines", "--limit", str(limit), "--batch-size", "2", "--summary", "s.json")
+                done = self.transfer(
+                    "file:in.txt?format=lines",
+                    "file:out.txt?format=lines",
+                    "--limit",
+                    str(limit),
+                    "--batch-size",
+                    "2",
+                    "--summary",
+                    "s.json",
+                )
                 self.assertEqual(done.returncode, 0, done.stderr)
                 self.assert_delivered(self.ledger(), limit)
-                self.assertEqual(self.text("out.txt"), "a\nb\nc\n"[:2 * limit])
+                self.assertEqual(self.text("out.txt"), "a\nb\nc\n"[: 2 * limit])
         done = self.transfer("static:?body=x", "null:", "--limit", "100001", "--concurrency", "4", "--summary", "s.json")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assert_delivered(self.ledger(), 100001)
@@ -184,15 +240,24 @@ class Transfer(bridge.Case):
                 self.assertIn(expected, done.stderr.decode())
                 self.assertEqual(len(done.stderr.splitlines()), 1, done.stderr)
         done = self.transfer("file:in.txt", "null:", "--filter", "a >")
-        self.assertEqual((done.returncode, done.stderr.decode().splitlines()),
-                         (2, ["--filter: input.steps[0].filter: expected a value, but the expression ends", "  a >", "     ^"]))
+        self.assertEqual(
+            (done.returncode, done.stderr.decode().splitlines()),
+            (2, ["--filter: input.steps[0].filter: expected a value, but the expression ends", "  a >", "     ^"]),
+        )
         for words in (["--limit", "0"], ["--wait", "0"], ["--concurrency", "0"], ["--batch-size", "0"]):
             self.assertEqual(self.transfer("file:in.txt", "null:", *words).returncode, 2, words)
 
     def test_a_filter_lets_through_what_it_holds_of(self):
         self.write("in.jsonl", '{"a":1,"k":"x"}\n{"a":2,"k":"x"}\n{"a":3,"k":"y"}\n')
-        done = self.transfer("file:in.jsonl?format=lines|filter?expression=a%20%3E%201", "file:out.jsonl?format=lines", "--filter", "`${k}!` == 'x!'",
-                         "--drain", "--summary", "s.json")
+        done = self.transfer(
+            "file:in.jsonl?format=lines|filter?expression=a%20%3E%201",
+            "file:out.jsonl?format=lines",
+            "--filter",
+            "`${k}!` == 'x!'",
+            "--drain",
+            "--summary",
+            "s.json",
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual((self.folder / "out.jsonl").read_text(), '{"a":2,"k":"x"}\n')
         ledger = json.loads((self.folder / "s.json").read_text())["routes"]["copy"]
@@ -211,19 +276,33 @@ class Transfer(bridge.Case):
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertEqual(self.ledger()["state"], "failed")
         self.assertEqual(self.ledger()["dead_lettered"], 0)
-        for words, more, code in (("--strict", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 3), ("--quiet", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 0),
-                                  ("--strict", "", 3)):
+        for words, more, code in (
+            ("--strict", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 3),
+            ("--quiet", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 0),
+            ("--strict", "", 3),
+        ):
             with self.subTest(words + more):
                 for name in ("out.txt", "dead.txt"):
                     (self.folder / name).unlink(missing_ok=True)
-                done = self.transfer("file:in.txt?format=lines", target + more, "--drain", "--summary", "s.json", "--state-dir", str(self.folder / "state"), words)
+                done = self.transfer(
+                    "file:in.txt?format=lines",
+                    target + more,
+                    "--drain",
+                    "--summary",
+                    "s.json",
+                    "--state-dir",
+                    str(self.folder / "state"),
+                    words,
+                )
                 self.assertEqual(done.returncode, code, done.stderr)
                 self.assert_exact(self.ledger())
                 self.assertEqual((self.ledger()["received"], self.ledger()["delivered"], self.ledger()["dead_lettered"]), (3, 2, 1))
                 self.assertEqual(self.text("out.txt"), "a\nb\n")
                 if more:
                     self.assertEqual(self.text("dead.txt"), "too long\n")
-        self.assertEqual([letter["route"] for letter in json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)], ["copy"])
+        self.assertEqual(
+            [letter["route"] for letter in json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)], ["copy"]
+        )
 
     def test_a_source_that_is_not_there_fails(self):
         done = self.transfer("file:nowhere.txt", "null:", "--drain")
@@ -238,11 +317,21 @@ class Transfer(bridge.Case):
 
     def test_the_password_of_a_uri_is_never_told(self):
         uri = "//me:pw1@h:5/q"
-        for words in (["file:" + uri, "null:"], ["nothing:" + uri, "null:"], ["null:" + uri, "null:"], ["file:in.txt", "file:" + uri],
-                      ["file:in.txt", "null:", "spare:" + uri], ["file:in.txt", "null:", "--limit", "x:" + uri], ["x:" + uri],
-                      ["file:in.txt?format=x:" + uri, "null:"], ["file:in.txt?x:" + uri, "null:"], ["file:x:" + uri, "null:", "--drain"],
-                      ["static:?body=x&count=x:" + uri, "null:"], ["file:in.txt", "null:|dlq?endpoint=file%3A%2F%2Fme%3Apw1%40h"],
-                      ["file:in.txt", "null:", "--state-dir", "/dev/null/x:" + uri]):
+        for words in (
+            ["file:" + uri, "null:"],
+            ["nothing:" + uri, "null:"],
+            ["null:" + uri, "null:"],
+            ["file:in.txt", "file:" + uri],
+            ["file:in.txt", "null:", "spare:" + uri],
+            ["file:in.txt", "null:", "--limit", "x:" + uri],
+            ["x:" + uri],
+            ["file:in.txt?format=x:" + uri, "null:"],
+            ["file:in.txt?x:" + uri, "null:"],
+            ["file:x:" + uri, "null:", "--drain"],
+            ["static:?body=x&count=x:" + uri, "null:"],
+            ["file:in.txt", "null:|dlq?endpoint=file%3A%2F%2Fme%3Apw1%40h"],
+            ["file:in.txt", "null:", "--state-dir", "/dev/null/x:" + uri],
+        ):
             with self.subTest(words):
                 done = self.transfer(*words)
                 self.assertNotEqual(done.returncode, 0)
@@ -252,8 +341,14 @@ class Transfer(bridge.Case):
     def transfer_on_terminal(self, *words):
         """Runs with a terminal for standard error; what it showed."""
         ours, theirs = pty.openpty()
-        process = subprocess.Popen([bridge.BINARY, "transfer", *words], cwd=self.folder, env=bridge.environment() | {"TERM": "xterm"},
-                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=theirs)
+        process = subprocess.Popen(
+            [bridge.BINARY, "transfer", *words],
+            cwd=self.folder,
+            env=bridge.environment() | {"TERM": "xterm"},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=theirs,
+        )
         os.close(theirs)
         shown = bridge.shown_on(ours)
         output = process.stdout.read()
@@ -277,9 +372,16 @@ class Transfer(bridge.Case):
 
 class ClosedStreams(bridge.Case):
     """No file of the host gets the number of a standard stream that was closed, so nothing is written into it by mistake."""
+
     def transfer_with(self, closed, *arguments):
-        return subprocess.run(["sh", "-c", f'exec "$0" "$@" {closed}', bridge.BINARY, "transfer", *arguments, "--drain"], cwd=self.folder,
-                              env=bridge.environment(), capture_output=True, text=True, timeout=bridge.PATIENCE)
+        return subprocess.run(
+            ["sh", "-c", f'exec "$0" "$@" {closed}', bridge.BINARY, "transfer", *arguments, "--drain"],
+            cwd=self.folder,
+            env=bridge.environment(),
+            capture_output=True,
+            text=True,
+            timeout=bridge.PATIENCE,
+        )
 
     def test_an_output_that_is_closed_takes_nothing_from_the_source(self):
         self.write("in.txt", "1234567\n")
@@ -303,9 +405,13 @@ class ClosedStreams(bridge.Case):
 class ShortForms(bridge.Case):
     def transfer(self, target):
         """What the files a and b get."""
-        self.write("in", "".join(json.dumps({"message_id": n, "payload": f'{{"n":{n}}}', "metadata": {"k": f"v{n}"}}) + "\n" for n in (1, 2)))
+        self.write(
+            "in", "".join(json.dumps({"message_id": n, "payload": f'{{"n":{n}}}', "metadata": {"k": f"v{n}"}}) + "\n" for n in (1, 2))
+        )
         files = [self.write(name, "") for name in "ab"]
-        done = self.bridge("transfer", "file:in?format=envelope_text", target.format(*(f"file%3A{name}%3Fformat%3Dlines" for name in "ab")), "--drain")
+        done = self.bridge(
+            "transfer", "file:in?format=envelope_text", target.format(*(f"file%3A{name}%3Fformat%3Dlines" for name in "ab")), "--drain"
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         return [[json.loads(line)["n"] for line in one.read_text().splitlines()] for one in files]
 
