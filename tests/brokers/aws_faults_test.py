@@ -122,7 +122,9 @@ class Sqs(ReplacedKeys, Case):
         def script(call):
             call.reply({"Successful": [{"Id": entry["Id"]} for entry in call.arguments["Entries"]]})
 
-        self.assertIn("one per request; set key", self.send(['{"n":1}'], self.endpoint(script, queue="q.fifo"), order_by="${payload:n}").text)
+        self.assertIn(
+            "one per request; set key", self.send(['{"n":1}'], self.endpoint(script, queue="q.fifo"), order_by="${payload:n}").text
+        )
 
     def test_a_failed_entry_is_not_overtaken_in_its_group(self):
         failures = {4: 1, 20: 2, 21: 1, 40: 1000}

@@ -52,7 +52,9 @@ class Brokers(bridge.Case):
 class SendWindow(bridge.Case):
     def test_a_templated_kafka_topic_raises_the_default(self):
         def window(topic, more=""):
-            self.write("r.yaml", f"routes:\n  r: {{input: {{static: x}}, output: {{kafka: {{url: '127.0.0.1:1', topic: '{topic}'}}}}{more}}}")
+            self.write(
+                "r.yaml", f"routes:\n  r: {{input: {{static: x}}, output: {{kafka: {{url: '127.0.0.1:1', topic: '{topic}'}}}}{more}}}"
+            )
             return json.loads(self.bridge("explain", "r.yaml", "--json").stdout)["routes"]["r"]["max_being_sent"] // 512
 
         growth = 4  # up to send_window_ceiling, unless send_window is set

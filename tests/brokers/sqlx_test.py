@@ -340,7 +340,9 @@ class PostgreSql(Servers, Case):
         self.assertEqual((len(self.rows()), self.status(waiting)["dead_lettered"]), (1, 0))
         saving = self.host(r=route(standby.table(self.name, cursor_column="id"), None))
         self.assertTrue(saving.wait_for("set checkpoint_store"))
-        self.assert_weakened(standby.table(self.name, cursor_column="id", checkpoint_store=f"file://{self.folder}/at.json"), None, "standby")
+        self.assert_weakened(
+            standby.table(self.name, cursor_column="id", checkpoint_store=f"file://{self.folder}/at.json"), None, "standby"
+        )
 
     def test_check_connect_finds_a_missing_privilege(self):
         self.prepare()

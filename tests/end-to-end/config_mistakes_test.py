@@ -129,10 +129,19 @@ class Syntax(Case):
 
 class Warnings(Case):
     def test_a_missing_or_empty_output_is_refused(self):
-        for rest in ("", "    output:\n", "    output:", "    output: {}\n", "    output:\n  nullable: {input: {static: x}, output: null}\n",
-                     "    output: {ref: sink}\nendpoints:\n  sink:\n"):
+        for rest in (
+            "",
+            "    output:\n",
+            "    output:",
+            "    output: {}\n",
+            "    output:\n  nullable: {input: {static: x}, output: null}\n",
+            "    output: {ref: sink}\nendpoints:\n  sink:\n",
+        ):
             with self.subTest(rest):
-                self.assertRegex(self.check("routes:\n  r:\n    input: {static: x}\n" + rest, 2).stderr, r"\A\S+ routes.r.output: is missing or empty.*\n\Z")
+                self.assertRegex(
+                    self.check("routes:\n  r:\n    input: {static: x}\n" + rest, 2).stderr,
+                    r"\A\S+ routes.r.output: is missing or empty.*\n\Z",
+                )
 
     def test_an_explicit_null_does_not_warn(self):
         for rest in ("output: {null: {}}", "output: null", "output: ~", "output: 'null'"):

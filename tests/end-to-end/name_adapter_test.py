@@ -48,7 +48,14 @@ class ReleasedPlugin(CliCase):
         self.addCleanup(os.umask, os.umask(0o022))
         self.enterContext(mock.patch.dict(os.environ, PATH=f"{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}"))
         self.write("child.py", CHILD)
-        manifest = {"protocol": 1, "version": "1.0.0", "licence": "MIT", "run": ["python3", "-B", "./child.py"], "schema": SCHEMA, "output": {}}
+        manifest = {
+            "protocol": 1,
+            "version": "1.0.0",
+            "licence": "MIT",
+            "run": ["python3", "-B", "./child.py"],
+            "schema": SCHEMA,
+            "output": {},
+        }
         self.plugin = self.write("released.plugin.json", json.dumps(manifest))
 
     def routes(self, **options):

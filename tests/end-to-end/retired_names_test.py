@@ -3,7 +3,6 @@
 import functools
 import json
 import pathlib
-import re
 import select
 import socket
 import subprocess
@@ -23,7 +22,9 @@ UPGRADE_STEP = r"`mqbridge upgrade (FILE )?--write` (with|of) version 0\.5\.0"
 def components_named(name):
     """The endpoint, step, format and store of this name, as `describe` shows them."""
     commands = ([bridge.BINARY, "describe", selector, "--json"] for selector in (name, f"step:{name}", f"format:{name}", f"{name}://"))
-    results = (subprocess.run(command, env=bridge.environment(), capture_output=True, timeout=bridge.PATIENCE, check=False) for command in commands)
+    results = (
+        subprocess.run(command, env=bridge.environment(), capture_output=True, timeout=bridge.PATIENCE, check=False) for command in commands
+    )
     return list({one["kind"]: one for one in (json.loads(done.stdout) for done in results if done.returncode == 0)}.values())
 
 

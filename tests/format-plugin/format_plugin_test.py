@@ -123,7 +123,9 @@ class File(Commands):
 
     def test_a_parameter_can_set_a_nested_option(self):
         for parameter in ("max_record_bytes.a.b=1", 'max_record_bytes={"a":1}'):
-            self.assert_one_error(self.bridge("transfer", "in.csv", f"out.framed?format_options.{parameter}"), "max_record_bytes: a map is not")
+            self.assert_one_error(
+                self.bridge("transfer", "in.csv", f"out.framed?format_options.{parameter}"), "max_record_bytes: a map is not"
+            )
 
     def test_a_file_that_cannot_be_finished_at_the_end_fails_the_route(self):
         for name, target in (("a", framed("a")), ("b", {"fanout": [file("out"), framed("b")]})):

@@ -223,7 +223,10 @@ class Objects(bridge.Case):
         self.drain({"file": fixed | {"path": "in"}}, {"object_store": bucket | fixed})
         self.drain({"object_store": bucket | fixed}, {"file": RDW | {"path": "out"}})
         self.assertEqual((self.folder / "out").read_bytes(), with_rdw((self.folder / "in").read_bytes().splitlines(keepends=True)))
-        text = self.drain({"object_store": bucket | {"format": "lines", "encoding": "cp1251", "resume": False}}, {"file": {"path": "-", "format": "lines"}})
+        text = self.drain(
+            {"object_store": bucket | {"format": "lines", "encoding": "cp1251", "resume": False}},
+            {"file": {"path": "-", "format": "lines"}},
+        )
         self.assertEqual(text, "Болт\nГайк\n")
 
 

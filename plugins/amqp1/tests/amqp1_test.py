@@ -430,7 +430,9 @@ class SecureArtemis(Case):
 
     def test_a_mechanism_that_is_not_offered_is_not_replaced(self):
         self.assert_cannot_connect(self.secure(username="ada", password=servers.PASSWORD), "does not offer a login by SASL PLAIN")
-        self.assert_cannot_connect({"amqp1": {"url": self.server.url(port=self.server.port), "queue": self.name}}, "Unable to validate user")
+        self.assert_cannot_connect(
+            {"amqp1": {"url": self.server.url(port=self.server.port), "queue": self.name}}, "Unable to validate user"
+        )
 
     def test_a_paused_input_keeps_its_connection(self):
         running = self.until_state(self.resume(self.secure()))

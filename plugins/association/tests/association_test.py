@@ -49,7 +49,8 @@ class Case(routes.Case):
     def forward(self, rows, service=None, **options):
         """Each call is a new process."""
         self.last = self.drain(
-            self.envelopes(rows), through(service or file("service", format="envelope_text"), "association", **{"reply_queue": "replies"} | options)
+            self.envelopes(rows),
+            through(service or file("service", format="envelope_text"), "association", **{"reply_queue": "replies"} | options),
         )
         return self.take("service")
 

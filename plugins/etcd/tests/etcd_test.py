@@ -7,7 +7,6 @@ import bridge
 import failover
 import operations
 import servers
-from operations import copying
 from routes import LONG, file, route
 
 IDLE = route({"memory": {"topic": "t"}}, {"null": {}})

@@ -203,7 +203,11 @@ class Csv(Files):
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
         self.assertEqual(len(self.read(text)), 1)
         self.assert_rejected(2, "line 5,", "3 fields instead of 2")
-        self.drain('{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late","more":1}\n', {"format": "lines"}, {"format": "csv", "on_unknown_field": "warn"})
+        self.drain(
+            '{"id":1}\n{"id":2,"note":"urgent"}\n{"id":3,"note":"late","more":1}\n',
+            {"format": "lines"},
+            {"format": "csv", "on_unknown_field": "warn"},
+        )
         self.assert_warns("'more'", "record 3")
         self.assert_warns("'note'", "record 2")
         self.assertEqual(self.ledger["counts"], {"rows_with_lost_cells": 2})
@@ -232,7 +236,9 @@ class Csv(Files):
         self.assertEqual(len(self.read("Report\nname;city\nAnn;Rome\n")), 2)
         self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows: 1")
         self.assertEqual(self.read("Report\nname;city\nAnn;Rome\n", csv={"skip_rows": 1}), [{"name": "Ann", "city": "Rome"}])
-        self.assertEqual(self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0, "on_mismatch": "warn"}), [{"Stock": "id"}, {"Stock": "1"}])
+        self.assertEqual(
+            self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0, "on_mismatch": "warn"}), [{"Stock": "id"}, {"Stock": "1"}]
+        )
 
     def test_spaces_after_separators(self):
         text = 'id , name\t\n 1, " bolt,\nlong " \n'

@@ -245,7 +245,9 @@ class ClientOutput(Case):
 
         self.serve(PublishBatch=reverse)
         lines = [f'{{"message_id":{identity},"payload":"{text}"}}\n' for identity, text in zip("1213", "abcd", strict=True)]
-        self.drain(file(self.write("in", "".join(lines)), format="envelope_json"), {"request": {"to": self.remote(), "forward_to": file("out")}})
+        self.drain(
+            file(self.write("in", "".join(lines)), format="envelope_json"), {"request": {"to": self.remote(), "forward_to": file("out")}}
+        )
         self.assertEqual([line.strip('"') for line in self.lines()], list("ABCD"))
 
     def test_trap5_only_the_oversized_message_is_a_dead_letter(self):

@@ -30,7 +30,9 @@ class Requests(web.Case):
         self.listen(envelopes(), path="test")
         self.assertEqual([self.post(b"{}", {}, path).status for path in ("/test", "/other")], [202, 404])
         client = route({"static": {"body": "x", "count": 1}}, {"http": {"url": f"http://127.0.0.1:{self.port}", "path": "test"}})
-        done = self.bridge("run", "--drain", "--strict", "--state-dir", "client", self.write("client.json", json.dumps({"routes": {"c": client}})))
+        done = self.bridge(
+            "run", "--drain", "--strict", "--state-dir", "client", self.write("client.json", json.dumps({"routes": {"c": client}}))
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual([message["metadata"]["http_path"] for message in self.messages()], ["/test", "/test"])
 

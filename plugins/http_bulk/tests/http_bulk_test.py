@@ -288,7 +288,9 @@ class Presets(bulk.Case):
     def test_qdrant(self):
         stub = self.stub()
         messages = [{"id": 1, "vector": [0.5], "title": "x"}, change("delete", {"id": 1}), change("truncate", {})]
-        running = self.deliver(messages, {"qdrant": {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}})
+        running = self.deliver(
+            messages, {"qdrant": {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}}
+        )
         expected = [
             ("PUT", "/collections/c/points?wait=true", '{"points":[{"id":1,"vector":[0.5],"title":"x"}]}'),
             ("POST", "/collections/c/points/delete?wait=true", '{"points":[1]}'),

@@ -130,7 +130,13 @@ class Deletions(Case):
     def test_a_cache_deletes_unless_it_is_told_to_store(self):
         marked, captured = ("", {"mqb.kafka.tombstone": "true"}), ('{"id":1}', {"mysql.operation": "delete"})
         condition = {"when": "${expr:v != null}", "field": "v"}
-        cases = ((marked, {}, 0), (marked, condition, 0), (captured, {}, 0), (captured, condition, 0), (captured, {"on_delete": "store"}, 1))
+        cases = (
+            (marked, {}, 0),
+            (marked, condition, 0),
+            (captured, {}, 0),
+            (captured, condition, 0),
+            (captured, {"on_delete": "store"}, 1),
+        )
         for (payload, metadata), options, left in cases:
             self.redis.command("SET", self.name + ":1", "old")
             self.write("in", json.dumps({"message_id": 1, "payload": payload, "metadata": metadata | {"key": "1"}}) + "\n")

@@ -39,7 +39,9 @@ class Order(Case):
     def test_captured_changes_that_an_insert_discards_are_reported(self):
         for number, operation in enumerate(("insert", "insert", "update", "delete"), 1):
             self.append([json.dumps({"message_id": number, "metadata": {"mongodb.operation": operation}, "payload": '{"_id":1}'})])
-        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name, format="raw", key="_id", on_duplicate="ignore"))
+        running = self.drain(
+            file("in", format="envelope_text"), self.server.output(self.name, format="raw", key="_id", on_duplicate="ignore")
+        )
         self.assertEqual(self.counts(running).get("changes_not_applied"), 2)
         self.assertIn("discarded as a duplicate", running.text)
 

@@ -118,7 +118,9 @@ class Changes(Case):
 
     def test_the_same_consumer_name_in_two_domains_is_no_shared_position(self) -> None:
         def check(*domains: str) -> str:
-            both = {f"r{n}": {"input": {"nats": self.source(domain=one, group=None)}, "output": routes.file(n)} for n, one in enumerate(domains)}
+            both = {
+                f"r{n}": {"input": {"nats": self.source(domain=one, group=None)}, "output": routes.file(n)} for n, one in enumerate(domains)
+            }
             return self.finish(self.bridge("check", self.write("two.json", json.dumps({"routes": both}))), 0)
 
         self.assertIn("shares the position", check("hub", "hub"))

@@ -113,7 +113,11 @@ class Partitions(Local):
         self.assertNotIn("not one object", self.send(["1"], self.output(url=f"file://{self.store}/a.jsonl/")).text)
 
     def test_hive_directories_are_escaped_unless_that_is_turned_off(self):
-        for options, name, warns in (({}, "c=a%3Fb", False), ({"escape_partitions": False}, "c=a?b", False), ({"escape_partitions": None}, "c=a?b", True)):
+        for options, name, warns in (
+            ({}, "c=a%3Fb", False),
+            ({"escape_partitions": False}, "c=a?b", False),
+            ({"escape_partitions": None}, "c=a?b", True),
+        ):
             running = self.send(['{"c":"a?b"}'], self.output(key_prefix="c=${payload:c}", date_partition=False, **options))
             self.assertEqual((self.objects()[0].parent.name, "set escape_partitions" in running.text), (name, warns))
             shutil.rmtree(self.store)
@@ -205,7 +209,13 @@ class Parquet(Local):
         self.assertEqual(query("select v from TABLE order by v", self.store), [(1,), (2,)])
 
     def test_transfer_fails_for_a_mistyped_name(self):
-        for name, code in (("typo.parquet?format=parquet", 1), ("typo.parquet", 1), ("typo*.csv", 1), ("typo.csv?format=csv", 1), ("typo.csv?must_exist=false", 0)):
+        for name, code in (
+            ("typo.parquet?format=parquet", 1),
+            ("typo.parquet", 1),
+            ("typo*.csv", 1),
+            ("typo.csv?format=csv", 1),
+            ("typo.csv?must_exist=false", 0),
+        ):
             self.assertFalse((self.folder / "copy.parquet").exists(), name)
             done = self.bridge("transfer", f"local-store://{self.store}/{name}", "copy.parquet", "--drain")
             self.assertEqual((done.returncode, "no object at or below" in done.stderr), (code, code == 1), done.stderr)
@@ -216,7 +226,9 @@ class Parquet(Local):
         rows = [{"id": n, "inner": {"c": "x" * 20_000}, "c": ("de", 'a/"ü%', None)[n % 3]} for n in range(900)]
         pq.write_to_dataset(pa.Table.from_pylist(rows), self.store, partition_cols=["c"])
         source = {"url": f"file://{self.store}", "format": "parquet"}
-        self.assertEqual(self.drain({"object_store": source | {"partition_columns": None}}, None).text.count('lack the partition column "c"'), 1)
+        self.assertEqual(
+            self.drain({"object_store": source | {"partition_columns": None}}, None).text.count('lack the partition column "c"'), 1
+        )
         running = self.drain({"object_store": source}, file("out"))
         self.assertNotIn(" warn", running.text)
         self.assertTrue(sorted(map(json.loads, self.lines()), key=lambda row: row["id"]) == rows)

@@ -116,7 +116,11 @@ class LargeResults(Case):
 
     def assert_bounded(self, middleware, side, payload="{}", count=600):
         self.write("in", (payload + "\n") * count)
-        ends = {"input": {"file": {"path": "in", "format": "lines", "resume": False}}, "output": {"null": {}}, "max_in_flight_bytes": "8MiB"}
+        ends = {
+            "input": {"file": {"path": "in", "format": "lines", "resume": False}},
+            "output": {"null": {}},
+            "max_in_flight_bytes": "8MiB",
+        }
         ends[side]["steps"] = [middleware]
         running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": ends}})), "--drain")
         peak_kib = 0

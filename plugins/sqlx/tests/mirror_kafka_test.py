@@ -128,7 +128,9 @@ class KeyedByRow(Case):
 
     def publish(self, lines, partition):
         self.write("records", "".join(line + "\n" for line in lines))
-        self.drain(routes.file("records", format="envelope_json"), self.kafka.output(self.name, partition=partition, message_id_header="never"))
+        self.drain(
+            routes.file("records", format="envelope_json"), self.kafka.output(self.name, partition=partition, message_id_header="never")
+        )
 
     def load(self, first, second, restarts=False):
         self.publish(first, 0)

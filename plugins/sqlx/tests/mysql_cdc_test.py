@@ -109,7 +109,11 @@ class Capture(Case):
     def launch(self, source, *flags):
         self.write("out", "")
         running = self.start(
-            "run", self.write("r.json", json.dumps({"routes": {"r": route(source, file("out", format="envelope_json"))}})), "--state-dir", "state", *flags
+            "run",
+            self.write("r.json", json.dumps({"routes": {"r": route(source, file("out", format="envelope_json"))}})),
+            "--state-dir",
+            "state",
+            *flags,
         )
         running.state = "state"
         return running
