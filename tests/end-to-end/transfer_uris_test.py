@@ -49,6 +49,7 @@ class Transfer(bridge.Case):
         return subprocess.run(
             [bridge.BINARY, "transfer", *words],
             cwd=self.folder,
+            check=False,
             env=bridge.environment() | extra,
             input=data,
             stdin=None if data is not None else subprocess.DEVNULL,
@@ -120,7 +121,8 @@ class Transfer(bridge.Case):
     def test_standard_streams_in_a_route_file(self):
         self.write(
             "r.yaml",
-            '{exit_on_empty: true, input: {file: {path: "-", format: csv}}, output: {file: {path: "-", format: csv, csv: {separator: tab}}}}\n',
+            '{exit_on_empty: true, input: {file: {path: "-", format: csv}},'
+            ' output: {file: {path: "-", format: csv, csv: {separator: tab}}}}\n',
         )
         for before in ("", "x\ty\n0\t0\n"):
             with open(self.folder / "out.txt", "w") as out:
@@ -129,6 +131,7 @@ class Transfer(bridge.Case):
                 done = subprocess.run(
                     [bridge.BINARY, "run", "r.yaml"],
                     cwd=self.folder,
+                    check=False,
                     env=bridge.environment(),
                     input=b"x,y\n1,2\n3,\n",
                     stdout=out,
@@ -377,6 +380,7 @@ class ClosedStreams(bridge.Case):
         return subprocess.run(
             ["sh", "-c", f'exec "$0" "$@" {closed}', bridge.BINARY, "transfer", *arguments, "--drain"],
             cwd=self.folder,
+            check=False,
             env=bridge.environment(),
             capture_output=True,
             text=True,

@@ -84,7 +84,7 @@ class Kafka(Endpoint):
         return {"kafka": {"url": self.server.url(port=self.link.port), f"{role}_options": properties} | self.login() | options}
 
     def input(self):
-        """A static member gets its partitions back at once after a crash. It would also inherit them from the previous cell in one group."""
+        """A static member gets its partitions back at once after a crash. It would also inherit those of the previous cell in one group."""
         return self.config("consumer", {"group.instance.id": "only"}, topic=self.name, group=self.name)
 
     def output(self):
