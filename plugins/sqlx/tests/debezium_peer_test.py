@@ -93,13 +93,11 @@ class RealDebezium(debezium_comparison.Comparison):
         self.assert_orders(table)
 
     def assert_we_apply_theirs(self):
-        """Without a schema the table must exist."""
+        """Without a schema the table must exist, and the scale of a decimal is that of its column."""
         columns = "id int PRIMARY KEY, name text, price numeric(10,2), due date, seen timestamp, note text"
         self.target.sql(f"CREATE TABLE {self.name}plain ({columns})")
-        for prefix in ("plain", "schemas"):
-            output = self.target.table(
-                self.name + prefix, format="debezium", mirror=True, create=prefix != "plain"
-            )
+        for prefix, options in (("plain", {"on_unknown_encoding": "guess"}), ("schemas", {"create": True})):
+            output = self.target.table(self.name + prefix, format="debezium", mirror=True, **options)
             self.drain(self.kafka.input(self.topic("their", f"{prefix}.{self.schema}.orders")), output)
             self.assert_orders(self.name + prefix)
 
