@@ -113,10 +113,9 @@ TEST_CASE("no more bytes are in flight than the budget; a message larger than th
             std::size_t most_with_large = 0;
             r.on_event = [&](rig& self, std::size_t) {
                 std::uint64_t bytes = 0;
-                std::size_t out = 0, large = 0;
+                std::size_t large = 0;
                 for (const item& i : self.from.items) {
                     if (i.at != item::place::out) continue;
-                    ++out;
                     bytes += i.size;
                     large += i.size > 3000;
                 }
