@@ -41,7 +41,9 @@ class PostgresChanges(Changes, postgres_cdc.Capture):
 
 
 class MySqlChanges(Changes, mysql_cdc.Capture):
-    pass
+    def input(self):
+        """`exactly_once` requires an explicit group."""
+        return {"mysql_cdc": {"group": "changes"} | super().input()["mysql_cdc"]}
 
 
 class SharedCheckpoints:
