@@ -1,6 +1,5 @@
 """Imported converters and transforms beside Connect's. With MQB_RECORD=1, RealClasses renews the recording of Connect's results."""
 
-import ctypes
 import datetime
 import json
 import lzma
@@ -29,17 +28,12 @@ AVRO = {f"{part}.converter": "io.confluent.connect.avro.AvroConverter" for part 
 AVRO |= {f"{part}.converter.schema.registry.url": "http://127.0.0.1:8081" for part in ("key", "value")}
 
 
-def float32(text):
-    """Java 17 does not always write the shortest digits of a float."""
-    return ctypes.c_float(float(text)).value
-
-
-def comparable(result, parse_float=float):
+def comparable(result):
     """Only the order of a value's members may differ. An envelope file writes a null header as an empty one."""
     if isinstance(result, str):
         return result
     try:
-        value = json.dumps(json.loads(result["value"], parse_float=parse_float), sort_keys=True)
+        value = json.dumps(json.loads(result["value"]), sort_keys=True)
     except (TypeError, ValueError):
         value = result["value"]
     headers = {name: text or "" for name, text in result["headers"].items() if not name.startswith(("cdc.", "__debezium.", "mq_bridge."))}
@@ -114,12 +108,11 @@ class Recorded(Case):
     def test_each_transform_gives_the_records_of_connect(self):
         recording = json.loads(lzma.decompress(RECORDING.read_bytes()))
         for name, scenario in SCENARIOS.items():
-            real = float32 if name.endswith("float32") else float
             with self.subTest(name):
                 self.assertTrue(any(isinstance(result, dict) for result in recording[name]))
                 for n, (ours, theirs) in enumerate(zip(self.results_of(name, **scenario), recording[name], strict=True)):
                     with self.subTest(name, record=n):
-                        self.assertEqual(comparable(ours, real), comparable(theirs, real))
+                        self.assertEqual(comparable(ours), comparable(theirs))
 
     def test_what_cannot_be_honoured_is_named(self):
         for config, key in (
