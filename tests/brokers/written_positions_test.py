@@ -223,7 +223,8 @@ class RecreatedTopics:
 
     def source(self, route):
         options = self.options or {"group": f"{self.name}-{route}"}
-        return {"kafka": {"url": self.server.url(), "topic": self.name} | options}
+        positions = {"source_metadata": True} if route == "auto" else {}  # only an explicit name_by turns it on
+        return {"kafka": {"url": self.server.url(), "topic": self.name} | positions | options}
 
     def has_topic(self):
         return self.name in self.admin.list_topics(timeout=bridge.PATIENCE).topics
