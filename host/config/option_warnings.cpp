@@ -4,6 +4,7 @@
 #include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
 
+#include <mqb/base/text.hpp>
 #include <mqb/base/url.hpp>
 
 #include <fnmatch.h>
@@ -85,6 +86,12 @@ std::optional<std::string> default_value(const schema& option) {
     const std::uint64_t bytes = option.is_size ? read_size(json).value_or(0) : 0;
     if (bytes == 0 || bytes % (1U << 20) != 0) return json;
     return bytes % (1U << 30) == 0 ? std::to_string(bytes >> 30) + " GiB" : std::to_string(bytes >> 20) + " MiB";
+}
+
+// Rules compare a duration in milliseconds, but a reader needs its unit.
+std::string written_value(const std::string& value, const schema& option) {
+    const auto milliseconds = option.duration_step_ms != 0 ? base::parse_integer<std::int64_t>(value) : std::nullopt;
+    return milliseconds ? duration_spelling(*milliseconds) : value;
 }
 
 std::string warning_text(const warning_rule& rule) {
@@ -191,7 +198,8 @@ std::vector<std::string> option_notes(const node& options, const schema& against
             if (!value && !rule.is_unset) value = default_value(option.what);
             if (rule.is_unset == value.has_value() || !applies(rule, value.value_or(""), options, against)) continue;
             std::string note = rule.text;
-            if (const std::size_t at = note.find("{}"); at != std::string::npos) note.replace(at, 2, value.value_or(""));
+            if (const std::size_t at = note.find("{}"); at != std::string::npos)
+                note.replace(at, 2, written_value(value.value_or(""), option.what));
             if (std::ranges::count(notes, note) == 0) notes.push_back(std::move(note));
         }
     return notes;

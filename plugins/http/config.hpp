@@ -308,7 +308,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .doc("Uses only the status of a response, so that it is not sent as a reply to the input."),
             output_option("reply_needs_address", &config::reply_needs_address)
                 .by_default(false)
-                .doc("Uses a response as a reply only if the message has the metadata `reply_to`."),
+                .doc("Set by the host: a response is a reply only if the message has the metadata `reply_to`. A route file may not "
+                     "contain it."),
             output_option("wait_in_outage", &config::wait_in_outage)
                 .by_default(false)
                 .doc("Does not count a delivery attempt during an outage, such as a failed connection or the status 401, 407 or 429. It "

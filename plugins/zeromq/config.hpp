@@ -36,7 +36,6 @@ struct config : broker::settings {
     framing format;
     when_full on_full;
     bool bind, ack;
-    std::optional<bool> require_credentials;  // enforced by surface.json
     int high_water_mark, wait_for_subscribers, linger_ms;
     std::size_t max_message_bytes;
     bool is_output = false;  // by at_side
@@ -133,10 +132,7 @@ struct config : broker::settings {
                        .publisher_only()
                        .doc("How long a `req` output, or an output with `ack`, waits for a response before it sends the message again."),
                    option("curve", &config::curve)
-                       .doc("CURVE encryption and authentication: `secret_key`, `server_key` and `client_keys`."),
-                   option("require_credentials", &config::require_credentials)
-                       .doc("Refuses to start if the endpoint has neither a `password` nor `curve`, so that a secret without a value "
-                            "cannot leave a listener open.")) +
+                       .doc("CURVE encryption and authentication: `secret_key`, `server_key` and `client_keys`.")) +
                login_options() + source_options();
     }
 

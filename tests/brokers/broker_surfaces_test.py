@@ -79,7 +79,7 @@ class Surfaces(bridge.Case):
             {"listen": "tcp://127.0.0.1:5555"},
             ("input", {}, {"url": "tcp://127.0.0.1:5555", "bind": True}),
             ("input", {"bind": False}, "cannot be combined"),
-            ("input", {"username": None, "password": None}, "has no credentials"),
+            ("input", {"username": None, "password": None}, "a credential is written without a value"),
         )
 
     def test_grpc(self):

@@ -1,6 +1,7 @@
 """Route files mean what they meant to 0.5.0 with `edition: 2`, apart from the differences in reviewed.txt."""
 
 import concurrent.futures
+import functools
 import gzip
 import json
 import os
@@ -9,7 +10,7 @@ import unittest
 from pathlib import Path
 
 from differences import differences
-from outcome import outcome_of, without_edition
+from outcome import outcome_of, schema_defaults, without_edition
 
 HERE = Path(__file__).parent
 RECORDINGS = json.loads(gzip.decompress((HERE / "811e4341.json.gz").read_bytes()))
@@ -17,7 +18,9 @@ REVIEWED = [re.compile(line) for line in (HERE / "reviewed.txt").read_text().spl
 
 
 def unreviewed_differences(name, case):
-    found = differences(RECORDINGS["outcomes"][name], outcome_of(os.environ["MQB_BINARY"], case), RECORDINGS["renamings"])
+    program = os.environ["MQB_BINARY"]
+    defaults_of = functools.partial(schema_defaults, program)
+    found = differences(RECORDINGS["outcomes"][name], outcome_of(program, case), RECORDINGS["renamings"], defaults_of)
     return [line for line in found if not any(pattern.match(line) for pattern in REVIEWED)]
 
 

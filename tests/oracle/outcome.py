@@ -1,6 +1,7 @@
 """What a build makes of a route file: its diagnostics, its guarantees, its resolved options and its positions."""
 
 import contextlib
+import functools
 import json
 import os
 import re
@@ -10,6 +11,7 @@ import time
 from pathlib import Path
 
 EDITION_LINE = re.compile(r"^edition: 2\b.*$", re.M)
+SEARCHED_DIRECTORIES = re.compile(r'; looked in [^"]*')
 START_SECONDS = 20
 
 
@@ -48,7 +50,7 @@ def outcome_of(program, case):
 
         def ask(*arguments):
             done = subprocess.run([program, *arguments, case["main"]], cwd=scratch, env=variables, input=b"", capture_output=True, check=False)
-            return json.loads(done.stdout.decode(errors="replace").replace(scratch, "DIRECTORY"))
+            return json.loads(SEARCHED_DIRECTORIES.sub("", done.stdout.decode(errors="replace").replace(scratch, "DIRECTORY")))
 
         outcome = {"check": ask("check", "--json")}
         if outcome["check"]["ok"]:
@@ -56,3 +58,17 @@ def outcome_of(program, case):
             if case.get("has_positions"):
                 outcome["positions"] = positions(program, case, scratch, variables)
         return outcome
+
+
+def declared_defaults(schema, path=""):
+    for name, option in schema.get("properties", {}).items():
+        if "default" in option:
+            yield path + name, option["default"]
+        yield from declared_defaults(option, f"{path}{name}.")
+
+
+@functools.cache
+def schema_defaults(program, component):
+    """By their dotted names. The resolved options lack those within a map that is not written."""
+    done = subprocess.run([program, "describe", "--json", component], capture_output=True, check=False)
+    return dict(declared_defaults(json.loads(done.stdout)["schema"])) if done.returncode == 0 else {}

@@ -34,11 +34,13 @@ def renamings(component):
     result = {}
     for name in component["common_names"]:
         own = name.get("option")
-        if own is None or (own == name["name"] and not name["replaces"]):
+        if own is None:
             continue
         entries = [entry for entry in declared if (entry["name"], entry.get("option")) == (name["name"], own)]
         in_seconds = own.endswith(("_seconds", "_secs")) or any(entry.get("unit") == "s" for entry in entries)
         values = {str(old).lower(): new for entry in entries for new, old in entry.get("values", {}).items()}
+        if not values and own.startswith("no_"):
+            values = {"true": "false", "false": "true"}
         result.setdefault(own, []).append({"name": name["name"], "factor": 1000 if in_seconds else 1, "values": values})
     return result
 
