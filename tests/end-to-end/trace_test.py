@@ -237,7 +237,7 @@ class Split(Case):
     def test_parts_count_for_their_message_and_are_found_by_their_keys(self):
         self.feed({"n": "all", "rows": [[{"n": 1, "to": "a"}, {"n": 2}], [{"n": 3, "to": "b"}, {"n": 4, "to": "a"}]]})
         steps = [{"split": {"path": "rows"}}, {"split": {}}, {"filter": "n != 2"}]
-        self.drain(steps=steps, output={"file": {"path": "out-${payload:to}"}})
+        self.drain(steps=steps, output={"file": {"path": "out-${payload:to}", "format": "lines"}})
         self.assertEqual(self.destinations("all"), [("out-a", 2, 0), ("out-b", 1, 0)])
         self.assertEqual(self.outcomes(2), [("filtered", "steps[2]")])
         self.assertEqual(self.destinations(3), [("out-b", 1, 0)])
