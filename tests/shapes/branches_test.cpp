@@ -123,7 +123,7 @@ branching make_request(const source_shape& from, const sink_shape& to, std::uint
     out.r->endpoints.add("request", std::make_shared<core::request_factory>());
     out.r->definition.output = {
         "request",
-        R"({"to":null,"forward_to":null})",
+        R"({"to":null,"forward_to":null,"on_error":"pass"})",
         "output",
         {},
         {{"/to", branch_at("second", "output.request.to")}, {"/forward_to", branch_at("fake", "output.request.forward_to")}}};
