@@ -16,7 +16,10 @@ KAFKA_INPUT = {"kafka": {"url": "localhost:9092", "topic": "orders"}}
 CAPTURE = {"postgres_cdc": {"url": "postgres://localhost/shop", "publication": "orders"}}
 LISTENER = {"http": {"listen": "127.0.0.1:8080"}}
 MIRROR = {"sqlx": {"url": "postgres://localhost/copy", "table": "orders", "mirror": True, "create": True}}
-PARTNERS = {"input": [{"kafka": {"url": "localhost:9092", "topic": "events"}}, MIRROR, {"stdout": {}}], "output": [KAFKA_INPUT, CAPTURE, LISTENER]}
+PARTNERS = {
+    "input": [{"kafka": {"url": "localhost:9092", "topic": "events"}}, MIRROR, {"stdout": {}}],
+    "output": [KAFKA_INPUT, CAPTURE, LISTENER],
+}
 ROUTE_OPTIONS = [{"ordered": True}, {"require": ["at_least_once"]}, {"require": ["exactly_once"]}]
 
 
@@ -67,7 +70,9 @@ def upgraded_routes(release, program, components):
     """What `upgrade` makes of the golden files, and of each component's example, also without the options that the first edition chose."""
     texts = {path.name: path.read_text() for path in sorted(release.glob("tests/golden/*.yaml"))}
     for name, side, options, component in component_examples(components):
-        variants = [options] + [{key: value for key, value in options.items() if key != left_out} for left_out in asked_options(component, options)]
+        variants = [options] + [
+            {key: value for key, value in options.items() if key != left_out} for left_out in asked_options(component, options)
+        ]
         for number, variant in enumerate(variants):
             texts[f"{name}-{number}.yaml"] = "routes:\n  orders: " + json.dumps(route_with(component, side, variant)) + "\n"
     cases = {}
@@ -138,7 +143,9 @@ def trial_values(component, side):
 
 
 def route_case(route, is_named=True, has_positions=False):
-    text = "routes:\n  orders: " + json.dumps(route) if is_named else "\n".join(f"{key}: {json.dumps(value)}" for key, value in route.items())
+    text = (
+        "routes:\n  orders: " + json.dumps(route) if is_named else "\n".join(f"{key}: {json.dumps(value)}" for key, value in route.items())
+    )
     return {"main": "routes.yaml", "files": {"routes.yaml": f"edition: 2\n{text}\n"}, "has_positions": has_positions}
 
 

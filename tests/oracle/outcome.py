@@ -49,7 +49,9 @@ def outcome_of(program, case):
     with prepared(case) as (scratch, variables):
 
         def ask(*arguments):
-            done = subprocess.run([program, *arguments, case["main"]], cwd=scratch, env=variables, input=b"", capture_output=True, check=False)
+            done = subprocess.run(
+                [program, *arguments, case["main"]], cwd=scratch, env=variables, input=b"", capture_output=True, check=False
+            )
             return json.loads(SEARCHED_DIRECTORIES.sub("", done.stdout.decode(errors="replace").replace(scratch, "DIRECTORY")))
 
         outcome = {"check": ask("check", "--json")}

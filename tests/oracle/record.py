@@ -22,7 +22,9 @@ def described_components(program):
     names = {("middleware" if match["step"] else "endpoint", match["name"]) for match in matches}
     components = []
     for kind, name in sorted(names):
-        done = subprocess.run([program, "describe", "--json", name if kind == "endpoint" else f"step:{name}"], capture_output=True, check=False)
+        done = subprocess.run(
+            [program, "describe", "--json", name if kind == "endpoint" else f"step:{name}"], capture_output=True, check=False
+        )
         if done.returncode == 0 and (component := json.loads(done.stdout))["kind"] == kind:
             components.append(component)
     return components
