@@ -22,12 +22,13 @@ std::string_view dlq_factory::schema() const noexcept {
     "summary": "Sends failed messages to another endpoint; list it above `retry`.",
     "common": ["endpoint"],
     "examples": [{"options": {"endpoint": {"file": {"path": "failed.jsonl"}}}}],
-    "rules": [{"option": "keep_order", "value": true, "when": "route.ordered or 'overwrites_keys' in route.output"}]
+    "rules": [{"option": "keep_order", "value": true, "when": "route.ordered or 'overwrites_keys' in route.output",
+               "description": "It is on in an ordered route, and if the output overwrites keys."}]
   },
   "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a `retry` step nearer to the output has used up its attempts. In `steps`, list `dlq` above `retry`.",
   "properties": {
     "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."},
-    "keep_order": {"type": "boolean", "default": false, "description": "Keeps retried messages in order if the output does. The route then waits while `endpoint` fails. It is on in an ordered route, and if the output overwrites keys."}
+    "keep_order": {"type": "boolean", "default": false, "description": "Keeps retried messages in order if the output does. The route then waits while `endpoint` fails."}
   },
   "required": ["endpoint"],
   "additionalProperties": false

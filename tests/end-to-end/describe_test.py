@@ -45,6 +45,10 @@ class Describe(QuietCase):
         self.assertRegex(self.succeed("describe", "file", "--output", "--all"), r"\n  csv.escape_formulas +boolean +true\b")
         self.assertRegex(text, r"\n  source_metadata +boolean +false\* .* It is on if the route reads such metadata\.")
 
+    def test_describe_does_not_show_an_exception_as_the_default(self):
+        self.assertRegex(self.succeed("describe", "dlq", "--all"), r"\n  keep_order +boolean +false\* ")
+        self.assertRegex(self.succeed("describe", "file", "--input", "--all"), r"\n  detect_replacement +boolean +false\* ")
+
     def test_describe_writes_the_default_of_a_duration_with_its_unit(self):
         self.assertRegex(self.succeed("describe", "route", "--all"), r"\n  shutdown_timeout +duration +10s ")
         self.assertRegex(self.succeed("describe", "retry"), r"\n  initial_interval +duration +100ms ")
