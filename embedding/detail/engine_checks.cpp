@@ -116,7 +116,9 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
         config::read_route_texts({{file_name, text}}, variables(), found, secrets, spoken, config::mq_bridge_form::library, lone_route);
     if (from != origin::text && std::ranges::any_of(set.files, &config::route_file::is_translated))
         return failure{status::bad_config, R"(an endpoint has the key "middlewares"; write "steps", in the opposite order)"};
-    for (const std::string& note : config::mq_bridge::dialect_notes(set)) log_.write(core::log_level::info, "", "", note);
+    // Applications show only warnings by default, and a dialect that nobody has asked for changes the formats.
+    const core::log_level level = spoken == config::dialect::automatic ? core::log_level::warning : core::log_level::info;
+    for (const std::string& note : config::mq_bridge::dialect_notes(set)) log_.write(level, "", "", note);
     for (config::route_file& file : set.files)
         for (config::route_shape& each : file.routes) each.states_edition |= states_edition_ && !file.is_translated;
     if (from == origin::unnamed_code)

@@ -63,6 +63,7 @@ class Selection(DialectCase):
         ):
             with self.subTest(reason):
                 note = f"r.yaml: read in mq-bridge's dialect, because {reason}"
+                note += '; a file of mqbridge has "routes" and "steps", and other defaults'
                 self.assertEqual(self.on_text(text, "check", *options).stderr.splitlines()[0], note)
                 self.assertEqual(json.loads(self.on_text(text, "check", "--json", "--strict", *options).stdout)["notes"], [note])
                 self.assertIn("info " + note, self.on_text(text, "run", "--drain", *options).stderr.splitlines()[0])
@@ -89,6 +90,14 @@ class Selection(DialectCase):
         self.write("ours.yaml", "routes: {ours: {input: {file: {path: in, format: lines}}, output: {file: {path: plain.txt}}}}")
         self.on_text(MARKED, "run", "ours.yaml", "--drain")
         self.assertEqual(((self.folder / "plain.txt").read_text(), json.loads((self.folder / "out").read_text())["payload"]), ("a\n", "a"))
+
+    def test_a_route_with_a_position_does_not_slip_into_the_dialect(self):
+        ours = "routes: {r: {input: {file: {path: in, format: raw}}, output: {file: {path: out.jsonl, format: raw}%s}}}"
+        self.on_text(ours % "", "run", "--drain")
+        refused = self.on_text(ours % ", middlewares: []", "run", "--drain", code=2)
+        self.assertRegex(refused.stderr, 'now in mq-bridge.s dialect.*abandon the position "r".*write "steps"')
+        self.on_text(ours % ", steps: []", "run", "--drain")
+        self.assertEqual((self.folder / "out.jsonl").read_text(), "a\n")
 
     def test_an_old_name_selects_nothing_and_advises_import_only_for_a_file_that_translates(self):
         text = "routes: {r: {input: {file: {path: in.jsonl}}, output: {file: {path: out.jsonl}}, reconnect_interval_ms: 5000%s}}"

@@ -7,9 +7,11 @@ namespace mqb::config::mq_bridge {
 
 std::vector<std::string> dialect_notes(const route_set& set) {
     std::vector<std::string> notes;
-    for (const route_file& file : set.files)
-        if (file.is_translated)
-            notes.push_back(core::readable(file.name) + ": read in mq-bridge's dialect, because " + file.dialect_reason);
+    for (const route_file& file : set.files) {
+        if (!file.is_translated) continue;
+        notes.push_back(core::readable(file.name) + ": read in mq-bridge's dialect, because " + file.dialect_reason +
+                        R"(; a file of mqbridge has "routes" and "steps", and other defaults)");
+    }
     return notes;
 }
 
@@ -23,7 +25,10 @@ bool may_be_of_mq_bridge(const route_file& file, const findings& found) {
 void advise_import(const route_set& set, findings& found) {
     for (const route_file& file : set.files)
         if (may_be_of_mq_bridge(file, found))
-            found.append_to_retired(file.name, "; if this file is mq-bridge's, convert it: mqbridge import " + file.name);
+            found.append_to_retired(file.name,
+                                    "; if release 0.5.0 has run this file, use its `upgrade --write`; if the file is mq-bridge's, "
+                                    "convert it: mqbridge import " +
+                                        file.name);
 }
 
 }  // namespace mqb::config::mq_bridge

@@ -54,6 +54,8 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets, spoken)
                                                   : config::read_route_texts(options.texts, variables, out.found, out.secrets, spoken);
     out.dialect_notes = config::mq_bridge::dialect_notes(set);
+    for (const config::route_file& file : set.files)
+        if (file.is_translated) out.translated_files.insert(file.name);
     refuse_no_routes(set, out.found);
     for (config::route_file& file : set.files)
         for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;

@@ -5,6 +5,7 @@
 #include "host/runtime/type_lookup.hpp"
 #include "host/server/services/service.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ struct loaded_routes {
     plugin_options plugin_search = {};                  // with the files that the route files name
     std::vector<loading::plugin_version> plugins = {};  // as in plugin_catalogue::loaded
     std::vector<std::string> dialect_notes = {};        // one line for each file that was translated
+    std::set<std::string> translated_files = {};
 };
 
 // What a test puts in the place of the world.

@@ -42,12 +42,18 @@ recorded_position record_of(const config::reader_position& reader, const config:
             .is_local = config::is_local(reader)};
 }
 
+bool is_translated(const config::planned_route& route, const loaded_routes& loaded) {
+    const auto file = loaded.file_of_route.find(route.definition.name);
+    return file != loaded.file_of_route.end() && loaded.translated_files.contains(file->second);
+}
+
 position_record record_of(const loaded_routes& loaded) {
     position_record record;
     for (const config::planned_route& route : loaded.routes) {
         std::vector<recorded_position>& positions = record[route.definition.name];
         for (const config::reader_position& reader : route.positions)
             if (!reader.name.empty()) positions.push_back(record_of(reader, loaded.found));
+        for (recorded_position& position : positions) position.is_translated = is_translated(route, loaded);
     }
     return record;
 }
@@ -157,6 +163,23 @@ void report_abandoned(const config::reader_position& reader, const std::string& 
                             old.position.name, old.route, way_back(reader, route, old), way_forward(reader, old.position.name)));
 }
 
+// A translation spells out the names of positions, so they would pass for the user's choice. One key can select it for a whole file.
+std::string dialect_refusal(const std::string& route, const std::string& file, const position_record& recorded,
+                            const position_record& current) {
+    const auto before = recorded.find(route);
+    if (before == recorded.end()) return {};
+    std::error_code ignored;
+    const std::filesystem::path path = std::filesystem::absolute(file, ignored).lexically_normal();
+    for (const recorded_position& old : before->second) {
+        const auto continues = [&](const recorded_position& now) { return now.source == old.source && now.name == old.name; };
+        if (old.is_translated || old.file != path || std::ranges::any_of(current.at(route), continues)) continue;
+        return fmt::format(R"(has run in mqbridge's language, but its file is now in mq-bridge's dialect, which has other formats and )"
+                           R"(would abandon the position "{}". Put the routes under "routes", and write "steps" for "middlewares")",
+                           old.name);
+    }
+    return {};
+}
+
 // The loader passes a default name as an option, while a plugin derives the former one by itself.
 bool has_option_value(const core::endpoint_definition& input, const std::string& json) {
     return input.config.find(':' + json) != std::string::npos ||
@@ -168,8 +191,9 @@ bool has_option_value(const core::endpoint_definition& input, const std::string&
 
 std::string earlier_release_refusal(const config::planned_route& route, const state::route_origins& origins) {
     if (route.states_edition || !route.feeder.empty() || !origins.is_earlier(route.definition.name)) return {};
-    return R"(an earlier release has run this route, and its defaults may have been different. If the file followed the manual, add )"
-           R"("edition: 2" to it for one run. Otherwise convert it with `mqbridge upgrade --write` of release 0.5.0)";
+    return R"(an earlier release has run this route. If its file had no "edition: 2", convert it with `mqbridge upgrade --write` of )"
+           R"(release 0.5.0, because only adding the key can change formats and positions. If the file had that key, as the manual )"
+           R"(showed, add it again for one run)";
 }
 
 void refuse_routes_of_earlier_releases(loaded_routes& loaded, const std::filesystem::path& state_dir) {
@@ -214,7 +238,10 @@ std::vector<config::finding> position_guard::check(const loaded_routes& loaded) 
     for (const config::planned_route& route : loaded.routes) {
         if (!will_run(route)) continue;
         const std::string& name = route.definition.name;
-        if (std::string refusal = earlier_release_refusal(route, origins_); !refusal.empty()) {
+        std::string refusal = earlier_release_refusal(route, origins_);
+        if (refusal.empty() && is_translated(route, loaded))
+            refusal = dialect_refusal(name, loaded.file_of_route.at(name), recorded_, current);
+        if (!refusal.empty()) {
             found.error({.source = places.source(loaded.file_of_route.at(name))}, name, std::move(refusal));
             continue;
         }

@@ -21,7 +21,8 @@ recorded_position position_of_json(const boost::json::value& fields) {
             .name = std::string{fields.at("name").as_string()},
             .file = base::percent_decoded(fields.at("file").as_string()),
             .is_default = fields.at("default").as_bool(),
-            .is_local = fields.at("local").as_bool()};
+            .is_local = fields.at("local").as_bool(),
+            .is_translated = fields.as_object().contains("dialect")};
 }
 
 boost::json::object json_of_position(const recorded_position& position) {
@@ -32,6 +33,7 @@ boost::json::object json_of_position(const recorded_position& position) {
     fields["edition"] = 2;                                       // release 0.5.0 requires it
     fields["default"] = position.is_default;
     fields["local"] = position.is_local;
+    if (position.is_translated) fields["dialect"] = "mq-bridge";
     return fields;
 }
 

@@ -16,6 +16,7 @@ struct recorded_position {
     std::string file;  // the route file; empty once the route has left it
     bool is_default = false;
     bool is_local = false;
+    bool is_translated = false;  // its file was in mq-bridge's dialect
 
     friend bool operator==(const recorded_position&, const recorded_position&) = default;
 };
