@@ -124,7 +124,7 @@ TEST_CASE("a record that is too long is given as a broken one with its beginning
             CHECK(all[2].payload == "ok2");
             for (const std::size_t i : {1, 3}) {
                 const std::string at = i == 1 ? "4" : "3145737";
-                const std::string line = format == "raw" ? "" : "line " + std::to_string(i + 1) + ", ";
+                const std::string line = format == "lines" ? "" : "line " + std::to_string(i + 1) + ", ";
                 CHECK(all[i].payload == large.substr(0, 1 << 20));
                 CHECK(all[i].metadata.starts_with(
                     "mqb.error=file source '" + (dir / "in") + "': " + line + "record " + std::to_string(i + 1) + ", at byte " + at +

@@ -54,15 +54,15 @@ TEST_CASE("csv: rows follow the header of the file that is there") {
     CHECK(append(dir / "out", {R"({"a":1,"b":2})"}) == "");
     CHECK(content_of(dir / "out") == "b,a\r\n2,1\n");
 
-    CHECK(append(dir / "out", {R"({"a":3,"c":4})"}, R"("columns":["a","c"])") ==
+    CHECK(append(dir / "out", {R"({"a":3,"c":4})"}, R"("columns":["a","c"],"on_mismatch":"warn")") ==
           "file target '" + (dir / "out") +
               "': it has other columns than `csv.columns`: it lacks 'c' and has 'b'; rows are written with the columns of the "
               "file\nfile target '" +
               (dir / "out") + "': the column 'b' has no value\n");
     CHECK(content_of(dir / "out") == "b,a\r\n2,1\n,3\n");
-    CHECK(append(dir / "out", {}, R"("columns":["a","b"],"on_mismatch":"fail")") ==
+    CHECK(append(dir / "out", {}, R"("columns":["a","b"])") ==
           "4: file target '" + (dir / "out") + "' has other columns than `csv.columns`: it has them in a different order");
-    CHECK(append(dir / "out", {R"({"a":5,"b":6})"}, R"("columns":["b","a"],"on_mismatch":"fail")") == "");
+    CHECK(append(dir / "out", {R"({"a":5,"b":6})"}, R"("columns":["b","a"])") == "");
     CHECK(content_of(dir / "out") == "b,a\r\n2,1\n,3\n6,5\n");
 }
 

@@ -209,8 +209,8 @@ TEST_CASE("a file that is moved away under the publisher is left, and a new one 
     CHECK(p.send({R"({"a":3})"}) == MQB_OK);
     std::filesystem::rename(dir / "out", dir / "out.3");
     write_file(dir / "out", "b,a\n");
-    CHECK(p.send({R"({"a":4})"}) == MQB_OK);
-    CHECK(contents(dir) == names{"b,a\n,4\n", "a\n1\n", "a\n2\n", "a\n3\n"});
+    CHECK(p.send({R"({"a":4,"b":5})"}) == MQB_OK);
+    CHECK(contents(dir) == names{"b,a\n5,4\n", "a\n1\n", "a\n2\n", "a\n3\n"});
 }
 
 TEST_CASE("where no new file can be made, the messages wait") {
