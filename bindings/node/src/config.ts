@@ -1166,7 +1166,6 @@ export interface _InputZeromq {
   "linger"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "curve"?: _InputZeromqCurve;
-  "require_credentials"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
   "source_metadata"?: boolean | Variable | null;
@@ -2337,7 +2336,6 @@ export interface _OutputZeromq {
   "max_message_bytes"?: number | bigint | string | Variable;
   "request_timeout"?: string | 0 | Variable;
   "curve"?: _InputZeromqCurve;
-  "require_credentials"?: boolean | Variable | null;
   "username"?: string;
   "password"?: string;
 }

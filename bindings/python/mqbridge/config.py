@@ -1171,7 +1171,6 @@ _InputZeromq = TypedDict("_InputZeromq", {
     "linger": "_String | Literal[0]",
     "max_message_bytes": "int | _String",
     "curve": "_InputZeromqCurve",
-    "require_credentials": "bool | None",
     "username": "_String",
     "password": "_String",
     "source_metadata": "bool | None",
@@ -2342,7 +2341,6 @@ _OutputZeromq = TypedDict("_OutputZeromq", {
     "max_message_bytes": "int | _String",
     "request_timeout": "_String | Literal[0]",
     "curve": "_InputZeromqCurve",
-    "require_credentials": "bool | None",
     "username": "_String",
     "password": "_String",
 }, total=False)
