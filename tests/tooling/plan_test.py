@@ -12,7 +12,7 @@ import bridge
 
 TREE = pathlib.Path(__file__).resolve().parents[2]
 MINUTE = 60
-PASSES = 'echo "100% tests passed, 0 tests failed out of 10"'
+PASSES = 'echo "100% tests passed out of 10"'
 
 
 class Scratch(bridge.Case):
