@@ -18,9 +18,9 @@ std::optional<kind> primitive(std::string_view name) {
     return found == primitive_names.end() ? std::nullopt : std::optional(static_cast<kind>(found - primitive_names.begin()));
 }
 
-const sdk::json_value& required(const sdk::json_value& object, const std::string& key, std::optional<json_kind> wanted = {}) {
+const sdk::json_value& required(const sdk::json_value& object, std::string_view key, std::optional<json_kind> wanted = {}) {
     const sdk::json_value* const found = object.find(key);
-    if (!found || (wanted && !found->is(*wanted))) throw invalid("a type has no valid `" + key + '`');
+    if (!found || (wanted && !found->is(*wanted))) throw invalid("a type has no valid `" + std::string(key) + '`');
     return *found;
 }
 
