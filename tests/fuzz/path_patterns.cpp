@@ -22,6 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     // Unlike glob, fnmatch lets a bracket or an escape span a slash.
     const bool has_special_bytes = input.find_first_of(std::string_view("[\\\0", 3)) != std::string_view::npos;
     if (has_special_bytes || text.empty() || text.ends_with('/')) return 0;
+    if (('/' + text + '/').contains("/**/")) return 0;  // for fnmatch, that part matches one name
     const bool is_expected = ::fnmatch(text.c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
     check(files::pattern(text, {.has_escapes = true}).matches(path) == is_expected);
     return 0;

@@ -67,9 +67,7 @@ bool pattern::matches(std::string_view path, bool hides) const {
     return reached.back();
 }
 
-std::size_t pattern::max_parts() const {
-    return std::ranges::any_of(parts_, [this](const std::string& part) { return is_deep(part); }) ? SIZE_MAX : parts_.size();
-}
+std::size_t pattern::max_parts() const { return std::ranges::any_of(parts_, is_deep) ? SIZE_MAX : parts_.size(); }
 
 // Each directory is empty or ends with a slash. A literal name needs no listing, and so no permission to list.
 pattern::path_list pattern::entries(const path_list& directories, const std::string& part, const error_handler& on_error) const {
