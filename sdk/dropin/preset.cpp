@@ -58,7 +58,8 @@ std::string wrapped_options(const component& part, std::uint32_t side, std::stri
     json::object settings;
     for (const auto& setting : found->second.settings) settings[command_option(setting.key())] = setting.value();
     for (const std::string& name : found->second.forwarded)
-        if (const json::value* const value = options.get_object().if_contains(name); value && !value->is_null()) settings[command_option(name)] = *value;
+        if (const json::value* const value = options.get_object().if_contains(name); value && !value->is_null())
+            settings[command_option(name)] = *value;
     // Inserted as text, so that numbers keep their digits.
     std::string wrapped = json::serialize(settings);
     wrapped.pop_back();

@@ -135,8 +135,7 @@ TEST_CASE("a buffer on an input that is not next to its source, or next to anoth
         }
         run(*r);
         CHECK(r->end().state == core::route_state::failed);
-        CHECK(r->end().cause == (is_file
-                                     ? "buffer: cannot be used on this input: it needs an in-process source, such as memory"
-                                     : "buffer: \"buffer\" must be next to the source: make it the first step of the input"));
+        CHECK(r->end().cause == (is_file ? "buffer: cannot be used on this input: it needs an in-process source, such as memory"
+                                         : "buffer: \"buffer\" must be next to the source: make it the first step of the input"));
     }
 }

@@ -34,8 +34,7 @@ std::unique_ptr<rig> make(source_shape from, sink_shape to, std::uint64_t seed, 
     d.first_again = std::chrono::milliseconds{1};
     d.longest_again = std::chrono::milliseconds{10};
     d.dead_letters.stop_after = 0;
-    core::middleware_definition retry{
-        "retry", R"({"max_attempts":2,"initial_interval":1,"max_interval":2})", "output.middlewares[0]", {}};
+    core::middleware_definition retry{"retry", R"({"max_attempts":2,"initial_interval":1,"max_interval":2})", "output.middlewares[0]", {}};
     core::middleware_definition buries{"dlq", keeps_order ? R"({"keep_order":true})" : "{}", "output.middlewares[1]", {}};
     buries.nested.push_back({"/endpoint", {"grave", "{}", "output.middlewares[1].dlq.endpoint", {}, {}}});
     d.output.middlewares = {retry, buries};

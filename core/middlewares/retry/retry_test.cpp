@@ -30,8 +30,7 @@ struct setting {
 
 using texts = std::vector<std::string>;
 using times = std::vector<std::uint64_t>;
-constexpr std::string_view exact =
-    R"({"max_attempts": 4, "initial_interval": 1000, "max_interval": 3000, "multiplier": 2, "jitter": 0})";
+constexpr std::string_view exact = R"({"max_attempts": 4, "initial_interval": 1000, "max_interval": 3000, "multiplier": 2, "jitter": 0})";
 
 }  // namespace
 

@@ -441,9 +441,7 @@ transform_config read(std::string_view config, std::vector<failure>& mistakes) {
         mistakes.push_back(schema.error());
     read_message_options(all, out, mistakes);
     if (const auto then = all.find_value("on_error"); then && then->is_text())
-        out.then = then->text() == "drop"           ? at_failure::drop
-                   : then->text() == "pass" ? at_failure::pass_through
-                                                    : at_failure::reject;
+        out.then = then->text() == "drop" ? at_failure::drop : then->text() == "pass" ? at_failure::pass_through : at_failure::reject;
     if (const auto validate = all.find_value("validate"); validate && validate->is_true()) {
         if (!all.find_value("schema") && !all.find_value("schema_file"))
             mistakes.push_back(mistake("validate: needs schema or schema_file"));

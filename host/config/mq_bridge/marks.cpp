@@ -27,7 +27,9 @@ bool route_has_middlewares(const node& route) {
 }
 
 // `endpoints` can name an endpoint "input".
-bool is_top_level_route(const entry& member) { return member.key != "endpoints" && member.key != "env_vars" && member.value->find("input"); }
+bool is_top_level_route(const entry& member) {
+    return member.key != "endpoints" && member.key != "env_vars" && member.value->find("input");
+}
 
 }  // namespace
 

@@ -87,13 +87,14 @@ struct settings {
     }
     static constexpr auto options() {
         return login_options() + connection_options() + source_options() + request_options() +
-               sdk::options(option("message_id_header", &settings::message_id_header)
-                                .by_default("auto")
-                                .value("auto", id_policy::automatic)
-                                .value("always", id_policy::always)
-                                .value("never", id_policy::never)
-                                .publisher_only()
-                                .doc("Whether the message id is sent as a header. `auto` omits ids that were derived from a log position."));
+               sdk::options(
+                   option("message_id_header", &settings::message_id_header)
+                       .by_default("auto")
+                       .value("auto", id_policy::automatic)
+                       .value("always", id_policy::always)
+                       .value("never", id_policy::never)
+                       .publisher_only()
+                       .doc("Whether the message id is sent as a header. `auto` omits ids that were derived from a log position."));
     }
 
     // For the check() of a configuration. Throws bad_config.
