@@ -166,7 +166,8 @@ class FilterTransform(dead_letters.Letters):
     def test_mistakes_are_told_with_their_place_before_anything_starts(self):
         self.write_routes("r:\n  input: {file: {path: in.jsonl}, steps: [{filter: {expression: 'lenn(a) > 1'}}]}\n"
                                   "  output:\n    file: {path: o.jsonl, format: envelope}\n    steps:\n"
-                                  "      - transform: {schema: {type: strin}}\n      - transform: {schema: {}, schema_file: x.json}\n"
+                                  "      - transform: {schema: {type: strin}, validate: false}\n"
+                                  "      - transform: {schema: {}, schema_file: x.json, validate: false}\n"
                                   "      - filter: {expression: a, on_error: ignore}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
@@ -176,7 +177,8 @@ class FilterTransform(dead_letters.Letters):
 
     def test_each_part_of_a_transform_tells_its_mistake_at_its_own_line(self):
         self.write_routes("r:\n  input:\n    static: x\n    steps:\n      - transform:\n"
-                                  "          mapping: {a: 'b['}\n          expression: '1 +'\n          schema_file: nowhere\n  output: {null: {}}\n")
+                                  "          mapping: {a: 'b['}\n          expression: '1 +'\n          schema_file: nowhere\n"
+                                  "          validate: false\n  output: {null: {}}\n")
         said = [line.split(": ")[:2] for line in self.bridge("check", "routes.yaml").stderr.splitlines() if line.startswith("routes")]
         self.assertEqual(said, [[f"routes.yaml:{line}:13", f"routes.r.input.steps[0].transform.{key}"]
                                 for line, key in enumerate(("mapping", "expression", "schema_file"), 7)])

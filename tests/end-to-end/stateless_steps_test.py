@@ -90,7 +90,7 @@ class StatelessSteps(bridge.Case):
         self.assert_as_on_one_core([step | {"when": "id != 'bad999'", "on_error": "drop"}], {"s.json": JSON_SCHEMA}, valid=VALID + 1)
 
     def test_transform(self) -> None:
-        self.assert_as_on_one_core([{"transform": {"schema_file": "s.json"}}], {"s.json": JSON_SCHEMA})
+        self.assert_as_on_one_core([{"transform": {"schema_file": "s.json", "validate": False}}], {"s.json": JSON_SCHEMA})
 
     def test_xml(self) -> None:
         lines = [f"<r{n}><a>{TEXT}</a><b/>{'<a/>' if n >= 2000 else ''}{'<' if n % 500 == 499 else ''}</r{n}>" for n in range(COUNT)]
