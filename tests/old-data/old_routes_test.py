@@ -85,7 +85,7 @@ class Origins(Case):
         refusal = self.drain("new", "stated", "unstated", code=2)
         self.assertEqual(self.contents(), before)
         self.assertEqual(refusal.count(REFUSAL), 2)
-        self.assertRegex(refusal, r'add "edition: 2" .*`mqbridge upgrade --write` of release 0\.5\.0')
+        self.assertRegex(refusal, r'no "edition: 2", .*`mqbridge upgrade --write` of release 0\.5\.0.*had that key.*add it again')
         self.assertNotIn("import", refusal)
 
     def test_check_refuses_it_only_if_it_would_connect(self):
