@@ -70,6 +70,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     const auto& d = parts.definition;
     instance_context out{parts.box, parts.clock, parts.log, d.name, path, d.name + "." + path + "." + type + "#", {}};
     out.instance += std::to_string(++instances);
+    if (d.connect_only) out.instance += "#check";
     out.drain = d.drain;
     out.concurrency = d.concurrency;
     out.batch_messages = d.batch_size;
