@@ -117,6 +117,7 @@ struct route_definition {
     bool borrows_output = false;           // that route is paused and still has the output open
     bool requires_exactly_once = false;    // its endpoints share a transaction, and a failed message returns to the source
     bool sends_requests = false;           // an output waits for the response of a service to each message
+    bool may_reply = true;                 // false: the output responds only for a step, and its responses do not reach the input
     trace_definition trace = {};
     // Its part of the host's memory, if that is below max_in_flight_bytes; otherwise 0. It only limits how far the route reads ahead.
     std::uint64_t byte_share = 0;

@@ -37,7 +37,7 @@ send_plan plan_sends(const route_definition& route, promises source, std::option
         plan.can_reject = (input->dispositions & bit(disposition::reject)) != 0;
         plan.forbids_gaps = plan.retries_in_place && redelivers_after_stop(route, source, *input);
     }
-    plan.wants_replies = (source.dispositions & bit(disposition::reply)) != 0;
+    plan.wants_replies = route.may_reply && (source.dispositions & bit(disposition::reply)) != 0;
     plan.relays_replies = route.sends_requests && plan.wants_replies && output.has(promises::responds);
     plan.retry_stalls_input = route.sends_requests && source.unit == settle_unit::batch && source.has(promises::acknowledges);
 

@@ -41,6 +41,7 @@ struct planned_route {
     std::vector<state_item> inventory = {};
     file_sharing shared_files = file_sharing::none;
     std::string feeder = {};  // of a forwarder, which is in no file: the route that writes its input
+    bool replies = false;     // the input sends the output's responses to the senders of the messages
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.
