@@ -13,9 +13,9 @@ struct tls_settings {
         using sdk::option;
         using self = tls_settings;
         return sdk::options(
+            // The host sets it in a `tls` map that does not have it.
             option("required", &self::required)
-                .by_default(false)
-                .doc("Refuses to run without TLS. A listener enables TLS with `cert_file`, and a client with the scheme of its URL."),
+                .doc("Any `tls` map requires TLS: a listener needs `cert_file`, and a client a URL with a TLS scheme. `false` lifts that."),
             option("ca_file", &self::ca_file)
                 .warns(R"([{"null":true,"sides":["consumer"],"text":"has no value, so a listener requires no client certificate"}])")
                 .doc(

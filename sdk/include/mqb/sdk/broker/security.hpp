@@ -18,11 +18,13 @@ struct connection_security {
     encryption tls = encryption::off;
     bool accepts_invalid_certs = false;
     bool sends_secret = false;
-    std::string_view remedy = "set tls.required";  // what enables TLS
+    std::string_view remedy = "set tls: true";  // what enables TLS
 };
 
 inline bool is_local_server(std::string_view server) noexcept {
-    return server == "localhost" || server == "::1" || server.starts_with("localhost:") || server.starts_with("127.") ||
+    const std::string_view host = server.substr(0, server.find_first_of(":(,/"));
+    const bool is_loopback_address = host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos;
+    return is_loopback_address || server == "localhost" || server == "::1" || server.starts_with("localhost:") ||
            server.starts_with("[::1]");
 }
 

@@ -19,9 +19,9 @@ struct tls_settings {
     static constexpr auto options() {
         using self = tls_settings;
         return sdk::options(
+            // The host sets it in a `tls` map that does not have it.
             option("required", &self::required)
-                .by_default(false)
-                .doc("Enables TLS. Setting `ca_file` or `cert_file`, or using a TLS scheme in the URL, also enables it."),
+                .doc("Any `tls` map enables TLS. With `false`, only `ca_file`, `cert_file` or a TLS scheme in the URL does."),
             option("ca_file", &self::ca_file)
                 .doc("A PEM file with the CA certificates that verify the server. The default is the system's trust store."),
             option("cert_file", &self::cert_file).doc("A PEM file with the client certificate."),
