@@ -62,7 +62,9 @@ void host_object::take_event(gate& g, const mqb_event* event) {
     if (event->kind < MQB_STATE || event->kind > MQB_SENDER_GONE) return;
     switch (g.admits()) {
         case admission::fine: break;
-        case admission::late: return;
+        case admission::late:
+            if (event->kind != MQB_COUNT) return;
+            break;  // the route's summary is made after the free, and may depend on this count
         case admission::forbidden: return g.misbehaved("raises an event outside of its lifetime");
     }
     if (event->kind == MQB_LANES_ENDING && (event->lane_count == 0 || !event->lanes))

@@ -353,6 +353,19 @@ TEST_CASE_FIXTURE(consumer_fixture, "an unknown disposition and a broken reply a
     CHECK(close(side, *outer) == status::ok);
 }
 
+TEST_CASE_FIXTURE(consumer_fixture, "a count that crosses the beginning of free reaches the route") {
+    mqb_host* host = instance->host().handle();
+    mqb_event count{};
+    count.struct_size = sizeof count;
+    count.kind = MQB_COUNT;
+    count.text = text("discarded");
+    count.number = 2;
+    outer->listen(&side.events);
+    plugin->free = [&] { std::thread([&] { host->table->event(host, &count); }).join(); };
+    CHECK(close(side, *outer) == status::ok);
+    CHECK(std::ranges::count(side.events.all, "count discarded 2") == 1);
+}
+
 TEST_CASE_FIXTURE(consumer_fixture, "what crosses the beginning of free is no misbehaviour; what free itself calls is") {
     mqb_host* host = instance->host().handle();
     mqb_call timer{sizeof timer, 0, 1, [](mqb_call*, mqb_status) {}, nullptr};
