@@ -67,9 +67,16 @@ class Redis(Distant):
         self.assertLessEqual(len(self.lines()) - acknowledged, BOUND)
 
     def test_an_unconfirmed_acknowledgement_fails_the_stop(self):
-        running = self.resume(self.source(["first"], request_timeout="1s"))
+        running = self.resume(self.source(["first"], request_timeout="2s"))
         self.until(lambda: self.lines() and self.pending() == 0)
-        self.proxy.rewrite = lambda data: data[:-4] if b"XACK" in data else data
+
+        def lose_all_from_the_acknowledgement(data):
+            if b"XACK" not in data:
+                return data
+            self.proxy.silence()
+            return b""
+
+        self.proxy.rewrite = lose_all_from_the_acknowledgement
         self.client.xadd(self.name, {"payload": "second"})
         self.until(lambda: "second" in self.lines())
         self.stop(running, code=1)
