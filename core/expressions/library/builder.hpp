@@ -17,7 +17,7 @@ public:
     std::span<T> extend(std::size_t count) {
         if (count > storage_.size() - size_) grow(count);
         size_ += count;
-        return storage_.subspan(size_ - count, count);
+        return storage_.first(size_).last(count);
     }
     void push(const T& item) { extend(1)[0] = item; }
     void clear() noexcept { size_ = 0; }
