@@ -49,6 +49,7 @@ component_traits read_traits(const boost::json::value& written, std::string_view
     traits.takes_failures = holds("takes_failures");
     traits.counts = holds("counts");
     traits.single_writer = holds("single_writer");
+    traits.single_instance = holds("single_instance");
     traits.holds_windows = holds("holds_windows");
     if (const boost::json::value& options = lenient::member(written, "replay_options"); options.is_object())
         traits.replay_options = boost::json::serialize(options);

@@ -33,6 +33,7 @@ struct component_traits {
     bool takes_failures = false;
     bool counts = false;
     bool single_writer = false;
+    bool single_instance = false;
     bool holds_windows = false;
     bool holds_messages = false;
     bool takes_span_attributes = false;
