@@ -21,6 +21,7 @@ struct endpoint_address {
     std::vector<std::string> servers, scopes, names;
     std::string wildcards;  // the separator of levels, the wildcard for one level, and that for the rest
     bool names_files = false;
+    bool awaits_reader = false;  // the fact of that name
     // From the surface's `link`.
     std::vector<std::string> name_keys;  // the metadata keys that have the name under which a message was read
     std::string metadata;                // how it travels; empty if that is not declared

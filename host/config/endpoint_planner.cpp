@@ -505,6 +505,7 @@ void endpoint_planner::note_address(const typed_config& what, std::string_view s
     address->which = which;
     address->path = what.path;
     address->at = what.at;
+    address->awaits_reader = std::ranges::contains(what.facts, "awaits_reader");
     addresses_.push_back(std::move(*address));
 }
 

@@ -251,13 +251,8 @@ void avoid_lossy_pauses(planned_route& route, const planned_ends& ends) {
     letters.discards_unstored = letters.stop_after == 0;
 }
 
-// For the checks that need all routes.
-struct route_notes {
-    std::set<std::string> awaiting_reader;  // the names of the routes whose output has the fact `awaits_reader`
-    std::vector<route_shape> forwarders;
-};
-
-planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to, route_notes& notes) {
+planned_route plan(const route_shape& from, endpoint_planner& each, const known_types& types, findings& to,
+                   std::vector<route_shape>& forwarders) {
     planned_route out;
     out.definition = from.definition;
     out.is_enabled = from.options.enabled;
@@ -270,6 +265,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     out.options_json = from.options.json;
     out.states_edition = from.states_edition;
     out.has_verifiable_input = ends.facts.input.contains("verifiable");
+    out.removes_messages = ends.facts.input.contains("removes_messages");
     out.has_mirror_output = ends.facts.output.contains("mirror") && ends.forwarded.empty();
     out.positions = std::move(ends.positions);
     out.inventory = std::move(ends.inventory);
@@ -278,7 +274,6 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
     if (ends.lacks_output)
         to.error(from.output.what.at, from.output.path,
                  R"(is missing or empty; name an endpoint, or write "null: {}" to discard the messages)");
-    if (ends.facts.output.contains("awaits_reader")) notes.awaiting_reader.insert(out.definition.name);
     out.definition.input = std::move(ends.input);
     out.definition.output = std::move(ends.output);
     out.definition.dead_letters.endpoint = std::move(ends.dead_letters);
@@ -306,7 +301,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
         warn_of_types(from, out.definition, ends, types, to);
     }
     if (to.error_count() == earlier_errors)  // a forwarder would repeat them
-        for (route_shape& forwarder : forwarders_of(from, ends, to)) notes.forwarders.push_back(std::move(forwarder));
+        for (route_shape& forwarder : forwarders_of(from, ends, to)) forwarders.push_back(std::move(forwarder));
     return out;
 }
 
@@ -330,8 +325,9 @@ bool has_loop_guard(const core::endpoint_definition& endpoint) {
     return std::ranges::any_of(endpoint.middlewares, is_guard);
 }
 
-void refuse_deadlocks(std::vector<endpoint_address> addresses, const std::set<std::string>& awaiting_reader, findings& to) {
-    std::erase_if(addresses, [&](const endpoint_address& one) { return !awaiting_reader.contains(one.route); });
+// A route settles a message only after all its writes, including those of its steps and of its dead letters.
+void refuse_deadlocks(std::vector<endpoint_address> addresses, findings& to) {
+    std::erase_if(addresses, [](const endpoint_address& one) { return one.which == core::publisher_side && !one.awaits_reader; });
     for (const route_cycle& cycle : find_cycles(addresses))
         to.error(cycle.output->at, cycle.output->path,
                  R"(closes a cycle in which each route would wait for the next; set "ack: false" on one of its outputs)");
@@ -393,14 +389,14 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     endpoint_planner each{types, set.names, to, secrets};
     const settings shared_settings = set.all_settings();
     if (shared_settings.state.value) each.use_state_server();
-    route_notes notes;
+    std::vector<route_shape> forwarders;
     scope_owners scopes;
     const tracing_plan tracing = plan_tracing(set.all_settings(), each, to);
     metric_names metrics;
     const auto add_route = [&](const route_shape& route) {
-        planned_route& planned = out.emplace_back(plan(route, each, types, to, notes));
+        planned_route& planned = out.emplace_back(plan(route, each, types, to, forwarders));
         place_state(planned, route, shared_settings, types, to);
-        check_replicas(planned, route, notes.forwarders, types, to);
+        check_replicas(planned, route, forwarders, types, to);
         apply_tracing(tracing, planned.definition);
         if (!planned.is_enabled || !planned.has) return;
         if (const std::string text = scopes.claim(planned.definition, types); !text.empty()) to.error(route.at, route.path, text);
@@ -409,7 +405,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     };
     for (const route_file& file : set.files)
         for (const route_shape& route : file.routes) add_route(route);
-    for (const route_shape& forwarder : notes.forwarders) {  // these have none of their own, so the list does not grow
+    for (const route_shape& forwarder : forwarders) {  // these have none of their own, so the list does not grow
         const std::string& name = forwarder.definition.name;
         if (std::ranges::any_of(out, [&](const planned_route& other) { return other.definition.name == name; }))
             to.error(forwarder.at, forwarder.input.what.path, "adds the route " + name + R"(, which already exists; set another "name")");
@@ -425,7 +421,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
         for (const route_shape& route : file.routes) name_other_writers(*planned++, route, out, types, to);
     warn_of_local_dead_letters(set, to);
     if (to.has_errors()) return out;
-    refuse_deadlocks(each.addresses(), notes.awaiting_reader, to);
+    refuse_deadlocks(each.addresses(), to);
     if (!to.has_errors()) warn_of_blind_guards(each.addresses(), out, to);
     if (!to.has_errors()) limit_cycles(each.addresses(), out, types, to);
     return out;

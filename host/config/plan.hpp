@@ -32,6 +32,7 @@ struct planned_route {
     std::vector<reader_position> positions = {};
     bool has_shutdown_timeout = false;  // the route or its file sets one
     bool has_verifiable_input = false;  // the fact `verifiable`
+    bool removes_messages = false;      // the fact of that name
     bool has_mirror_output = false;     // the fact `mirror`
     // What its endpoints add to the duplicates of a crash, in the form of `limits`.
     std::vector<std::string> crash_notes = {};

@@ -206,6 +206,7 @@ void resolver::resolve(typed_config& component, std::string_view schema_text, co
     if (!has_rules(**options)) return;
 
     rule_runner rules{component, **options, context_of(component, which, place)};
+    component.facts = rules.facts();
     rules.apply(found_, positions_);
     component.config = rules.options();
     component.rule_warnings = rules.warnings();
