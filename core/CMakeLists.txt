@@ -62,6 +62,7 @@ add_library(mqb_engine STATIC
     route/route_chain.cpp
     route/route_context.cpp
     route/route_endpoints.cpp
+    route/losses.cpp
     route/route_health.cpp
     route/route_reader.cpp
     route/route_shutdown.cpp
@@ -137,11 +138,13 @@ add_library(mqb_expressions STATIC
     expressions/machine_text.cpp
     expressions/metadata_value.cpp
     expressions/mistake.cpp
+    expressions/notation.cpp
     expressions/parser.cpp
     expressions/parser_operands.cpp
     expressions/program.cpp
     expressions/program_text.cpp
     expressions/repeated_keys.cpp
+    expressions/string_rules.cpp
     expressions/text_case.cpp
     expressions/time_zones.cpp
     templates/expression_token.cpp

@@ -3,6 +3,7 @@
 #include "bindings/common/endpoint_text.hpp"
 #include "bindings/common/foreign_types.hpp"
 #include "bindings/common/package.hpp"
+#include "core/route/losses.hpp"
 #include "embedding/detail/caller.hpp"
 
 #include <boost/asio/post.hpp>
@@ -49,6 +50,7 @@ json::object status_of(const core::route_snapshot& route) {
     const core::ledger_totals& all = route.totals;
     return {{"state", core::to_text(route.state)},
             {"cause", route.cause},
+            {"losses", core::losses_of(route)},
             {"received", all.received},
             {"delivered", all.delivered},
             {"replied", all.replied},

@@ -155,6 +155,7 @@ void ledger::buried(bury_op& op, status answer) {
     wake_parked_receive();
     if (!policy_.listener || answer == status::cancelled) return;
     const std::string problem = std::string{unwritable_dead_letters} + ": " + (text.empty() ? std::string{to_text(answer)} : text);
+    if (discards) on_count("messages_lost", static_cast<std::int64_t>(count));
     if (discards) return on_warning(problem + "; the input cannot wait, so messages that fail are discarded");
     if (has_skipped) policy_.listener->on_skipped(answer == status::ok ? "" : problem);
     if (answer == status::ok) policy_.listener->on_dead_lettered(count, last);

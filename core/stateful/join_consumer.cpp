@@ -94,6 +94,7 @@ void join_consumer::gather(const taken_ptr& from) {
             const auto branch = label_of(m, rules_.branch_by);
             if (!branch || (at != by_key_.end() && std::ranges::count(at->second->members, *branch, &member::branch))) {
                 below.add(from, i, disposition::ack, "discarded");
+                with_.count("messages_lost", 1);
                 continue;
             }
             one.branch = *branch;
@@ -233,6 +234,7 @@ void join_consumer::forget(const group& one, std::string_view lost_because) {
     for (const member& m : one.members) bytes_ -= m.bytes(), --members_;
     if (!rules_.acks_early || lost_because.empty()) return;
     with_.count("weak_join.lost", one.members.size());
+    with_.count("messages_lost", one.members.size());
     log_.warn("with \"ack: on_receive\" a group is lost: " + std::string{lost_because});
 }
 

@@ -15,11 +15,15 @@ public:
                 c.outcomes[i].number = static_cast<std::uint64_t>(became::discarded);
             c.outcomes[i].set(send_result::done);
         }
+        if (!c.answer && !c.messages.empty() && events_) events_->on_count("messages_lost", c.messages.count);
         return status::ok;
     }
     void cancel(call&) override {}
     status close(call&) override { return status::ok; }
-    void listen(event_sink*) override {}
+    void listen(event_sink* events) override { events_ = events; }
+
+private:
+    event_sink* events_ = nullptr;
 };
 
 }  // namespace

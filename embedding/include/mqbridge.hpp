@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/handlers/typed_handlers.hpp"
+#include "core/route/losses.hpp"
 #include "embedding/bridge.hpp"
 #include "embedding/simple_endpoint.hpp"
 
@@ -16,6 +17,7 @@ namespace mqbridge {
 // Bridges and routes
 using mqb::core::failure;
 using mqb::core::log_level;
+using mqb::core::losses_of;
 using mqb::core::result;
 using mqb::core::route_snapshot;
 using mqb::core::route_state;

@@ -34,6 +34,7 @@ void suggest_env_file(loaded_routes& loaded) {
 // Loads the versions that a start would choose, and sets `refused` if they are valid.
 loaded_routes load_for_check(const check_options& options, std::vector<refused_file>& refused) {
     load_options request{"", nullptr, env_files::of_process().diagnostics()};
+    request.state_dir = options.state_dir;
     if (!options.has_separate_files) return load_routes_with(options.files, options.plugins, request);
     separate_files separate{options.files, options.state_dir};
     if (!separate.has_directories())

@@ -165,7 +165,7 @@ int run_command_line(int count, char** arguments) {
     CLI::App app{"Moves messages between messaging systems, databases, files and processes.", "mqbridge"};
     app.footer(
         "Example:\n  mqbridge run routes.yaml\nExit codes: 0 success; 1 failure or unsettled messages; 2 invalid configuration or command "
-        "line; 3 messages were dead-lettered, CSV cells were lost or a field was always absent (only with --strict).");
+        "line; 3 a drain or a transfer had a dead letter, a gap or a discarded message.");
     app.set_version_flag("--version", fmt::format("mqbridge {} (plugin ABI {})", MQB_VERSION, MQB_ABI_DRAFT));
     app.require_subcommand(1);
     const std::vector<command_action> actions = add_commands(app, first);

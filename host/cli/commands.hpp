@@ -2,6 +2,7 @@
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <string>
 #include <vector>
@@ -13,7 +14,7 @@ struct run_options {
     plugin_options plugins;
     bool drain = false;
     std::string summary;  // a file; "-": standard output
-    bool strict = false;  // an exit code of its own where something was dead-lettered
+    strictness strict = strictness::by_default;
     std::string state_dir;
     std::string log_level;   // empty: what the file says, else info
     std::string log_format;  // empty: what the file says, else human

@@ -62,7 +62,7 @@ void add_run_options(CLI::App& command, run_options& into) {
     command.add_flag("--drain", into.drain, "Stop each route when its input has no more messages");
     command.add_option("--summary", into.summary, "Write each route's final message counts as JSON to this file, or - for standard output")
         ->type_name("FILE");
-    add_strict_flag(command, into.strict);
+    add_strict_flags(command, into.strict);
     add_state_dir_option(
         command, into.state_dir,
         "The directory for dead letters and endpoint state (default: state_dir in the route file, MQB_STATE_DIR, or a per-user "

@@ -87,6 +87,7 @@ route_source source_of(const run_options& options) {
     const auto load = [&options, separate](const config::known_types& known, const std::vector<loading::plugin_version>& plugins) {
         load_options loading{options.metrics_addr, &known, env_files::of_process().diagnostics()};
         loading.drain = options.drain;
+        loading.state_dir = options.state_dir;
         loading.plugins = plugins;
         if (separate) loading.texts = separate->texts();
         return load_routes_with(options.files, options.plugins, loading);
@@ -134,6 +135,8 @@ void log_dialect_notes(const run_options& options, loaded_routes& loaded) {
                     log_format_of(options.log_format, loaded.set.log_format)};
     for (const std::string& note : std::exchange(loaded.dialect_notes, {})) log.write_uncollapsed(core::log_level::info, "", "", note);
 }
+
+bool has_ended_by_itself(const route_report& route) { return route.snapshot.state == core::route_state::completed; }
 
 void prepare_state_disk(const std::filesystem::path& directory, core::logger& log) {
     state::keep_disk_reserve(directory);
@@ -210,7 +213,8 @@ int run(const run_options& options) {
     if (options.reload_on_sighup) in.on_hangup = [&] { interfaces->reloads.reload(); };
     try {
         return run_plan(std::move(loaded.routes), in, [&](const std::vector<route_report>& routes) {
-            const int code = tell_end(routes, {options.summary, options.strict}, clean, log);
+            const bool is_job = options.drain || std::ranges::all_of(routes, has_ended_by_itself);
+            const int code = tell_end(routes, {options.summary, options.strict, is_job}, clean, log);
             return is_partial_drain ? int{exit_failed} : code;
         });
     } catch (const listen_error& error) {

@@ -40,10 +40,16 @@ void add_state_dir_option(CLI::App& command, std::string& into, const std::strin
 
 void add_json_flag(CLI::App& command, bool& into, const std::string& text) { command.add_flag("--json", into, text); }
 
-void add_strict_flag(CLI::App& command, bool& into) {
-    command.add_flag(
-        "--strict", into,
-        "Exit with code 3 if a message was dead-lettered, a CSV row lost cells, or a filter under steps read a field that no message had");
+void add_strict_flags(CLI::App& command, strictness& into) {
+    command.add_flag_callback(
+        "--strict", [&into] { into = strictness::strict; },
+        "Exit with code 3 after any dead letter, gap or discarded message, and also if a row lost cells or a filter under steps read a "
+        "field that no message had");
+    command
+        .add_flag_callback(
+            "--no-strict", [&into] { into = strictness::lenient; },
+            "Exit with code 0 even after a dead letter, a gap or a discarded message")
+        ->excludes("--strict");
 }
 
 void add_output_option(CLI::App& command, std::string& into) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -19,7 +20,7 @@ void add_route_files(CLI::App& command, std::vector<std::string>& into, const st
 void add_route_argument(CLI::App& command, std::string& into);
 void add_state_dir_option(CLI::App& command, std::string& into, const std::string& text = "State directory of the host");
 void add_json_flag(CLI::App& command, bool& into, const std::string& text = "Print JSON");
-void add_strict_flag(CLI::App& command, bool& into);
+void add_strict_flags(CLI::App& command, strictness& into);
 void add_output_option(CLI::App& command, std::string& into);
 
 // Each occurrence takes one value, so that the next word is a positional argument.

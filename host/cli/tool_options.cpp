@@ -34,7 +34,7 @@ void add_copy_run_options(CLI::App& command, copy_options& into) {
         ->type_name("FILE");
     add_state_dir_option(command, into.state_dir,
                          "Store dead letters and endpoint state here; without it, an undeliverable message stops the copy");
-    add_strict_flag(command, into.strict);
+    add_strict_flags(command, into.strict);
     command.add_flag("--quiet", into.quiet, "Do not show progress on a terminal");
     add_log_options(command, into.log_level, into.log_format);
 }
@@ -115,6 +115,8 @@ void add_transfer_options(CLI::App& command, copy_options& into) {
     command.add_option("target", into.target, "A file path, an endpoint URI, or - for standard output")->required()->type_name("TARGET");
     add_plugin_options(command, into.plugins);
     add_filter_option(command, into);
+    command.add_flag("--discard-unmatched", into.discards_unmatched,
+                     "Allow a filter on a source that removes what is read, such as a queue; the other messages are deleted");
     add_limit_option(command, into.limit, "Stop after reading this many messages", "COUNT");
     command.add_flag("--drain", into.drain, "Stop when the source has no more messages (the default for a file path)");
     command.add_flag("--append", into.append, "Add to the target path if the file already has content");

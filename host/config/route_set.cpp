@@ -72,7 +72,7 @@ route_file read_file(const std::string& name, const source_file& source, const n
 
 // `roots`: null where a file could not be read.
 route_set read(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
-               std::vector<std::string>& secrets, dialect spoken, const mq_bridge::translation_options& how) {
+               std::vector<std::string>& secrets, dialect spoken, const mq_bridge::translation_options& how, const route_namer& rename) {
     std::vector<source_file> sources;
     std::vector<node_ptr> trees;
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -87,6 +87,7 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
         to.in_file(names[i]);
         out.files.push_back(read_file(names[i], sources[i], trees[i], how, out.names, to, secrets));
     }
+    if (rename) rename(out);
     refuse_repeated_names(out.files, to);
     declare_replicas(out, to);
     return out;
@@ -126,23 +127,24 @@ type_names route_set::unknown_names(const known_types& known) const {
 }
 
 route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to, std::vector<std::string>& secrets,
-                         dialect spoken) {
+                         dialect spoken, const route_namer& rename) {
     if (names.empty()) return read_route_texts({{"environment", "routes: {}\n"}}, from, to, secrets, spoken);
     const std::vector<std::string> files = list_route_files(names, to);
     std::vector<node_ptr> roots;
     for (const std::string& file : files) roots.push_back(read_document_file(file, to));
-    return read(files, roots, from, to, secrets, spoken, {.form = mq_bridge_form::program});
+    return read(files, roots, from, to, secrets, spoken, {.form = mq_bridge_form::program}, rename);
 }
 
 route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from, findings& to,
-                           std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form, const std::string& lone_route) {
+                           std::vector<std::string>& secrets, dialect spoken, mq_bridge_form form, const std::string& lone_route,
+                           const route_namer& rename) {
     std::vector<std::string> names;
     std::vector<node_ptr> roots;
     for (const auto& [name, text] : texts) {
         names.push_back(name);
         roots.push_back(read_document(name, text, to));
     }
-    return read(names, roots, from, to, secrets, spoken, {.form = form, .lone_route = lone_route});
+    return read(names, roots, from, to, secrets, spoken, {.form = form, .lone_route = lone_route}, rename);
 }
 
 }  // namespace mqb::config

@@ -6,6 +6,7 @@
 #include "host/config/known_types.hpp"
 #include "host/config/route_file.hpp"
 
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,12 +24,17 @@ struct route_set {
     [[nodiscard]] type_names unknown_names(const known_types& known) const;
 };
 
+// Can rename the routes that have no name in their files, which are called "route" until then.
+using route_namer = std::function<void(route_set&)>;
+
 // Files and directories. What cannot be read is told; the others are read all the same.
 [[nodiscard]] route_set read_route_set(const std::vector<std::string>& names, const environment& from, findings& to,
-                                       std::vector<std::string>& secrets, dialect spoken = dialect::automatic);
+                                       std::vector<std::string>& secrets, dialect spoken = dialect::automatic,
+                                       const route_namer& rename = {});
 // The same of texts: file name, text. The dialect derives defaults of a route that has no name in its text from `lone_route`.
 [[nodiscard]] route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from,
                                          findings& to, std::vector<std::string>& secrets, dialect spoken = dialect::automatic,
-                                         mq_bridge_form form = mq_bridge_form::program, const std::string& lone_route = "route");
+                                         mq_bridge_form form = mq_bridge_form::program, const std::string& lone_route = "route",
+                                         const route_namer& rename = {});
 
 }  // namespace mqb::config

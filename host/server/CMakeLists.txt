@@ -36,7 +36,9 @@ add_library(mqb_server STATIC
     plans/loaded_routes.cpp
     plans/local_files.cpp
     plans/memory_budget.cpp
+    plans/position_record.cpp
     plans/route_files.cpp
+    plans/route_naming.cpp
     plans/separate_files.cpp
     plans/state_option.cpp
     reloads/plugin_changes.cpp
@@ -60,7 +62,6 @@ add_library(mqb_server STATIC
     state/host_state.cpp
     state/letter_space.cpp
     state/position_guard.cpp
-    state/position_record.cpp
     state/state_record.cpp
     state/state_watch.cpp
     supervisor/descriptor_limit.cpp

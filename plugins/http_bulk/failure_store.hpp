@@ -24,6 +24,7 @@ public:
         const std::int64_t documents = count_in_failure_store(response);
         if (documents == 0) return;
         host.count("documents_in_failure_store", documents);
+        host.count("messages_lost", documents);
         if (std::exchange(has_warned_, true)) return;
         host.warn(
             "the server has put a document into the data stream's failure store instead of indexing it; search STREAM::failures for the "

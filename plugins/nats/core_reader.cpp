@@ -24,6 +24,7 @@ void core_reader::serve() {
     if (backlog_.empty()) connection_->check();  // a failure discards the backlog, which is not redelivered
     if (const std::int64_t dropped = connection_->take_dropped(); dropped > 0) {
         host_.count("messages_dropped", dropped);
+        host_.count("messages_lost", dropped);
         host_.warning(dropped, " messages are lost: core NATS does not wait for a slow route");
     }
 }

@@ -6,6 +6,9 @@ export class BridgeError extends Error {
 /** A configuration is invalid. Each line of the message names one mistake. */
 export class ConfigError extends BridgeError {}
 
+/** A route has read its input to the end, but had a dead letter, a gap or a discarded message. */
+export class IncompleteError extends BridgeError {}
+
 /** The message may succeed later. */
 export class RetryableError extends BridgeError {}
 

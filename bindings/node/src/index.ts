@@ -9,7 +9,7 @@ export type {
   StepConfig,
 } from "./config";
 export { Consumer, Publisher, type EndpointOptions } from "./direct";
-export { BridgeError, ConfigError, NonRetryableError, RetryableError } from "./errors";
+export { BridgeError, ConfigError, IncompleteError, NonRetryableError, RetryableError } from "./errors";
 export {
   registerEndpoint,
   registerMiddleware,

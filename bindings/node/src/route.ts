@@ -1,5 +1,5 @@
 import { watchWriter } from "./deadlock";
-import { BridgeError, ConfigError, NonRetryableError } from "./errors";
+import { BridgeError, ConfigError, IncompleteError, NonRetryableError } from "./errors";
 import { closeInstances, watchRoute } from "./extensions";
 import { type BatchHandler, type Handler, type HandlerResult, handleBatch, handleEach } from "./handling";
 import { Message } from "./message";
@@ -18,8 +18,8 @@ type Counter =
   | "returned"
   | "in_flight";
 
-/** As `mqbridge status --json` names them. A route that has not started has no counters. */
-export type RouteStatus = { state: string; cause: string } & Partial<Record<Counter, number>>;
+/** As `mqbridge status --json` names them. A route that has not started has no counters. `losses` says what has not arrived. */
+export type RouteStatus = { state: string; cause: string; losses?: string } & Partial<Record<Counter, number>>;
 
 const running = new Map<number, Route>(); // by handle
 
@@ -114,11 +114,13 @@ export class Route {
     return this.status();
   }
 
-  /** Resolves at the end, and rejects if the route has failed. */
+  /** Resolves at the end, and rejects if the route has failed or is incomplete. */
   async join(): Promise<void> {
     if (!this.#handle) throw new BridgeError("the route has not been started");
     await this.#closed.promise;
     if (this.#final?.state === "failed") throw new BridgeError(`${this.#name || "the route"} has failed: ${this.#final.cause}`);
+    if (this.#final?.state === "completed" && this.#final.losses && !this.#isReplay)
+      throw new IncompleteError(`${this.#name || "the route"}: not everything arrived: ${this.#final.losses}`);
   }
 
   /** Asks the route to finish what is in flight and end. `join` waits for that. */

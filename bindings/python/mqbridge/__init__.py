@@ -2,7 +2,7 @@
 
 from . import _sqlite  # noqa: F401 (must precede the import of _native)
 from ._direct import Consumer, Publisher
-from ._errors import BridgeError, ConfigError, NonRetryableError, RetryableError
+from ._errors import BridgeError, ConfigError, IncompleteError, NonRetryableError, RetryableError
 from ._extensions import register_endpoint, register_middleware, unregister_endpoint, unregister_middleware
 from ._message import Message
 from ._route import Route, is_shutdown_requested, request_shutdown
@@ -14,6 +14,7 @@ __all__ = [
     "BridgeError",
     "ConfigError",
     "Consumer",
+    "IncompleteError",
     "InputConfig",
     "InputMiddlewareConfig",
     "Message",

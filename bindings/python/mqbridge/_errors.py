@@ -11,6 +11,10 @@ class ConfigError(BridgeError, ValueError):
     """A configuration is invalid. Each line of the text names one mistake."""
 
 
+class IncompleteError(BridgeError):
+    """A route has read its input to the end, but had a dead letter, a gap or a discarded message."""
+
+
 class RetryableError(BridgeError):
     """The message may succeed later."""
 

@@ -10,7 +10,7 @@ from typing import Any, Self
 
 from . import _extensions, _runtime
 from ._asyncio import result_of
-from ._errors import BridgeError, ConfigError, NonRetryableError
+from ._errors import BridgeError, ConfigError, IncompleteError, NonRetryableError
 from ._handling import BatchHandler, Handler, Worker, require_function
 from ._message import Message, Parts
 from ._runtime import Header, StrPath, runtime
@@ -88,7 +88,7 @@ class Route:
         return self.status()
 
     def join(self) -> None:
-        """Waits for the end, and raises BridgeError if the route has failed. Ctrl-C stops it first."""
+        """Waits for the end, and raises BridgeError if the route has failed or is incomplete. Ctrl-C stops it first."""
         with self._stopping_on_interrupt():
             self._join()
 
@@ -104,7 +104,7 @@ class Route:
         self._control("resume")
 
     def status(self) -> dict[str, Any]:
-        """The state, its cause and the counters, as `mqbridge status --json` names them."""
+        """The state, its cause and the counters, as `mqbridge status --json` names them. `losses` says what has not arrived."""
         return self._control("status")
 
     def __enter__(self) -> Self:
@@ -207,6 +207,8 @@ class Route:
     def _check_end(self, status: Header) -> None:
         if status["state"] == "failed":
             raise BridgeError(f"{self._name or 'the route'} has failed: {status['cause']}")
+        if status["state"] == "completed" and status["losses"] and not self._source.get("replay"):
+            raise IncompleteError(f"{self._name or 'the route'}: not everything arrived: {status['losses']}")
 
     def _check_handler(self, handler: object, conflict: object) -> None:
         require_function(handler)

@@ -5,6 +5,7 @@
 #include "host/runtime/scrubber.hpp"
 #include "host/server/plans/dialect_flag.hpp"
 #include "host/server/plans/memory_budget.hpp"
+#include "host/server/plans/route_naming.hpp"
 #include "host/server/services/load_services.hpp"
 #include "host/server/services/state_flags.hpp"
 
@@ -51,8 +52,10 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     variables.merge(config::process_environment());
     config::read_dotenv_file(".env", variables, out.found);
     const config::dialect spoken = dialect_flag();
-    config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets, spoken)
-                                                  : config::read_route_texts(options.texts, variables, out.found, out.secrets, spoken);
+    const config::route_namer rename = [&](config::route_set& read) { name_after_files(read, options.state_dir); };
+    config::route_set set = options.texts.empty() ? config::read_route_set(names, variables, out.found, out.secrets, spoken, rename)
+                                                  : config::read_route_texts(options.texts, variables, out.found, out.secrets, spoken,
+                                                                             config::mq_bridge_form::program, "route", rename);
     out.dialect_notes = config::mq_bridge::dialect_notes(set);
     for (const config::route_file& file : set.files)
         if (file.is_translated) out.translated_files.insert(file.name);
@@ -60,7 +63,10 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     for (config::route_file& file : set.files)
         for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;
     for (const config::route_file& file : set.files)
-        for (const config::route_shape& route : file.routes) out.file_of_route.emplace(route.definition.name, file.name);
+        for (const config::route_shape& route : file.routes) {
+            out.file_of_route.emplace(route.definition.name, file.name);
+            if (!route.is_named) out.unnamed_routes.insert(route.definition.name);
+        }
     if (!set.files.empty()) set.files.back().set.state = state_flags::of_process().applied_to(set.all_settings().state, out.found);
     out.set = set.all_settings();
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());

@@ -24,6 +24,7 @@ struct loaded_routes {
     std::vector<loading::plugin_version> plugins = {};  // as in plugin_catalogue::loaded
     std::vector<std::string> dialect_notes = {};        // one line for each file that was translated
     std::set<std::string> translated_files = {};
+    std::set<std::string> unnamed_routes = {};  // whose files give them no name
 };
 
 // What a test puts in the place of the world.
@@ -35,12 +36,13 @@ struct stand_ins {
 [[nodiscard]] loaded_routes load_routes(const std::vector<std::string>& files, plugin_options plugins, const stand_ins& instead = {});
 
 struct load_options {
-    std::string metrics_addr;                                     // from the command line
+    std::string metrics_addr = {};                                // from the command line
     const config::known_types* known = nullptr;                   // factories to reuse
     config::findings earlier = {};                                // reported first; after an error, the route files are not read
     std::vector<std::pair<std::string, std::string>> texts = {};  // by file name; read in place of the files
     bool drain = false;                                           // of all routes
     std::vector<loading::plugin_version> plugins = {};            // used in place of their files
+    std::string state_dir = {};                                   // --state-dir
 };
 [[nodiscard]] loaded_routes load_routes_with(const std::vector<std::string>& files, plugin_options plugins, const load_options& options,
                                              const stand_ins& instead = {});

@@ -28,16 +28,13 @@ bool is_existing_file(const std::string& path) {
 
 std::string file_at(config::position at, const config::findings& places) { return places.place_text({.source = at.source}); }
 
-// Symbolic links stay unresolved, because a deployment often changes their targets.
 recorded_position record_of(const config::reader_position& reader, const config::findings& places) {
     const std::string source = config::source_identity(reader);
     core::sha256_sum digest;
     digest.add(source.data(), source.size());
-    std::error_code ignored;
-    const std::filesystem::path file = std::filesystem::absolute(file_at(reader.at, places), ignored);
     return {.source = digest.finish().substr(0, source_digest_length),
             .name = reader.name,
-            .file = file.lexically_normal(),
+            .file = recorded_path(file_at(reader.at, places)),
             .is_default = reader.is_default,
             .is_local = config::is_local(reader)};
 }
@@ -53,6 +50,8 @@ position_record record_of(const loaded_routes& loaded) {
         std::vector<recorded_position>& positions = record[route.definition.name];
         for (const config::reader_position& reader : route.positions)
             if (!reader.name.empty()) positions.push_back(record_of(reader, loaded.found));
+        if (positions.empty() && loaded.unnamed_routes.contains(route.definition.name))
+            positions.emplace_back().file = recorded_path(loaded.file_of_route.at(route.definition.name));
         for (recorded_position& position : positions) position.is_translated = is_translated(route, loaded);
     }
     return record;
@@ -168,15 +167,30 @@ std::string dialect_refusal(const std::string& route, const std::string& file, c
                             const position_record& current) {
     const auto before = recorded.find(route);
     if (before == recorded.end()) return {};
-    std::error_code ignored;
-    const std::filesystem::path path = std::filesystem::absolute(file, ignored).lexically_normal();
+    const std::filesystem::path path = recorded_path(file);
     for (const recorded_position& old : before->second) {
         const auto continues = [&](const recorded_position& now) { return now.source == old.source && now.name == old.name; };
-        if (old.is_translated || old.file != path || std::ranges::any_of(current.at(route), continues)) continue;
+        if (old.name.empty() || old.is_translated || old.file != path || std::ranges::any_of(current.at(route), continues)) continue;
         return fmt::format(R"(has run in mqbridge's language, but its file is now in mq-bridge's dialect, which has other formats and )"
                            R"(would abandon the position "{}". Put the routes under "routes", and write "steps" for "middlewares")",
                            old.name);
     }
+    return {};
+}
+
+// Files in different directories can have the same name, and then so have their routes.
+std::string namesake_refusal(const std::string& route, const position_record& recorded, const position_record& current) {
+    const auto before = recorded.find(route);
+    if (before == recorded.end()) return {};
+    for (const recorded_position& now : current.at(route))
+        for (const recorded_position& old : before->second) {
+            const bool is_shared = now.is_local && old.is_local && now.source == old.source && now.name == old.name;
+            std::error_code ignored;
+            if (!is_shared || !is_existing_file(old.file) || std::filesystem::equivalent(old.file, now.file, ignored)) continue;
+            return fmt::format(R"(would continue at the position of the route in {}, and skip what that route has read. Put the route )"
+                               R"(under "routes", with the name "{}" to continue there, or with another name to start anew)",
+                               old.file, route);
+        }
     return {};
 }
 
@@ -241,6 +255,7 @@ std::vector<config::finding> position_guard::check(const loaded_routes& loaded) 
         std::string refusal = earlier_release_refusal(route, origins_);
         if (refusal.empty() && is_translated(route, loaded))
             refusal = dialect_refusal(name, loaded.file_of_route.at(name), recorded_, current);
+        if (refusal.empty() && loaded.unnamed_routes.contains(name)) refusal = namesake_refusal(name, recorded_, current);
         if (!refusal.empty()) {
             found.error({.source = places.source(loaded.file_of_route.at(name))}, name, std::move(refusal));
             continue;

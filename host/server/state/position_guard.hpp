@@ -3,7 +3,7 @@
 
 #include "core/route.hpp"
 #include "host/server/plans/loaded_routes.hpp"
-#include "host/server/state/position_record.hpp"
+#include "host/server/plans/position_record.hpp"
 #include "host/server/state/state_watch.hpp"
 #include "host/state/route_origins.hpp"
 #include "host/state/state_directory.hpp"

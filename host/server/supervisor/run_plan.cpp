@@ -1,5 +1,6 @@
 #include "host/server/supervisor/run_plan.hpp"
 
+#include "core/route/losses.hpp"
 #include "host/loading/crash_naming.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/server/exit_code.hpp"
@@ -89,6 +90,16 @@ private:
     bool has_come_ = false;
 };
 
+std::string failing_losses(const core::route_snapshot& route, const end_options& options) {
+    if (options.strict != strictness::strict)
+        return options.is_job && options.strict == strictness::by_default ? core::losses_of(route) : std::string{};
+    std::string text = core::losses_of(route);
+    for (const char* counter : {"rows_with_lost_cells", "absent_fields"})
+        if (const auto count = route.counts.find(counter); count != route.counts.end())
+            text += (text.empty() ? "" : ", ") + count->first + ' ' + std::to_string(count->second);
+    return text;
+}
+
 const std::string& either(const std::string& first, const std::string& second) { return first.empty() ? second : first; }
 
 }  // namespace
@@ -135,11 +146,12 @@ int tell_end(const std::vector<route_report>& routes, const end_options& options
                   "internal error: the message counts do not add up: received " + std::to_string(r.snapshot.totals.received) +
                       ", accounted for " + std::to_string(r.snapshot.totals.accounted()));
     }
-    const bool has_dead = std::ranges::any_of(routes, [](const route_report& r) {
-        const auto is_loss = [](const auto& count) { return count.first == "rows_with_lost_cells" || count.first == "absent_fields"; };
-        return r.snapshot.totals.dead_lettered != 0 || std::ranges::any_of(r.snapshot.counts, is_loss);
-    });
-    if (code == exit_done && options.strict && has_dead) code = exit_dead_lettered;
+    for (const route_report& r : routes) {
+        const std::string losses = failing_losses(r.snapshot, options);
+        if (losses.empty() || code == exit_failed) continue;
+        log.write_uncollapsed(core::log_level::error, r.name, "", "not everything arrived: " + losses);
+        code = exit_incomplete;
+    }
     log.flush();
     // Whoever does not read it does not keep the program from ending.
     print_final_report(routes, clean, log);

@@ -1,6 +1,7 @@
 // run_plan: runs planned routes to their ends, whichever command wants that, and tells what became of them.
 #pragma once
 
+#include "host/server/exit_code.hpp"
 #include "host/server/logs/line_logger.hpp"
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/server/supervisor/supervisor.hpp"
@@ -30,7 +31,8 @@ struct plan_surroundings {
 
 struct end_options {
     std::string summary;  // a file; "-": standard output; empty: none
-    bool strict = false;  // dead letters have an exit code of their own
+    strictness strict = strictness::by_default;
+    bool is_job = false;  // it was started to move a set of messages, and is not a service
 };
 // Before anything starts: whether the summary can be written at the end, and if not, why.
 [[nodiscard]] std::optional<std::string> why_no_summary(const std::string& file);

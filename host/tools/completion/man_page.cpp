@@ -11,7 +11,7 @@ constexpr const char* exit_codes =
     ".TP\n0\nSuccess.\n"
     ".TP\n1\nThe command failed, or messages were left unsettled.\n"
     ".TP\n2\nThe configuration or the command line is invalid.\n"
-    ".TP\n3\nMessages were dead\\-lettered, CSV cells were lost or a field was always absent (only with \\-\\-strict).\n";
+    ".TP\n3\nA drain or a transfer had a dead letter, a gap or a discarded message.\n";
 
 std::string escaped(const std::string& text) {
     std::string out;

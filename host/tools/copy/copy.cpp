@@ -117,7 +117,8 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
         const bool is_cut_short = plan.converts_files && routes.front().snapshot.state == core::route_state::stopped;
         if (is_cut_short)
             lines.write(core::log_level::warning, "copy", "", "stopped before the end of the source, so the target is incomplete");
-        int code = tell_end(routes, {options.summary, options.strict}, clean, lines);
+        int code =
+            tell_end(routes, {.summary = options.summary, .strict = options.strict, .is_job = !options.is_of_mq_bridge}, clean, lines);
         // With built-in formats, released versions exit with 0.
         if (is_cut_short && plan.has_plugin_format) code = exit_failed;
         const bool is_output_taken = is_data_on_output || options.summary == "-";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"
+#include "host/server/exit_code.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -15,7 +16,8 @@ struct copy_options {
     std::string target;
     plugin_options plugins;
     std::optional<std::string> filter;
-    std::uint64_t limit = 0;  // messages that are read, or for `copy`, that pass the source's steps; 0: no limit
+    bool discards_unmatched = false;  // a filter may be used on a source that removes what is read
+    std::uint64_t limit = 0;          // messages that are read, or for `copy`, that pass the source's steps; 0: no limit
     bool drain = false;
     bool append = false;                       // a plain target path may already have content
     std::optional<double> wait;                // seconds of silence that end it; for `copy`, only before the first message
@@ -23,7 +25,7 @@ struct copy_options {
     std::optional<std::uint32_t> batch_size;
     std::string summary;    // a file; "-": standard output
     std::string state_dir;  // empty: none, and what cannot be delivered ends the copy
-    bool strict = false;
+    strictness strict = strictness::by_default;
     bool quiet = false;  // no progress
     std::string log_level;
     std::string log_format;

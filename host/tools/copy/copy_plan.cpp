@@ -147,6 +147,14 @@ bool prefers_small_batches(const node& source, const node& target) {
     return is_plain_file(source) && is_plain_file(target);
 }
 
+bool has_filter(const core::endpoint_definition& endpoint) {
+    return std::ranges::contains(endpoint.middlewares, "filter", &core::middleware_definition::type);
+}
+
+bool destroys_unmatched(const config::planned_route& route) {
+    return route.removes_messages && (has_filter(route.definition.input) || has_filter(route.definition.output));
+}
+
 class copy_planner {
 public:
     explicit copy_planner(const copy_options& options) : options_(options), catalogue_(open_catalogue(options.plugins)) {
@@ -186,6 +194,11 @@ private:
         plan_.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
         plan_.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
         if (!plan_route(source, target, options_.drain || plan_.converts_files)) return;
+        if (!options_.discards_unmatched && std::ranges::any_of(plan_.routes, destroys_unmatched))
+            plan_.found.error(
+                source->at, "",
+                "reading removes each message from this source, so the filter would destroy those that do not match. "
+                "To look for messages, use `mqbridge peek SOURCE --when EXPRESSION`. To delete the others, add --discard-unmatched");
         if (std::string why = source_problem(from->argument); !why.empty() && !follows) plan_.found.error(source->at, "", std::move(why));
         const std::string path = file_option(input, "path");
         for (const std::string& pattern : from->format.is_plugin() ? patterns_by_depth(path) : std::vector{path})

@@ -146,7 +146,7 @@ core::result<void> check_origins(const loaded_routes& loaded, const host_state& 
 }
 
 int replay_here(const dlq_replay_options& options, const std::filesystem::path& path, const replay_options& how, std::vector<share>& all) {
-    loaded_routes loaded = load_routes(options.place.files, options.plugins);
+    loaded_routes loaded = load_routes_with(options.place.files, options.plugins, {.state_dir = path});
     if (!tell_findings(loaded)) return exit_bad_input;
     const scrubber clean{loaded.secrets};
     state::set_process_server(loaded.helpers.server);

@@ -165,7 +165,7 @@ int run_checkpoint_command(const checkpoint_options& options) {
         std::cerr << "mqbridge checkpoint: " << mistake << '\n';
         return exit_bad_input;
     }
-    const loaded_routes loaded = load_routes(options.files, options.plugins);
+    const loaded_routes loaded = load_routes_with(options.files, options.plugins, {.state_dir = options.state_dir});
     if (loaded.found.has_errors() && !tell_findings(loaded)) return exit_bad_input;
     state::set_process_server(loaded.helpers.server);
     return checkpoint_command(options, loaded).run();

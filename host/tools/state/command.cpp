@@ -9,7 +9,7 @@
 namespace mqb::host {
 
 int run_state_tool(const state_tool_options& options) {
-    const loaded_routes loaded = load_routes(options.files, options.plugins);
+    const loaded_routes loaded = load_routes_with(options.files, options.plugins, {.state_dir = options.state_dir});
     if (loaded.found.has_errors() && !tell_findings(loaded)) return exit_bad_input;
     try {
         state_tools::workspace site{options, loaded};

@@ -1,8 +1,8 @@
 // `state move`: between the directory and the server, or from one route name to another.
 #include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
+#include "host/server/plans/position_record.hpp"
 #include "host/server/state/letter_hint.hpp"
-#include "host/server/state/position_record.hpp"
 #include "host/state/letter_transfer.hpp"
 #include "host/state/route_file_copy.hpp"
 #include "host/tools/state/actions.hpp"

@@ -55,7 +55,8 @@ void check_renamed_positions(const workspace& site, const config::planned_route&
                              const position_record& readers) {
     const core::route_definition& definition = route.definition;
     if (readers.contains(old_name)) {
-        for (const recorded_position& old : readers.at(old_name)) check_recorded_position(site, route, old);
+        for (const recorded_position& old : readers.at(old_name))
+            if (!old.name.empty()) check_recorded_position(site, route, old);
     } else {
         for (const config::reader_position& reader : route.positions) check_unrecorded_position(site, reader, definition.name);
     }

@@ -1,7 +1,7 @@
 // Finds the positions that are named after a route and that `state move` cannot rename.
 #pragma once
 
-#include "host/server/state/position_record.hpp"
+#include "host/server/plans/position_record.hpp"
 #include "host/tools/state/workspace.hpp"
 
 namespace mqb::host::state_tools {

@@ -93,7 +93,8 @@ void check_catalogs(const mirror_routes& mirror, const config::known_types& type
 
 int verify_mirrors(const verify_options& options) {
     (void)std::signal(SIGPIPE, SIG_IGN);
-    const loaded_routes loaded = load_routes_with(options.files, options.plugins, {"", nullptr, env_files::of_process().diagnostics()});
+    const loaded_routes loaded = load_routes_with(options.files, options.plugins,
+                                                  {.earlier = env_files::of_process().diagnostics(), .state_dir = options.state_dir});
     if (!tell_findings(loaded)) return exit_bad_input;
     const scrubber clean{loaded.secrets};
     state::set_process_server(loaded.helpers.server);

@@ -21,8 +21,11 @@ struct recorded_position {
     friend bool operator==(const recorded_position&, const recorded_position&) = default;
 };
 
-// By route. A route that ran without a position has an empty list.
+// By route. A route that ran without a position has an empty list. If its file gives it no name, it has one entry with only that file.
 using position_record = std::map<std::string, std::vector<recorded_position>>;
+
+// A route file as the record names it. Symbolic links stay unresolved, because a deployment often changes their targets.
+[[nodiscard]] std::filesystem::path recorded_path(const std::string& file);
 
 // `origin` names the text in a failure.
 [[nodiscard]] core::result<position_record> parse_position_record(const std::string& text, const std::string& origin);

@@ -1,4 +1,4 @@
-#include "host/server/state/position_record.hpp"
+#include "host/server/plans/position_record.hpp"
 
 #include "host/config/secret_file.hpp"
 
@@ -38,6 +38,11 @@ boost::json::object json_of_position(const recorded_position& position) {
 }
 
 }  // namespace
+
+std::filesystem::path recorded_path(const std::string& file) {
+    std::error_code ignored;
+    return std::filesystem::absolute(file, ignored).lexically_normal();
+}
 
 core::result<position_record> read_position_record(const std::filesystem::path& file) {
     std::error_code error;
