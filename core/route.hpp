@@ -48,6 +48,7 @@ struct endpoint_definition {
     std::string path;                                // "input" or "output"
     std::vector<middleware_definition> middlewares;  // as in the route file: a message passes them from the bottom up
     std::vector<nested_definition> nested;
+    bool refuses_deletes = false;  // the output would write a captured delete like a row, and nothing in the route tells them apart
 };
 
 // An endpoint or a store inside a configuration, at `where` (a JSON pointer).

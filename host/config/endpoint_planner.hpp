@@ -49,6 +49,7 @@ struct planned_ends {
     std::vector<std::string> crash_notes = {};  // as in planned_route
     std::vector<state_item> inventory = {};
     std::vector<forwarded_output> forwarded = {};
+    std::map<std::string, typed_config> components = {};  // the resolved endpoints and steps, by the path of their definitions
     std::string nested_loss = {};  // how a nested endpoint can lose messages although the chains do not show it; empty if none can
 };
 
