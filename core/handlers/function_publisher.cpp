@@ -1,5 +1,7 @@
 #include "core/handlers/function_publisher.hpp"
 
+#include "core/text/quotations.hpp"
+
 #include <boost/asio/strand.hpp>
 
 #include <algorithm>
@@ -17,7 +19,7 @@ void tell(send_call& c, std::uint32_t first, const handled_list& answers) {
         if (c.answer)
             for (const owned_message& m : h.published()) c.answer(c, first + k, m.get());
         c.outcomes[first + k] = h.said();
-        if (!h.why().empty()) c.texts.set(first + k, h.why());
+        if (!h.why().empty()) c.texts.set(first + k, mark_quotations(h.why(), c.messages[first + k].payload.text()));
     }
 }
 

@@ -2,6 +2,7 @@
 #include "core/broken_record.hpp"
 #include "core/ledger/application_nack.hpp"
 #include "core/ledger/ledger_ops.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -30,7 +31,7 @@ bool ledger::take_note(ledger_batch& b, const settle_entry& entry) {
         has_unclaimed_expired_ = false;
     } else {
         now.endpoint = policy_.input;
-        now.error.assign(std::string_view{entry.reason});
+        now.error = mark_quotations(entry.reason, b.messages[entry.index].payload.text());
         now.attempts = 1;
         now.first_at = now.last_at = clock_.now_wall();
         // A step has failed the message, or has changed the id of one that the output has failed.

@@ -1,5 +1,7 @@
 #include "core/ledger/ledger_batch.hpp"
 
+#include "core/text/quotations.hpp"
+
 namespace mqb::core {
 
 void ledger_batch::reset(void* leaf_batch, message_list received, std::uint64_t number) {
@@ -48,7 +50,7 @@ void ledger_batch::keep(std::uint32_t index, const settle_entry& entry, fate why
     if (why == fate::filtered && entry.what == disposition::ack && !entry.reply && entry.delay_ns == 0) return extras[index].reset();
     auto kept = std::make_unique<extra>();
     kept->entry = entry;
-    kept->reason.assign(std::string_view{entry.reason});
+    kept->reason = show_quotations(entry.reason);
     kept->entry.reason = {kept->reason.data(), kept->reason.size()};
     if (entry.reply) kept->reply = owned_message{*entry.reply};
     kept->entry.reply = entry.reply ? &kept->reply.get() : nullptr;

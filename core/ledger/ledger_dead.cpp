@@ -2,6 +2,7 @@
 #include "core/broken_record.hpp"
 #include "core/ledger/branch_receipts.hpp"
 #include "core/ledger/ledger_ops.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -40,6 +41,7 @@ status ledger::present_sound(ledger_batch& b, receive_call& upper) {
         note.endpoint = policy_.input;
         const std::string reason{reason_of_broken_record(b.messages[i])};
         note.error = policy_.listener ? policy_.listener->without_secrets(reason) : reason;
+        note.error = mark_quotations(note.error, b.messages[i].payload.text());
         note.attempts = 1;
         note.is_unreadable = true;
         note.first_at = note.last_at = now;
@@ -124,13 +126,16 @@ void ledger::add_letter(bury_op& op, const entry_place& place, death why) {
         what = &record;
     }
     if (policy_.receipts) b->redelivery_of(index).note.receipts = policy_.receipts->saved(what->id);
-    op.all.push_back({policy_.route, why, &b->redelivery_of(index).note, what});
+    failure_note& note = op.notes.emplace_back(b->redelivery_of(index).note);
+    note.error = show_quotations(note.error);
+    op.all.push_back({policy_.route, why, &note, what});
 }
 
 void ledger::buried(bury_op& op, status answer) {
     op.is_running = false;
     const std::size_t count = op.places.size();
-    const failure_note last = *op.all.back().note;  // copied: its batch may be released below
+    const auto [last_batch, last_index] = op.places.back();
+    const failure_note last = last_batch->redelivery_of(last_index).note;  // copied: its batch may be released below
     const bool has_skipped = std::ranges::count(op.all, death::skipped, &dead_letter::why) != 0;
     const bool discards = policy_.discards_unstored && !has_skipped && answer != status::ok && answer != status::cancelled;
     burying_ -= count;

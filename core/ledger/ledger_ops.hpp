@@ -46,6 +46,7 @@ struct ledger::bury_op : bury_call {
     std::vector<entry_place> places;
     std::vector<death> why;
     std::vector<dead_letter> all;
+    std::deque<failure_note> notes;    // without the marks of quotations
     std::deque<counted_block> blocks;  // metadata of broken records without the reason, which the note has
     std::deque<message> records;       // those records with that metadata
     bool is_running = false;

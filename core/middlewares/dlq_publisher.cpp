@@ -1,6 +1,7 @@
 #include "core/middlewares/dlq_publisher.hpp"
 
 #include "core/call_relay.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 #include <array>
@@ -109,7 +110,7 @@ void dlq_publisher::write_letters(const one_send& s) {
     burial_.texts.clear();
     const std::string time = std::to_string(clock_.now_wall() / 1'000'000);
     for (const std::uint32_t i : s.dead) {
-        const std::string error = error_of(s, i);
+        const std::string error = show_quotations(error_of(s, i));
         const std::array edits{text_edit{"mq_bridge.dlq.error", error}, text_edit{"mq_bridge.dlq.route", route_},
                                text_edit{"mq_bridge.dlq.timestamp_ms", time}};
         message& letter = burial_.letters.emplace_back(s.messages.copy(i));

@@ -1,5 +1,7 @@
 #include "core/points/point_watch.hpp"
 
+#include "core/text/quotations.hpp"
+
 namespace mqb::core {
 
 namespace {
@@ -74,7 +76,7 @@ void point_watch::on_later_removals(const message_list& left, std::span<const re
     for (const removal& one : removals) {
         removed_at_[static_cast<std::size_t>(one.cause)] = clock_;
         in_order_.push_back(removal_key(left[one.index], one.cause));
-        if (one.cause == removal_cause::failed) later_failure_ = one.reason;
+        if (one.cause == removal_cause::failed) later_failure_ = show_quotations(one.reason);
     }
 }
 
@@ -83,7 +85,7 @@ bool point_watch::is_inherited_under_other_id(const removal& what, std::uint64_t
     if (removed_at <= entered_at) return false;
     if (!keeps_ids_ || (is_relaying && removed_at == clock_)) return true;
     if (what.cause != removal_cause::failed) return false;
-    return later_failure_.empty() ? what.reason.empty() : what.reason.find(later_failure_) != std::string_view::npos;
+    return later_failure_.empty() ? what.reason.empty() : show_quotations(what.reason).contains(later_failure_);
 }
 
 bool point_watch::take_later_removal(std::uint64_t key) {

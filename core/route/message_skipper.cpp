@@ -1,6 +1,7 @@
 #include "core/route/message_skipper.hpp"
 
 #include "core/text/lenient_json.hpp"
+#include "core/text/quotations.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
@@ -23,7 +24,7 @@ std::string skip_response(const route_stall& stall, const message& subject, bool
     constexpr std::size_t max_bytes = 8 << 10;
     boost::json::object response{{"skipped", is_skipped},
                                  {"waits_for", std::string{to_text(stall.waits_for)}},
-                                 {"error", stall.error},
+                                 {"error", hide_quotations(stall.error)},
                                  {"message_id", stall.message_id},
                                  {"message_size", stall.message_size},
                                  {"remedy", stall.remedy},

@@ -14,6 +14,7 @@
 #include "core/route/send_plan.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "core/route/state_path.hpp"
+#include "core/route/step_identity.hpp"
 #include "core/step_builder.hpp"
 
 #include <algorithm>
@@ -81,8 +82,8 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.nested = nested_of(parts, path, nested);
     const std::string identity = state_path(d, path);
     // What workers have of their own has a folder of its own too.
-    if (parts.directories && *parts.directories)
-        out.directory = (*parts.directories)(d.name, parts.worker == 0 ? identity : identity + '#' + std::to_string(parts.worker));
+    const std::string worker = parts.worker == 0 ? std::string{} : '#' + std::to_string(parts.worker);
+    if (parts.directories && *parts.directories) out.directory = (*parts.directories)(d.name, directory_name(d, path) + worker);
     out.links = parts.links;
     if (point* const own = point_at(parts, path, type); own && own->role == point_role::step) out.observed = own;
     out.keeps_order = d.keep_order || d.order_by;

@@ -1,5 +1,7 @@
 #include "core/route/route_status.hpp"
 
+#include "core/text/quotations.hpp"
+
 #include <utility>
 
 namespace mqb::core {
@@ -15,7 +17,7 @@ void route_status::set_state(route_state state, std::string cause, cause_code co
     if (state_ != state) since_ = std::chrono::system_clock::now();
     state_ = state;
     if (!has_failure_) {
-        cause_ = std::move(cause);
+        cause_ = hide_quotations(cause);
         code_ = code;
     }
     if (is_final(state)) ended_ = std::chrono::steady_clock::now();
@@ -26,7 +28,7 @@ void route_status::set_failure(std::string cause, bool needs_operator, cause_cod
     has_failure_ = true;
     needs_operator_ = needs_operator;
     code_ = code;
-    cause_ = std::move(cause);
+    cause_ = hide_quotations(cause);
 }
 
 void route_status::abandon(std::string cause) {
@@ -52,10 +54,11 @@ void route_status::set_blocked(std::string cause) {
 
 void route_status::set_trouble(std::string cause) {
     const std::lock_guard lock{mutex_};
-    trouble_ = std::move(cause);
+    trouble_ = hide_quotations(cause);
 }
 
 void route_status::set_stall(std::optional<route_stall> stall) {
+    if (stall) stall->error = hide_quotations(stall->error);
     const std::lock_guard lock{mutex_};
     stall_ = std::move(stall);
 }

@@ -1,5 +1,7 @@
 #include "core/route/screening_publisher.hpp"
 
+#include "core/text/quotations.hpp"
+
 namespace mqb::core {
 
 screening_publisher::screened_send& screening_publisher::take(send_call& request) {
@@ -30,7 +32,7 @@ status screening_publisher::send(send_call& request) {
         verdict decision = screen(outgoing);
         if (!decision.refusal.empty()) {
             request.outcomes[index].set(send_result::refused);
-            request.texts.set(index, decision.refusal);
+            request.texts.set(index, mark_quotations(decision.refusal, request.messages[index].payload.text()));
             continue;
         }
         if (decision.is_discarded) {

@@ -1,4 +1,4 @@
-// The path that identifies an instance between runs: it names the instance's directory, and plugins derive client ids from it.
+// The path from which plugins derive client ids. Up to release 0.5.0, it also named the directories of steps.
 #pragma once
 
 #include "core/route.hpp"

@@ -3,6 +3,7 @@
 #include "core/stateful/store_batch.hpp"
 #include "core/steps/step_keys.hpp"
 #include "core/table_marker.hpp"
+#include "core/text/quotations.hpp"
 #include "core/types_entry.hpp"
 
 namespace mqb::core {
@@ -92,6 +93,7 @@ bool batch_stage::admit(stage_item& item) {
 }
 
 void batch_stage::conclude(stage_item& item) {
+    if (!item.why.empty()) item.why = mark_quotations(item.why, item.given.payload.text());
     if (keys_ && !item.why.empty()) item.why = keys_->placed(item.why);
     if (item.what == verdict::discarded && !std::exchange(has_told_, true))
         log_.warn(item.why + "; the message is discarded, and further cases are only counted");

@@ -3,6 +3,7 @@
 #include "core/points/point.hpp"
 #include "core/steps/step_place.hpp"
 #include "core/table_marker.hpp"
+#include "core/text/quotations.hpp"
 #include "core/text/readable.hpp"
 #include "core/tombstone.hpp"
 
@@ -21,15 +22,17 @@ std::string step_keys::placed(std::string_view error) const {
 void step_keys::note_handled(const message& subject, std::string_view error) const {
     const bool passes = on_error == step_error_policy::pass;
     if (passes && observed) observed->note_passed_failure(subject, error);
-    if (!passes && log_.lowest() <= log_level::debug) log_.write_uncollapsed(log_level::debug, route_, path_, placed(error));
+    const auto marked = [&] { return placed(mark_quotations(error, subject.payload.text())); };
+    if (!passes && log_.lowest() <= log_level::debug) log_.write_uncollapsed(log_level::debug, route_, path_, marked());
     if (has_logged_.exchange(true)) return;
     const char* const effect = passes ? "; the message continues unchanged" : "; the message is discarded";
-    warn(placed(error) + effect + ", and further cases are only counted");
+    warn(marked() + effect + ", and further cases are only counted");
 }
 
 std::vector<std::pair<std::string, std::string>> step_keys::failure_entries(std::string_view error) const {
     constexpr std::size_t max_error_bytes = 1024;
-    return {{"mqb.failed_step", name_}, {"mqb.step_error", readable(log_.without_secrets(error).substr(0, max_error_bytes))}};
+    const std::string shown = log_.without_secrets(show_quotations(error));
+    return {{"mqb.failed_step", name_}, {"mqb.step_error", readable(shown.substr(0, max_error_bytes))}};
 }
 
 counted_block step_keys::mark_failed(message& subject, std::string_view error) const {

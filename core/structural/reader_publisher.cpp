@@ -3,6 +3,7 @@
 #include "core/broken_record.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/text/encoding.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -242,8 +243,9 @@ settle_entry reader_publisher::give_one(send_call& to, std::uint32_t i, const me
     if (is_broken_record(m)) {
         const std::string_view why = reason_of_broken_record(m);
         to.outcomes[i].set(send_result::refused);
-        to.texts.set(i, placed(why));
-        log_.warn(placed("malformed record: " + std::string{why}));
+        const std::string marked = mark_quotations(why, m.payload.text());
+        to.texts.set(i, placed(marked));
+        log_.warn(placed("malformed record: " + marked));
         if (how_.can_reject) out.what = disposition::reject;
         out.reason = {why.data(), why.size()};
         return out;

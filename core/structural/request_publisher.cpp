@@ -1,6 +1,7 @@
 #include "core/structural/request_publisher.hpp"
 
 #include "core/structural/branch_answer.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 #include <array>
@@ -141,7 +142,8 @@ void request_publisher::add_failed(one_send& s, std::uint32_t i) {
     message m = s.upper->messages.copy(i);
     const std::string_view text = s.question.texts.best(i);
     const std::string why = text.empty() ? branches_[to].placed(plainly(s.came[i].sent())) : std::string{text};
-    const std::array edits{text_edit{"mqb.request.error", why}};
+    const std::string shown = show_quotations(why);
+    const std::array edits{text_edit{"mqb.request.error", shown}};
     counted_block block = edited(m.metadata, edits);
     if (!block.get().owner) return leave(s, i);  // no room for it: unmarked it would pass for an answer
     if (!how_.discards_answers && !std::exchange(has_warned_of_failure_, true))

@@ -5,6 +5,7 @@
 #include "core/metadata_edit.hpp"
 #include "core/middlewares/stage/stage_log.hpp"
 #include "core/templates/renderer.hpp"
+#include "core/text/quotations.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -202,7 +203,7 @@ private:
             if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
             if (made.has_failed()) {
                 c.outcomes[i].set(send_result::refused);
-                c.texts.set(i, "static: body: " + templates::why_not(template_, made));
+                c.texts.set(i, "static: body: " + mark_quotations(templates::why_not(template_, made), asked.payload.text()));
                 return false;
             }
             own = block_of(is_raw_ ? text_ : as_answer(text_));

@@ -1,5 +1,7 @@
 #include "core/structural/switch_publisher.hpp"
 
+#include "core/text/quotations.hpp"
+
 #include <algorithm>
 #include <string>
 
@@ -27,7 +29,7 @@ void switch_publisher::divide(one_send& s) {
         to.push_back(chosen.value_or(none));
         if (chosen) continue;
         upper.outcomes[i].set(send_result::refused);
-        upper.texts.set(i, why);
+        upper.texts.set(i, mark_quotations(why, upper.messages[i].payload.text()));
     }
     choice_.end_batch();
     log_warning();

@@ -1,12 +1,14 @@
 #include "embedding/detail/function_log.hpp"
 
+#include "core/text/quotations.hpp"
+
 namespace mqb::embedding {
 
 // What the application's function throws is its own affair, and no reason to stop a route.
 void function_log::write(core::log_level level, std::string_view route, std::string_view endpoint, std::string_view text) noexcept {
     if (!tell_ || level < lowest_) return;
     try {
-        const std::string cleaned = without_secrets(text);
+        const std::string cleaned = without_secrets(core::hide_quotations(text));
         std::lock_guard lock{telling_};
         if (!is_closed_) tell_(level, route, endpoint, cleaned);
     } catch (...) {  // NOLINT(bugprone-empty-catch)

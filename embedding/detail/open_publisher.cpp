@@ -1,5 +1,6 @@
 #include "embedding/detail/open_publisher.hpp"
 
+#include "core/text/quotations.hpp"
 #include "embedding/detail/json_text.hpp"
 
 #include <algorithm>
@@ -120,12 +121,12 @@ void open_publisher::ended(send_request& r, status answer) {
         all[i].text = failure_text(r, static_cast<std::uint32_t>(i), answer);
     }
     done_with(what, [&] { r.result = std::move(all); });
-    if (answer == status::bad_config) fail(std::string{r.call_.texts.best(core::whole_call)});
+    if (answer == status::bad_config) fail(core::hide_quotations(r.call_.texts.best(core::whole_call)));
 }
 
 std::string open_publisher::failure_text(const send_request& what, std::uint32_t index, status answer) const {
     if (!lost_cause().empty()) return "not connected: " + lost_cause();
-    const std::string detail{what.call_.texts.best(index)};
+    const std::string detail = core::show_quotations(what.call_.texts.best(index));
     const bool is_cut_short = answer == status::cancelled && what.outcomes_[index].sent() != core::send_result::refused;
     if (!is_cut_short || !what.has_timed_out) return detail.empty() ? std::string{to_text(answer)} : detail;
     const std::string text = "timed out waiting for " + definition_.output.type + " to confirm the message";

@@ -1,6 +1,7 @@
 #include "host/loading/lent_consumer.hpp"
 
 #include "core/reconnect/source_activity.hpp"
+#include "core/text/quotations.hpp"
 #include "host/loading/layout.hpp"
 #include "host/loading/message_fault.hpp"
 
@@ -61,7 +62,7 @@ void lent_consumer::receive_op::answer(core::status s) noexcept {
     r.messages = given ? to_abi(messages) : mqb_list{nullptr, 0, sizeof(mqb_message), sizeof(mqb_message)};
     r.batch = given ? batch : nullptr;
     auto& self = static_cast<lent_consumer&>(*owner);
-    if (!r.batch || self.unit_ != core::settle_unit::prefix) return;
+    if (!r.batch) return;
     try {
         self.batches_.emplace_back(batch, messages);
     } catch (...) {}  // no memory: its settles are not compared
@@ -110,12 +111,32 @@ mqb_status lent_consumer::settle(mqb_settle* s) {
     return run(op, &s->call);
 }
 
+void lent_consumer::mark_quotations(settle_op& op) const {
+    auto& entries = op.core::settle_call::entries;
+    op.marked_entries.clear();
+    op.marked_reasons.clear();
+    for (std::uint32_t i = 0; i < entries.count; ++i) {
+        if (entries[i].what != core::disposition::nack && entries[i].what != core::disposition::reject) continue;
+        const core::settle_entry entry = entries.copy(i);
+        const auto batch = std::ranges::find(batches_, op.batch, &std::pair<void*, core::message_list>::first);
+        if (batch == batches_.end() || entry.index >= batch->second.count) continue;
+        std::string reason = core::mark_quotations(entry.reason, batch->second[entry.index].payload.text());
+        if (reason.size() == entry.reason.size) continue;
+        if (op.marked_entries.empty())
+            for (std::uint32_t k = 0; k < entries.count; ++k) op.marked_entries.push_back(entries.copy(k));
+        const std::string& kept = op.marked_reasons.emplace_back(std::move(reason));
+        op.marked_entries[i].reason = {kept.data(), kept.size()};
+    }
+    if (!op.marked_entries.empty()) entries = std::span<const core::settle_entry>{op.marked_entries};
+}
+
 core::status lent_consumer::begin(settle_op& op) noexcept {
     for (const settle_op& other : settles_) {
         if (&other == &op || !other.is_below || !overlaps(op, other)) continue;
         gate_.misbehaved("settles a message that a pending settle call already covers");
         return core::status::rejected;
     }
+    mark_quotations(op);
     op.is_below = true;
     const core::status s = inner_.settle(op);
     if (s != core::status::pending) op.is_below = false;

@@ -39,6 +39,9 @@ private:
         explicit settle_op(core::consumer& c) : inner(c) {}
         core::consumer& inner;
         bool is_below = false;  // the inner consumer has it
+        // These replace the plugin's entries if a reason quotes its message.
+        std::vector<core::settle_entry> marked_entries;
+        std::deque<std::string> marked_reasons;
         core::status begin() noexcept override { return static_cast<lent_consumer&>(*owner).begin(*this); }
         void stop() noexcept override { inner.cancel(*this); }
         const core::explanations& texts() const noexcept override { return core::call::texts; }
@@ -55,13 +58,14 @@ private:
     // The route's side.
     core::status begin(settle_op& op) noexcept;
     [[nodiscard]] bool overlaps(const core::settle_call& one, const core::settle_call& other) const noexcept;
+    void mark_quotations(settle_op& op) const;
     void forget(const void* batch) noexcept;
     static const mqb_consumer_table table_;
 
     face face_;
     core::consumer& inner_;
     core::settle_unit unit_;
-    // With the unit prefix: the batches that it has given and that live, for their lanes. The route's side.
+    // The batches that it has given and that live, for their lanes and payloads. The route's side.
     std::vector<std::pair<void*, core::message_list>> batches_;
     std::deque<receive_op> receives_;
     std::deque<settle_op> settles_;

@@ -1,5 +1,6 @@
 #include "host/loading/operation.hpp"
 
+#include "core/text/quotations.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/loading/layout.hpp"
 #include "host/loading/lent_children.hpp"
@@ -20,6 +21,13 @@ constexpr mqb_status status_in(std::uint64_t word) { return static_cast<mqb_stat
 mqb_status sane(mqb_status answer, entry_point kind) noexcept {
     if (answer >= MQB_OK && answer <= MQB_UNSUPPORTED && answer != MQB_PENDING) return answer;
     return kind == entry_point::send ? MQB_RETRY : MQB_DISCONNECTED;
+}
+
+// A step passes on the errors of later parts. Removing secrets also removes the marks of quotations, which the log still needs.
+std::string without_secrets(gate& owner, const std::string& error) {
+    std::string clean = owner.without_secrets(error);
+    if (!core::has_quotations(error)) return clean;
+    return clean == core::show_quotations(error) ? error : owner.without_secrets(core::hide_quotations(error));
 }
 
 }  // namespace
@@ -71,7 +79,7 @@ bool operation::accepts(std::uint32_t index, std::string_view what) noexcept {
 void operation::on_explain(mqb_call* call, std::uint32_t entry, mqb_text text) try {
     operation& op = of(call);
     if (!op.accepts(entry, "reported an error for")) return;
-    const std::string clean = op.owner->without_secrets(readable(view(text)));
+    const std::string clean = without_secrets(*op.owner, readable(view(text)));
     std::lock_guard lock{op.notes_mutex};
     op.texts.set(entry, clean);
     op.has_notes.store(true, std::memory_order_release);

@@ -1,5 +1,6 @@
 #include "host/loading/plugin_publisher.hpp"
 
+#include "core/send_quotations.hpp"
 #include "host/loading/message_fault.hpp"
 #include "host/loading/plugin_calls.hpp"
 
@@ -49,6 +50,8 @@ core::status plugin_publisher::finish_send(operation& op, mqb_status answer) noe
         for (std::uint32_t i = 0; i < c.outcomes.count; ++i)
             if (c.outcomes[i].sent() == core::send_result::unsent) c.outcomes[i].set(core::send_result::uncertain);
     }
+    if (!c.texts.empty()) [[unlikely]]
+        core::mark_quotations(c, to_core(answer));
     for (const kept_answer& a : op.take_answers()) c.answer(c, a.index, a.message.get());
     return to_core(answer);
 }

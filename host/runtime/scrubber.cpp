@@ -1,6 +1,7 @@
 #include "host/runtime/scrubber.hpp"
 
 #include "core/text/encoding.hpp"
+#include "core/text/quotations.hpp"
 #include "host/config/rotated_secrets.hpp"
 
 #include <mqb/base/url.hpp>
@@ -85,7 +86,7 @@ std::string scrubber::clean(std::string_view text) const {
     lock.unlock();
     const std::vector<std::string> rotated = config::rotated_secrets::of_process().values();
     if (!rotated.empty()) forms = with_forms_of(rotated, *forms);
-    std::string out{text};
+    std::string out = core::show_quotations(text);  // a mark may be inside a secret
     for (const std::string& form : *forms) {
         for (std::size_t at = out.find(form); at != std::string::npos; at = out.find(form, at + 3)) out.replace(at, form.size(), "***");
     }

@@ -1,5 +1,7 @@
 #include "core/middlewares/stage/message_stage.hpp"
 
+#include "core/text/quotations.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -36,6 +38,7 @@ void staged_messages::apply(message_stage& stage, std::string_view name, const m
         std::string why;
         const staged what = stage.apply(m, blocks_, why);
         const bool stays = what == staged::passes || what == staged::changed;
+        if (!why.empty()) why = mark_quotations(why, all[i].payload.text());
         if (stays && !why.empty() && warning_.empty()) warning_ = named(why);
         if (what != staged::passes && is_untouched()) copy_first(all, i);
         if (!stays) {

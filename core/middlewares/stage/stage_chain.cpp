@@ -2,6 +2,7 @@
 
 #include "core/expressions/json_document.hpp"
 #include "core/limits/step_cost.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -26,7 +27,7 @@ staged stage_chain::apply_members(message& m, std::vector<counted_block>& made, 
         after_member();
         const bool is_removed = what != staged::passes && what != staged::changed;
         if (is_removed) one.tally.note_removed(what, m, reason);
-        if (!reason.empty()) reason.insert(0, one.name + ": ");
+        if (!reason.empty()) reason = one.name + ": " + mark_quotations(reason, payload.text());
         if (is_removed) {
             why = std::move(reason);
             return what;

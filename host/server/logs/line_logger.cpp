@@ -1,6 +1,7 @@
 #include "host/server/logs/line_logger.hpp"
 
 #include "core/text/controls.hpp"
+#include "core/text/quotations.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/logs/journal.hpp"
 #include "host/server/logs/patient_write.hpp"
@@ -61,7 +62,7 @@ void line_logger::write(core::log_level level, std::string_view route, std::stri
 void line_logger::write_at(clock::time_point now, core::log_level level, std::string_view route, std::string_view endpoint,
                            std::string_view text) {
     if (level < (endpoint.empty() ? lowest_ : lowest_of_endpoints_)) return;
-    event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(text))};
+    event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(core::hide_quotations(text)))};
     std::lock_guard lock{mutex_};
     tell_old(now);
     const auto [at, is_new] = recent_.try_emplace(std::move(e), repetition{now, 0});
@@ -78,7 +79,7 @@ void line_logger::write_uncollapsed(core::log_level level, std::string_view rout
                                     std::string_view text) noexcept {
     if (level < (endpoint.empty() ? lowest_ : lowest_of_endpoints_)) return;
     try {
-        event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(text))};
+        event e{level, std::string{route}, std::string{endpoint}, one_line(clean_.clean(core::hide_quotations(text)))};
         const std::lock_guard lock{mutex_};
         const clock::time_point now = clock::now();
         tell_old(now);

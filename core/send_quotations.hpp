@@ -1,0 +1,22 @@
+// Marks what the errors of a send quote from its messages: see text/quotations.hpp.
+#pragma once
+
+#include "core/call.hpp"
+#include "core/text/quotations.hpp"
+
+namespace mqb::core {
+
+// For a send that has ended. An error of the whole call may be about any message that has failed, unless the connection was lost.
+inline void mark_quotations(send_call& sent, status answer) {
+    const explanations written = sent.texts;
+    written.each([&](std::uint32_t index, std::string_view error) {
+        if (index < sent.messages.count) return sent.texts.set(index, mark_quotations(error, sent.messages[index].payload.text()));
+        if (answer == status::disconnected) return;
+        std::string marked{error};
+        for (std::uint32_t i = 0; i < sent.messages.count; ++i)
+            if (sent.outcomes[i].sent() != send_result::done) marked = mark_quotations(marked, sent.messages[i].payload.text());
+        sent.texts.set(index, marked);
+    });
+}
+
+}  // namespace mqb::core

@@ -1,0 +1,45 @@
+#include "core/text/quotations.hpp"
+
+#include <doctest/doctest.h>
+
+namespace {
+
+using namespace mqb::core;
+
+std::string logged(std::string_view error, std::string_view payload) {
+    const std::string marked = mark_quotations(error, payload);
+    CHECK(show_quotations(marked) == error);
+    CHECK(hide_quotations(mark_quotations(marked, payload)) == hide_quotations(marked));
+    return hide_quotations(marked);
+}
+
+constexpr std::string_view order = R"({"id":5,"name":"Ada","card":4111111111111111,"mail":"ada@example.com","kind":"orders"})";
+
+}  // namespace
+
+TEST_CASE("quotations: values in quotes are hidden") {
+    CHECK(logged(R"(invalid input syntax for type integer: "Ada")", order) == R"(invalid input syntax for type integer: "***")");
+    CHECK(logged("Duplicate entry '5' for key 'PRIMARY'", order) == "Duplicate entry '***' for key 'PRIMARY'");
+    CHECK(logged("Key (id)=(5) already exists", order) == "Key (id)=(***) already exists");
+    CHECK(logged(R"(`{"card": 41111…` is not valid JSON)", R"({"card": 4111111111111111,)") == "`***` is not valid JSON");
+    CHECK(logged(R"(cannot use "my secre)", "my secret") == R"(cannot use "***)");
+}
+
+TEST_CASE("quotations: escapes, other encodings and quotes inside a value do not end it") {
+    CHECK(logged(R"("Müller" is no number)", R"({"n":"M\u00fcller"})") == R"("***" is no number)");
+    CHECK(logged(R"("one\ntwo" is no number)", "one\ntwo") == R"("***" is no number)");
+    CHECK(logged(R"("say "hi" twice" is no number)", R"(1,"say ""hi"" twice")") == R"("***" is no number)");
+}
+
+TEST_CASE("quotations: numbers, names, addresses and long passages are hidden without quotes") {
+    CHECK(logged("4111111111111111 is out of range", order) == "*** is out of range");
+    CHECK(logged("no mailbox ada@example.com.", order) == "no mailbox ***.");
+    CHECK(logged("unknown customer Alice", R"({"n":"Alice"})") == "unknown customer ***");
+    CHECK(logged("refused: this is a line of my diary (twice)", "this is a line of my diary") == "refused: *** (twice)");
+}
+
+TEST_CASE("quotations: names, places and the error's own words stay") {
+    for (const std::string_view error : {R"("card" must be a string)", R"(the table "orders" has no column "total")", "line 5 has 5 cells",
+                                         R"(the route's orders failed; set "on_error: drop")", R"("d" needs a string)"})
+        CHECK(logged(error, order) == error);
+}
