@@ -58,13 +58,17 @@ void warn_of_stale_values(const route_shape& route, const planned_ends& ends, co
                    ". Use a remedy from docs/delivery.md#order, or write ordered: false if no key repeats");
 }
 
-void warn_of_loss(const route_shape& route, const planned_ends& ends, const guarantee& has, findings& to) {
+// An input that saves a position without acknowledging, as some cursors do, skips messages even if nothing fails.
+void report_loss(const route_shape& route, const planned_ends& ends, const guarantee& has, findings& to) {
     if (route.is_copy || has.how != delivery::at_most_once) return;
-    const bool is_durable = ends.facts.input.contains("durable") || ends.input_chain.front().has.has(core::promises::keeps_position);
+    const core::promises& source = ends.input_chain.front().has;
+    const bool has_durable_fact = ends.facts.input.contains("durable");
+    const bool is_durable = has_durable_fact || source.has(core::promises::keeps_position);
     const bool is_decided = std::ranges::any_of(route.options.require, [](const requirement& each) { return each.what != "ordered"; });
     if (!is_durable || is_decided || ends.facts.output.contains("terminal")) return;
-    to.warning(route.at, route.path,
-               "can lose messages of a durable source: " + has.weakness + ". Write require: [at_most_once] to accept that");
+    const std::string text = "can lose messages of a durable source: " + has.weakness + ". Write require: [at_most_once] to accept that";
+    const bool skips_messages = has_durable_fact && source.has(core::promises::keeps_position) && !source.has(core::promises::acknowledges);
+    skips_messages ? to.error(route.at, route.path, text) : to.warning(route.at, route.path, text);
 }
 
 // Only the first window gets the source's events. If the source names no delay, nothing shows that its events come too late.
@@ -176,7 +180,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     }
     if (const std::string text = exactly_once_warning(route.definition, types); obstacle.empty() && !text.empty())
         to.warning(from.at, from.path, text);
-    warn_of_loss(from, ends, *route.has, to);
+    report_loss(from, ends, *route.has, to);
     warn_of_stale_values(from, ends, *route.has, to);
     warn_of_late_events(from, route.definition.input, ends.input_chain.front(), types, to);
     weaken_by_nested(from.options, ends, *route.has, to);

@@ -125,7 +125,6 @@ capture_config endpoint_config::as_capture() const {
     out.checkpoint_store = checkpoint_store;
     out.timestamps = timestamps;
     out.source_types = source_types;
-    out.encoding_warnings = encoding_warnings;
     return out;
 }
 

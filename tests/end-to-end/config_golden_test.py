@@ -54,8 +54,6 @@ WARNINGS = {
         "redis_in.input.redis_streams.internal_buffer_size: has no effect",
         "redis_in.input.redis_streams.reader_connections: has no effect",
         'redis_in.output.mongodb.collection: is not set, so it is "ui_collector_route_…", as in mq-bridge\'s program',
-        "routes.click: can lose messages of a durable source: input.click_house does not acknowledge messages "
-        "because single_writer is not set. Write require: [at_most_once] to accept that",
         "routes.click.output.clickhouse: the route click feeds its own input: "
         "add the step echo_guard to a two-way bridge, or hop_limit to an intended loop",
     ],

@@ -212,7 +212,10 @@ private:
 
     node_ptr route(const std::string& name, const node& keys, position at, const std::string& path) {
         route_ = name;
+        accepts_loss_ = false;
         const auto result = std::make_shared<node>(*options_of({keys, route_keys(), core::consumer_side, at, path}));
+        if (accepts_loss_ && !result->find("require"))
+            result->entries.push_back({"require", at, node_of_json(boost::json::array{"at_most_once"}, at)});
         const entry* const output = keys.find("output");
         if (!output) result->entries.push_back({"output", at, null_endpoint(at)});
         if (!output || output->value->is_omitted || (output->value->what == shape::map && output->value->entries.empty()))
@@ -422,6 +425,7 @@ private:
     }
 
     void apply(const boost::json::object& body, option_map& map) {
+        if (body.contains("accepts_loss")) accepts_loss_ = true;
         if (const boost::json::value* const errors = body.if_contains("error")) {
             for (const auto& error : errors->as_object()) {
                 const std::string name{error.key()};
@@ -493,6 +497,7 @@ private:
     const translation_options& options_;
     findings& to_;
     std::optional<std::string> route_;  // the one that is being translated
+    bool accepts_loss_ = false;         // a rule of that route's input has asked for it
 };
 
 }  // namespace

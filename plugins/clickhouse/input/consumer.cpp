@@ -12,20 +12,17 @@ namespace {
 void log_start(sdk::host_ref host, const std::optional<std::string>& name, const row_mark& mark) {
     if (!name)
         host.info("starts at the first row, because it saves no position");
-    else if (!mark.value)
+    else if (!mark.value && mark.rows == 0)
         host.info("starts at the first row, because no position is saved as \"", name.value(), '"');
     else
         host.info("continues from the saved position \"", name.value(), '"');
 }
 
-void warn_of_replaced_rows(sdk::host_ref host, query_client& client) {
-    if (client.settings().common_parameters().contains("final")) return;
+// Without FINAL, a query also returns replaced and deleted rows until they are merged. The setting `final` overrides this.
+bool needs_final(query_client& client) {
+    if (client.settings().common_parameters().contains("final")) return false;
     const http_client::response response = client.perform(table_queries::merging_engine(client.settings()));
-    std::string_view engine = response.body;
-    if (verdict_of(response) != verdict::success || engine.empty()) return;
-    host.warning("the table ", client.settings().table.text, " is a ", take_until(engine, '\n'),
-                 ", so the input also reads replaced and deleted rows until they are merged; set `settings: {final: 1}` to read only the "
-                 "current rows, or {final: 0} to accept that");
+    return verdict_of(response) == verdict::success && !response.body.empty();
 }
 
 }  // namespace
@@ -68,8 +65,8 @@ void consumer::open() {
         if (const auto text = checkpoint_->load()) settled_ = position::parse(text.value());
         saved_ = settled_.mark();
     }
+    if (!has_opened_) needs_final_ = needs_final(client_);
     start_reader();
-    if (!has_opened_) warn_of_replaced_rows(host(), client_);
     if (!has_opened_) log_start(host(), client_.settings().group, settled_.mark());
     has_opened_ = true;
 }
@@ -85,7 +82,8 @@ std::optional<std::string> consumer::run_query(const statement& query) {
 }
 
 void consumer::start_reader() {
-    reader_ = std::make_unique<table_reader>(host(), client_.settings(), std::bind_front(&consumer::run_query, this), settled_);
+    reader_ =
+        std::make_unique<table_reader>(host(), client_.settings(), std::bind_front(&consumer::run_query, this), settled_, needs_final_);
 }
 
 void consumer::rewind() noexcept {
@@ -117,7 +115,7 @@ void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, co
     for (; !waiting_.empty() && messages.takes(call, waiting_.front().json.size()); waiting_.pop_front()) {
         auto& [json, mark] = waiting_.front();
         const sdk::message_id id =
-            sdk::id_from_text(sdk::join(client_.settings().table.text, ':', mark.copies, ':', mark.value.value(), ':', mark.hash));
+            sdk::id_from_text(sdk::join(client_.settings().table.text, ':', mark.copies, ':', mark.value.value_or("null"), ':', mark.hash));
         if (!sdk::is_utf8(json)) report_binary_row(mark);
         sdk::added_message row = messages.add(json);
         row.id(id.data()).lane(lane_);
@@ -130,7 +128,8 @@ void consumer::take(sdk::batch& messages, std::vector<row_receipt>& receipts, co
 void consumer::report_binary_row(const row_mark& mark) {
     host().count("rows_not_utf8", 1);
     if (std::exchange(has_reported_binary_row_, true)) return;
-    host().warning("the table ", client_.settings().table.text, " has a string that is not UTF-8 at the cursor value ", mark.value.value(),
+    host().warning("the table ", client_.settings().table.text, " has a string that is not UTF-8 at the cursor value ",
+                   mark.value.value_or("null"),
                    ", so that message is not valid JSON; read a view that selects hex(COLUMN), or leave the column out of select_columns. "
                    "Such rows are counted as rows_not_utf8");
 }

@@ -54,7 +54,7 @@ private:
     std::uint64_t lane_ = 0, unsettled_ = 0;
     sdk::broker::clock::time_point next_poll_;
     std::chrono::milliseconds interval_{0};
-    bool is_at_end_ = false, has_opened_ = false, has_reported_binary_row_ = false;
+    bool is_at_end_ = false, has_opened_ = false, needs_final_ = false, has_reported_binary_row_ = false;
 };
 
 }  // namespace mqb::clickhouse

@@ -26,7 +26,7 @@ std::uint64_t saved_number(const sdk::json_value* field, std::string_view name) 
 
 }  // namespace
 
-void row_mark::advance(std::string_view row_value, std::uint64_t row_hash) {
+void row_mark::advance(const std::optional<std::string>& row_value, std::uint64_t row_hash) {
     if (value != row_value) {
         if (!value) rows_below = 0;
         if (rows_below) rows_below.value() += rows;

@@ -8,9 +8,9 @@
 
 namespace mqb::clickhouse {
 
-// The point behind a row. The rows with its cursor value are its group.
+// The point behind a row. The rows with its cursor value are its group. Those in which that value is null are the first group.
 struct row_mark {
-    std::optional<std::string> value;         // none: the start of the table
+    std::optional<std::string> value;         // none: the start of the table, or its first group
     std::optional<std::uint64_t> rows_below;  // the rows with a lower value that are accounted for
     std::uint64_t hash = 0, copies = 0;       // the row is the last of so many identical ones
     std::uint64_t rows = 0, hash_sum = 0;     // of the group, up to here
@@ -18,7 +18,7 @@ struct row_mark {
     bool skips_group = false;                 // set by a user: reading continues with the next value
 
     bool operator==(const row_mark&) const = default;
-    void advance(std::string_view row_value, std::uint64_t row_hash);
+    void advance(const std::optional<std::string>& row_value, std::uint64_t row_hash);
     void rewind_group() noexcept;
 };
 

@@ -29,9 +29,9 @@ statement table_queries::merging_engine(const config& settings) {
                     " AND match(engine, '(Replacing|Collapsing|Summing|Aggregating|Coalescing)MergeTree') AND NOT getSetting('final')");
 }
 
-table_queries::table_queries(const config& settings, std::string_view cursor_type_name)
-    : table_(settings.quoted_table()), cursor_(quoted_name(settings.cursor_column)), columns_(settings.quoted_selection()),
-      row_hash_(sdk::join("sipHash64(", row_as_json(columns_), ')')) {
+table_queries::table_queries(const config& settings, std::string_view cursor_type_name, bool needs_final)
+    : table_(settings.quoted_table() + (needs_final ? " FINAL" : "")), cursor_(quoted_name(settings.cursor_column)),
+      columns_(settings.quoted_selection()), row_hash_(sdk::join("sipHash64(", row_as_json(columns_), ')')) {
     std::tie(database_, table_name_) = settings.table_parts();
     const column_type type = parse_type(cursor_type_name, {});
     const bool is_time = type.kind == type_kind::timestamp;
@@ -48,25 +48,32 @@ table_queries::table_queries(const config& settings, std::string_view cursor_typ
     cursor_text_ = is_time ? "toString(_mqb_cursor, 'UTC')" : "toString(_mqb_cursor)";
     if (settings.min_age_ms != 0)
         age_condition_ = sdk::join(" AND ", cursor_, " <= subtractMilliseconds(now64(3), ", settings.min_age_ms, ')');
+    is_nullable_ = type.is_nullable;
 }
 
 // The inner query sorts by the cursor alone, so that it can use the table's order and few rows are hashed.
 statement table_queries::page(const row_mark& mark, std::uint64_t max_rows) const {
+    const bool has_nulls = is_nullable_ && !mark.value;
     std::string condition = sdk::join(cursor_, " > ", last_value_);
     if (!mark.value)
         condition = cursor_ + " IS NOT NULL";
     else if (!mark.skips_group)
         condition = sdk::join(cursor_, " >= ", last_value_, " AND (", condition, " OR ", row_hash_, " >= ", mark.hash, ')');
-    const std::string rows = sdk::join("SELECT assumeNotNull(", cursor_, ") AS _mqb_cursor, ", columns_, " FROM ", table_, " WHERE ",
-                                       condition, age_condition_, " ORDER BY ", cursor_, " LIMIT ", max_rows + mark.copies, " WITH TIES");
-    return query_at(mark, "SELECT toJSONString(", cursor_text_, "), sipHash64(_mqb_row) AS _mqb_hash, ",
-                    row_as_json("* EXCEPT _mqb_cursor"), " AS _mqb_row FROM (", rows, ") ORDER BY _mqb_cursor, _mqb_hash LIMIT ", max_rows,
-                    " OFFSET ", mark.copies);
+    condition += age_condition_;
+    if (has_nulls) condition = sdk::join('(', condition, ") OR (", cursor_, " IS NULL AND ", row_hash_, " >= ", mark.hash, ')');
+    const std::string_view nulls_first = has_nulls ? " NULLS FIRST" : "";
+    const std::string rows =
+        sdk::join("SELECT ", has_nulls ? "toNullable(" : "assumeNotNull(", cursor_, ") AS _mqb_cursor, ", columns_, " FROM ", table_,
+                  " WHERE ", condition, " ORDER BY ", cursor_, nulls_first, " LIMIT ", max_rows + mark.copies, " WITH TIES");
+    return query_at(mark, "SELECT ifNull(toJSONString(", cursor_text_, "), 'null'), sipHash64(_mqb_row) AS _mqb_hash, ",
+                    row_as_json("* EXCEPT _mqb_cursor"), " AS _mqb_row FROM (", rows, ") ORDER BY _mqb_cursor", nulls_first,
+                    ", _mqb_hash LIMIT ", max_rows, " OFFSET ", mark.copies);
 }
 
 statement table_queries::group(const row_mark& mark) const {
     return query_at(mark, "SELECT count(), sumIf(_mqb_hash, _mqb_hash < ", mark.hash, "), countIf(_mqb_hash = ", mark.hash,
-                    ") FROM (SELECT ", row_hash_, " AS _mqb_hash FROM ", table_, " WHERE ", cursor_, " = ", last_value_, ')');
+                    ") FROM (SELECT ", row_hash_, " AS _mqb_hash FROM ", table_, " WHERE ", cursor_,
+                    mark.value ? " = " + last_value_ : " IS NULL", ')');
 }
 
 statement table_queries::description() const {

@@ -19,8 +19,9 @@ std::uint64_t take_number(std::string_view& text, char separator) {
     return number.value();
 }
 
-std::string take_cursor_value(std::string_view& line) {
+std::optional<std::string> take_cursor_value(std::string_view& line) {
     const std::string_view json = take_until(line, '\t');
+    if (json == "null") return {};
     if (!sdk::is_utf8(json)) throw sdk::bad_config("cursor_column: a value is not UTF-8; choose another column");
     return sdk::parse_json(json).text;
 }
@@ -29,9 +30,9 @@ std::string first_line(const std::string& text) { return text.substr(0, text.fin
 
 }  // namespace
 
-table_reader::table_reader(sdk::host_ref host, const config& settings, query_function query, position start)
+table_reader::table_reader(sdk::host_ref host, const config& settings, query_function query, position start, bool needs_final)
     : host_(host), table_(settings.table.text), query_(std::move(query)),
-      queries_(settings, first_line(query_(table_queries::cursor_type(settings)).value_or(""))), position_(std::move(start)),
+      queries_(settings, first_line(query_(table_queries::cursor_type(settings)).value_or("")), needs_final), position_(std::move(start)),
       has_iso_times_(settings.select_parameters()["date_time_output_format"] == "iso") {
     query_(queries_.page(mark(), 0));  // fails now if a column or a permission is missing
     if (settings.source_types) refresh_types();
@@ -95,11 +96,11 @@ bool table_reader::verify_position() {
                                                  " has changed; changed rows with lower values are not read"));
     } else if (rows_below > next.rows_below.value_or(rows_below)) {
         const auto missed = static_cast<std::int64_t>(rows_below - next.rows_below.value());
-        sdk::broker::report_gap(
-            host_,
-            sdk::join(missed, " rows of the table ", table_, " are not read, because their cursor value is null or they appeared below ",
-                      value, "; for a timestamp, set min_age"),
-            missed);
+        sdk::broker::report_gap(host_,
+                                sdk::join(missed, " rows of the table ", table_,
+                                          " are not read, because they appeared with a cursor value that is null or below ", value,
+                                          "; for a timestamp, set min_age"),
+                                missed);
     } else if (group.is_gone && page_.empty() && rows_below > 0 && rows_below != next.rows_below) {
         sdk::broker::report_gap(host_, sdk::join("the table ", table_, " now ends below the cursor value ", value,
                                                  "; if it was reloaded or restored, reset the checkpoint to read its rows"));
@@ -119,7 +120,7 @@ bool table_reader::fetch(std::deque<row>& rows, bool drains) {
     row_mark end = mark();
     for (std::string_view rest = page_; !rest.empty();) {
         std::string_view line = take_until(rest, '\n');
-        const std::string value = take_cursor_value(line);
+        const std::optional<std::string> value = take_cursor_value(line);
         end.advance(value, take_number(line, '\t'));
         candidates.push_back({line, end});
     }
@@ -131,7 +132,7 @@ bool table_reader::fetch(std::deque<row>& rows, bool drains) {
 
     row_mark next = mark();  // the census may have corrected it
     for (const row& candidate : candidates) {
-        next.advance(candidate.mark.value.value(), candidate.mark.hash);
+        next.advance(candidate.mark.value, candidate.mark.hash);
         if (position_.move_to(next)) rows.push_back({candidate.json, next});
     }
     return is_last_page;

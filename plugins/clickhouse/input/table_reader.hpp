@@ -23,7 +23,7 @@ public:
         row_mark mark;
     };
 
-    table_reader(sdk::host_ref host, const config& settings, query_function query, position start);
+    table_reader(sdk::host_ref host, const config& settings, query_function query, position start, bool needs_final);
 
     // Appends the next rows, and returns whether it has reached the end of the table.
     bool fetch(std::deque<row>& rows, bool drains);

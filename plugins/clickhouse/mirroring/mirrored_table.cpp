@@ -104,9 +104,13 @@ std::size_t mirrored_table::apply(const mirror::row_message& message) {
         const mirror::destinations places = context_.follower.route(*subject_, message);
         if (!places.table && !places.work_table) return 0;
         try {
-            if (message.what != mirror::row_message::kind::truncate) return write(places);
-            truncate(places);
-            return 0;
+            if (message.what == mirror::row_message::kind::truncate) {
+                truncate(message, places);
+                return 0;
+            }
+            const std::size_t bytes = write(places);
+            if (places.table && saving_ms_ == 0) saving_ms_ = context_.follower.saving_time(*subject_, message);
+            return bytes;
         } catch (const sdk::failure& error) {
             if (!is_refusal(error) || !context_.follower.refuse(*subject_, message, error.what())) throw;
         }
@@ -147,14 +151,15 @@ void mirrored_table::doubt_repeatable_move() {
                             "capture or from Kafka with source_metadata, or REPLICA IDENTITY FULL on the source table");
 }
 
-void mirrored_table::truncate(mirror::destinations places) {
+void mirrored_table::truncate(const mirror::row_message& message, mirror::destinations places) {
     if (context_.item.change().is_partition_truncate)
         return context_.follower.miss_removal(*subject_, "a partition was truncated, and its rows cannot be told from the others");
     if (context_.item.metadata("mqb.src.cdc").empty() && !subject_->record.is_announced)
         context_.follower.doubt(*subject_, "it was truncated, which is not ordered with the changes in other partitions of its topic");
     settle();
     if (places.table && find_target() != nullptr) {
-        if (saves_changes()) save_for_changes("1");
+        if (const std::uint64_t time_ms = context_.follower.saving_time(*subject_, message)) save_for_changes("1", time_ms);
+        context_.follower.save_truncated_rows(*subject_, message, *this);
         database_.alter("TRUNCATE TABLE " + name_.sql());
     }
     if (places.work_table) database_.execute("TRUNCATE TABLE " + work_name_.sql());
@@ -198,7 +203,7 @@ void mirrored_table::prepare_commit() {
             report_missing_rows(result.dropped_rows);
             if (result.has_moved_values) progress_.has_moved_values = true;
             if (buffer.is_empty()) return;
-            if (!is_work && saves_changes()) save_for_changes(buffer.replaced_rows());
+            if (!is_work && saving_ms_ != 0) save_for_changes(buffer.replaced_rows(), saving_ms_);
             progress_.witness_version = buffer.last_version();
             progress_.witness = buffer.table().name.name;
         });
@@ -206,6 +211,7 @@ void mirrored_table::prepare_commit() {
 
 void mirrored_table::finish_commit() {
     for (const bool is_work : {true, false}) flush_step(is_work, &row_buffer::insert);
+    saving_ms_ = 0;
     progress_.earlier_positions = progress_.positions;
 }
 
@@ -304,9 +310,18 @@ void mirrored_table::save_for_repair(std::string_view condition, std::uint64_t t
     database_.host().warning(mirror::repair_saving_text(name_.text(), saved.report()));
 } catch (const sdk::failure& error) { throw sdk::failure(error.answer, mirror::saving_failure_text(error.what())); }
 
-void mirrored_table::save_for_changes(std::string_view condition) {
-    const saved_rows saved(database_, target_->table(), context_.follower.saving_time(*subject_));
+void mirrored_table::save_for_changes(std::string_view condition, std::uint64_t time_ms) {
+    const saved_rows saved(database_, target_->table(), time_ms);
     if (saved.save(condition)) database_.host().warning(mirror::change_saving_text(name_.text(), saved.report()));
+}
+
+// The earlier table keeps its rows, because ClickHouse would have to rewrite it to delete some.
+void mirrored_table::save_all_rows(std::uint64_t time_ms, std::uint64_t /*earlier_ms*/) try {
+    const saved_rows saved(database_, target_->table(), time_ms);
+    if (saved.save("1")) database_.host().warning(mirror::truncate_saving_text(name_.text(), saved.report()));
+} catch (const sdk::failure& error) {
+    if (!is_refusal(error)) throw;
+    throw sdk::rejected(mirror::change_saving_failure_text(name_.text(), error.what()));
 }
 
 // ClickHouse cannot change a sorting key. The work table loses its name first, so that a repeated `end` cannot exchange them back.

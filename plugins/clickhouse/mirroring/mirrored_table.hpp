@@ -45,6 +45,7 @@ private:
     mirror::difference_counts compare(const mirror::marker& end) override;
     std::vector<std::string> extra_keys(std::size_t max_keys) override;
     void repair(const mirror::marker& end, const mirror::repair_plan& plan, const mirror::saving_times& times) override;
+    void save_all_rows(std::uint64_t time_ms, std::uint64_t earlier_ms) override;
 
     // False if the last insert will be repeated, although a part of it may be stored.
     bool resolve_witness();
@@ -54,16 +55,15 @@ private:
     const stored_table* create_target();
     row_buffer& work();
     std::size_t write(mirror::destinations places);
-    void truncate(mirror::destinations places);
+    void truncate(const mirror::row_message& message, mirror::destinations places);
     void flush_step(bool is_work, const std::function<void(row_buffer&)>& step);
     void report_missing_rows(std::size_t count);
     void doubt_repeatable_move();
     // `saves`: the old table stays, whatever `drop_tables` says.
     void replace_target(const mirror::marker& end, bool saves);
-    bool saves_changes() const noexcept { return context_.follower.saving_time(*subject_) != 0; }
     // These save the rows that meet the condition.
     void save_for_repair(std::string_view condition, std::uint64_t time_ms);
-    void save_for_changes(std::string_view condition);
+    void save_for_changes(std::string_view condition, std::uint64_t time_ms);
 
     const mirror_context& context_;
     server& database_;
@@ -73,6 +73,7 @@ private:
     mirror::follower::table* subject_ = nullptr;
     std::optional<row_buffer> target_, work_;  // until the next marker
     bool is_described_ = false;                // an empty `target_` then means that it is missing
+    std::uint64_t saving_ms_ = 0;              // not 0 if a buffered message must save the row that it replaces
     mirror::difference_counts counts_;
 };
 

@@ -1,5 +1,7 @@
 #include "writer.hpp"
 
+#include "mirror/pass_rows.hpp"
+
 namespace mqb::clickhouse::mirroring {
 
 using changes::operation;
@@ -135,6 +137,7 @@ bool writer::apply(mirrored_table& table) {
         !change.is_snapshot && table.subject().record.is_announced && !item.metadata("cdc.snapshot_pending").empty();
     if (awaits_snapshot) return false;
     mirror::row_message message{change.is_snapshot ? kind::snapshot_row : kind::change, item.metadata(mirror::pass_key)};
+    message.precedes_rows = !item.metadata(mirror::unread_key).empty();
     if (item.is_removal()) message.what = kind::removal;
     if (change.action == operation::truncate) message.what = kind::truncate;
     const std::size_t bytes = table.apply(message);

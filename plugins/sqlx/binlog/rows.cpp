@@ -88,7 +88,7 @@ value read_cell(byte_reader& input, const logged_column& logged, std::string& bu
         case decimal: append_decimal(buffer, input, logged.length, logged.scale); return {type::number, buffer};
         case time: append_time(buffer, input, logged.scale); return {type::text, buffer};
         case datetime: append_datetime(buffer, input, logged.scale); return {type::timestamp, buffer};
-        case timestamp: append_timestamp(buffer, input, logged.scale); return {type::timestamp, buffer};
+        case timestamp: append_timestamp(buffer, input, logged.scale); return {type::utc_timestamp, buffer};
         case json: append_binary_json(buffer, input.bytes(input.little(logged.width))); return {type::json, buffer};
         case set: append_set_labels(buffer, input.little(logged.width), logged); return {kind_of_string(logged), buffer};
         case enumeration: return {kind_of_string(logged), enum_label(input.little(logged.width), logged)};

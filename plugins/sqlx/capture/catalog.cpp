@@ -201,9 +201,7 @@ events::table_definition define_table(connection& database, const relation& tabl
     // The stream marks the columns of the key, but does not give their order.
     definition.key = catalog_key(database, table);
     if (!table.has_full_identity && !std::ranges::is_permutation(definition.key, table.key)) definition.key = table.key;
-    const bool reports_added_zones = settings.encoding_warnings && settings.has_rfc3339_timestamps();
-    if (needs_types || settings.needs_column_types() || settings.source_types || reports_added_zones)
-        add_column_types(database, table, definition.columns);
+    if (needs_types || settings.needs_column_types() || settings.source_types) add_column_types(database, table, definition.columns);
     if (settings.is_debezium() && !database.money.has_cents()) require_no_money(definition);
     return definition;
 }

@@ -91,7 +91,9 @@ void require_replica_identities(connection& database, const capture_config& sett
     const std::vector<std::string> tables = find_subjects(database, settings, published, unidentified_tables.query);
     if (tables.empty()) return;
     throw sdk::bad_config("the publication is not created, because ", describe_omission(unidentified_tables, tables),
-                          ", name the other tables in the route, or set publish_keyless_tables: true");
+                          settings.has_table_option ? ", or create the publication yourself"
+                                                    : ", name only the other tables in the route, or set publish_keyless_tables: true",
+                          " if its rows are only ever inserted");
 }
 
 void omission_report::update(connection& database, std::span<const published_table> captured) {

@@ -20,7 +20,7 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
     std::optional<capture_mode> consume;
     bool create_slot = true, resume = true, create_publication = false, failover_slot = true, logical_messages = false;
     bool snapshot_at_start = false;
-    bool publish_keyless_tables = true;
+    bool publish_keyless_tables = false;
     std::vector<std::string> tables;
     std::optional<std::string> cursor_id;
     std::optional<schema_change_action> on_schema_change;
@@ -93,9 +93,9 @@ struct capture_config : server_settings, events::format_settings, snapshots::mir
                        .by_default_json("[]")
                        .doc("The tables to capture; `[]` selects all. The input creates their publication if it is missing."),
                    option("publish_keyless_tables", &self::publish_keyless_tables)
-                       .by_default(true)
-                       .doc("Lets `create_publication` publish a table without a replica identity, whose updates and deletes the server "
-                            "then refuses."),
+                       .by_default(false)
+                       .doc("Lets the input publish a table without a primary key or replica identity. The server then refuses every "
+                            "update and delete in that table, even while the route is stopped."),
                    option("cursor_id", &self::cursor_id)
                        .not_empty()
                        .doc("The name under which the input saves its state in `checkpoint_store`. The default is the slot's name."),

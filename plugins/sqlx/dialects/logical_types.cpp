@@ -95,9 +95,8 @@ types::value_type payload_type_of(const dialect& language, std::string_view decl
     const std::optional<sql_type> parsed = parse_type(language, declared);
     if (!parsed) return {};
     types::value_type logical = logical_type_of(*parsed);
-    const bool gains_offset = logical.kind == type_kind::local_timestamp && has_rfc3339_timestamps;
     const bool lacks_offset = logical.kind == type_kind::timestamp && !has_rfc3339_timestamps && parsed->name != "timestamptz";
-    if (gains_offset || lacks_offset) logical.form = types::encoding::utc;
+    if (lacks_offset) logical.form = types::encoding::utc;
     return logical;
 }
 

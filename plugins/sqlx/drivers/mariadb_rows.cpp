@@ -24,8 +24,8 @@ type type_of_field(const MYSQL_FIELD& field) {
         case MYSQL_TYPE_NEWDECIMAL:
         case MYSQL_TYPE_FLOAT:
         case MYSQL_TYPE_DOUBLE: return type::number;
-        case MYSQL_TYPE_DATETIME:
-        case MYSQL_TYPE_TIMESTAMP: return type::timestamp;
+        case MYSQL_TYPE_DATETIME: return type::timestamp;
+        case MYSQL_TYPE_TIMESTAMP: return type::utc_timestamp;
         case MYSQL_TYPE_DATE:
         case MYSQL_TYPE_TIME: return type::text;
         case MYSQL_TYPE_JSON: return type::json;

@@ -70,8 +70,8 @@ struct format_settings {
                 .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
             option("encoding_warnings", &self::encoding_warnings)
                 .by_default(false)
-                .doc("Set by the host if the output may misread a timestamp without a time zone, or Debezium's intervals and bits. The "
-                     "input then warns of such columns. A route file may not contain it."),
+                .doc("Set by the host if the output may misread Debezium's intervals and bits. The input then warns of such columns. A "
+                     "route file may not contain it."),
             option("id_hash", &self::id_hash)
                 .by_default("fnv1a")
                 .value("fnv1a", hash_algorithm::fnv1a)
@@ -99,7 +99,8 @@ struct format_settings {
                 .value("text", timestamp_format::text)
                 .value("rfc3339", timestamp_format::rfc3339)
                 .warns(needs_rows)
-                .doc("The format of timestamps: the database's text or RFC 3339, both in UTC."));
+                .doc("The format of timestamps: the database's text or RFC 3339. One with a time zone is in UTC, and one without gets no "
+                     "offset."));
     }
     static constexpr auto debezium_options() {
         using sdk::option;

@@ -1,7 +1,7 @@
 #include "row_format.hpp"
 
-#include "dialects/added_zone.hpp"
 #include "dialects/dialects.hpp"
+#include "dialects/logical_types.hpp"
 #include "table_metadata.hpp"
 #include "types/notation.hpp"
 
@@ -17,14 +17,6 @@ types::field captured_row_type(const table_definition& table, server_kind server
     for (const column_definition& column : table.columns)
         members.push_back({column.name, payload_type_of(language, column.resolved_type(), timestamps == timestamp_format::rfc3339)});
     return types::object_of(std::move(members));
-}
-
-void warn_of_added_zones(message_writer& writer, const table_definition& table) {
-    const types::field row = captured_row_type(table, writer.stream().server, timestamp_format::rfc3339);
-    for (const types::field& member : row.children)
-        if (gains_zone(member.type))
-            writer.warn_once(
-                sdk::join("the column ", broker::quoted(member.name), " of ", table.schema, '.', table.name, added_zone_warning));
 }
 
 }  // namespace
@@ -47,7 +39,6 @@ row_format::row_format(std::shared_ptr<message_writer> writer, table_definition 
     if (!table().root_name.empty())
         table_metadata_.text(names_.prefix + "root_schema", table().root_schema).text(names_.prefix + "root_table", table().root_name);
     table_metadata_.append(table_metadata(settings_, writer_->stream(), table()).view());
-    if (settings_.encoding_warnings && settings_.has_rfc3339_timestamps()) warn_of_added_zones(*writer_, table());
     if (!settings_.source_types) return;
     row_type_ = captured_row_type(table(), writer_->stream().server, settings_.timestamps);
     notation_ = types::notation_of(row_type_);
@@ -99,14 +90,14 @@ void row_format::add_new_row(const change& event) {
     const std::string_view payload = encode_row(event.after, event.unchanged);
     if (event.what == operation::read) {
         metadata.text(names_.snapshot, "true");
-        writer_->identify_snapshot_row(table(), event, payload);
+        writer_->identify_snapshot_row(table(), event, writer_->row_buffer().identity());
     }
     writer_->push(event, message_part::row, payload);
 }
 
 sdk::metadata_block& row_format::begin_message(const change& event, operation what, values row) {
     const std::string_view key = key_.empty() || row.empty() ? std::string_view() : encode_key(row);
-    sdk::metadata_block& metadata = writer_->begin(table(), what, event.position, key);
+    sdk::metadata_block& metadata = writer_->begin(table(), what, event.position, key.empty() ? key : writer_->row_buffer().identity());
     metadata.text(names_.operation, operation_name(what)).append(table_metadata_.view()).text(names_.position, event.position.text);
     if (settings_.source_types) add_types(metadata, row);
     if (!key.empty()) metadata.text(names_.key, key).text(broker::keys::key, key);

@@ -132,12 +132,12 @@ void require_fitting_position(connection& source, const config& settings, const 
 std::string cursor_mismatch(connection& database, const table_description& table, const column& cursor, const std::string& position) {
     if (position.empty()) return {};
     const owned_value cell = decode_position(position).front();
+    if (cell.kind == type::null) return {};
     const std::string problem = sdk::join("the cursor ", broker::quoted(printable(cell.view())), " does not fit the column ",
                                           broker::quoted(cursor.name), " of ", table.sql_name, ": ");
     if (database.language.traits.coerces_comparisons) {
         if (cursor.kind == type::integer && !is_integer_text(cell.data)) return problem + "it is not an integer";
-        if (cursor.kind == type::timestamp && cell.data.find('-') != 4)
-            return problem + "it is not a time such as text:2026-01-31 10:00:00";
+        if (is_timestamp(cursor.kind) && cell.data.find('-') != 4) return problem + "it is not a time such as text:2026-01-31 10:00:00";
     }
     statement comparison = database.sql(sdk::join("SELECT 1 FROM ", table.sql_name, " WHERE ", database.language.quote(cursor.name)));
     try {
@@ -154,6 +154,11 @@ void check_checkpoint_store(const config& settings) { static_cast<void>(cursor_t
 bool is_checkpoint_in_source(const config& settings) {
     const std::optional<cursor_table_address> address = cursor_table_of(settings);
     return settings.group && address && address->url.empty();
+}
+
+void try_cursor_update(const config& settings, connection& source) {
+    const std::string name = source.require_table(cursor_table_of(settings).value().table).sql_name;
+    source.execute(sdk::join("UPDATE ", name, " SET saved_position = '' WHERE 1 = 0"));
 }
 
 support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,

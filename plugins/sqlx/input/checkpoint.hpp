@@ -11,6 +11,8 @@ namespace mqb::sqlx {
 // Throws bad_config.
 void check_checkpoint_store(const config& settings);
 bool is_checkpoint_in_source(const config& settings);
+// For a checkpoint in the source: throws if the user may not update it. It changes nothing.
+void try_cursor_update(const config& settings, connection& source);
 
 // Requires `group`. `source` and `cancellation` must outlive the result. Errors: as for connection.
 support::checkpoint open_checkpoint(const support::checkpoint_context& context, const config& settings, connection& source,

@@ -8,6 +8,8 @@ namespace mqb::sqlx {
 
 namespace {
 
+constexpr std::size_t max_ties = 100'000;
+
 // Without statistics, as after a bulk load, PostgreSQL expects fewer rows than a large page has, and sorts all unread rows for each page.
 // The penalty on a sort that it cannot avoid would start the JIT compiler.
 void prefer_index_order(connection& database) {
@@ -31,11 +33,15 @@ std::unique_ptr<connection> connect_to_source(const config& settings, support::i
     }
 }
 
+bool has_cursor_value(std::span<const owned_value> position) { return !position.empty() && position.front().kind != type::null; }
+
 void log_cursor_start(sdk::host_ref host, const config& settings, const std::string& position) {
     if (!settings.group)
         host.info("starts at the first row, because it saves no position");
     else if (position.empty())
         host.info("starts at the first row, because no position is saved as ", broker::quoted(settings.group.value()));
+    else if (!has_cursor_value(decode_position(position)))
+        host.info("continues from the saved position ", broker::quoted(settings.group.value()), ", before the first cursor value");
     else
         host.info("continues from the saved position ", broker::quoted(settings.group.value()), ", after the cursor ",
                   broker::quoted(printable(decode_position(position).front().view())));
@@ -63,22 +69,23 @@ void cursor_source::open() {
     page_.set_distant(is_distant_);
     rows_.open(*database_, table);
     choose_order(table, *cursor);
-    if (is_distant_ && is_order_unique_) prefer_index_order(*database_);
+    choose_null_order(table, *cursor);
+    if (is_distant_ && order_.is_unique) prefer_index_order(*database_);
     barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
     if (config_.group) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
     // After a failover, the server may lack the last rows and assign their numbers again. Its own copy of the cursor fits its rows.
     if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) settled_ = saved_ = checkpoint_->load().value_or("");
     if (const std::string problem = cursor_mismatch(*database_, table, *cursor, settled_); !problem.empty())
         throw sdk::unusable_checkpoint(context_.route, problem);
+    rewind();
     if (!has_loaded_) {
         log_cursor_start(host_, config_, settled_);
-        report_null_rows();
+        if (null_order_ && !read_null_) report_null_rows();
     }
     has_loaded_ = true;
-    rewind();
-    is_watched_ = cursor->kind == type::integer && is_order_unique_ && order_.size() == 1;
+    is_watched_ = cursor->kind == type::integer && order_.is_unique && order_.names.size() == 1;
     if (is_watched_) {
-        watch_.open(*database_, table_, order_.front());
+        watch_.open(*database_, table_, cursor_name());
         if (const auto change = find_renumbering()) follow(*change);
         watch_.save();
     }
@@ -123,38 +130,55 @@ void cursor_source::close() noexcept {
     database_.reset();
 }
 
+// Writing a saved position again could undo the progress of a running route.
 void cursor_source::try_permissions() {
-    if (checkpoint_) checkpoint_->save(saved_);
+    if (checkpoint_ && !checkpoint_->load()) checkpoint_->save(saved_);
+    if (is_checkpoint_in_source(config_)) try_cursor_update(config_, *database_);
 }
 
 void cursor_source::choose_order(const table_description& table, const column& cursor) {
-    order_ = {database_->language.quote(cursor.name)};
-    is_order_unique_ = std::ranges::find(table.unique_keys, std::vector{cursor.name}) != table.unique_keys.end();
-    if (is_order_unique_) return;
+    order_.names = {database_->language.quote(cursor.name)};
+    order_.is_unique = std::ranges::find(table.unique_keys, std::vector{cursor.name}) != table.unique_keys.end();
+    if (order_.is_unique) return;
     for (const std::string& name : table.primary_key)
-        if (name != cursor.name) order_.push_back(database_->language.quote(name));
-    if (order_.size() == 1)
+        if (name != cursor.name) order_.names.push_back(database_->language.quote(name));
+    if (order_.names.size() == 1)
         if (const std::string_view hidden = database_->language.hidden_row_key(*database_, table); !hidden.empty())
-            order_.emplace_back(hidden);
-    is_order_unique_ = order_.size() > 1;
+            order_.names.emplace_back(hidden);
+    order_.is_unique = order_.names.size() > 1;
+}
+
+// A unique index allows any number of NULLs.
+void cursor_source::choose_null_order(const table_description& table, const column& cursor) {
+    null_order_.reset();
+    if (!cursor.is_nullable) return;
+    std::vector<std::string> names = identifying_key(*database_, table);
+    if (names.empty())
+        if (const std::string_view hidden = database_->language.hidden_row_key(*database_, table); !hidden.empty())
+            names.emplace_back(hidden);
+    const bool is_unique = !names.empty();
+    names.insert(names.begin(), cursor_name());
+    null_order_ = row_order{std::move(names), is_unique};
 }
 
 void cursor_source::report_null_rows() {
     const text_rows counted =
-        database_->rows(database_->sql(sdk::join("SELECT count(*) FROM ", table_, " WHERE ", order_.front(), " IS NULL")));
+        database_->rows(database_->sql(sdk::join("SELECT count(*) FROM ", table_, " WHERE ", cursor_name(), " IS NULL")));
     const std::int64_t rows = broker::number_in<std::int64_t>(counted.at(0).at(0)).value_or(0);
     if (rows == 0) return;
     host_.count("rows_without_cursor", rows);
-    host_.warn(sdk::join("rows of ", table_, " in which ", order_.front(), " is NULL are not read; there are ", rows));
+    host_.warn(sdk::join("rows of ", table_, " in which ", cursor_name(),
+                         " is NULL are read only by a run without a saved position; there are ", rows,
+                         ". To get those that are added later, give the column a default"));
 }
 
 // A table that was emptied and numbered anew looks like this, and so does one whose newest rows were deleted.
 void cursor_source::report_cursor_ahead() {
     if (read_.empty() || watch_.saw_plain_deletion()) return;
     const std::string rows = "SELECT 1 FROM " + table_;
-    const owned_value bound = rows_.comparable(order_.front(), read_.front());
+    const owned_value bound = rows_.comparable(cursor_name(), read_.front());
     const bool was_ahead = is_ahead_;
-    is_ahead_ = database_->rows(database_->sql(rows) << " WHERE " << order_.front() << " >= " << bound.view() << " LIMIT 1").empty() &&
+    is_ahead_ = database_->rows(database_->sql(rows) << " WHERE " << cursor_name() << " >= " << bound.view() << " LIMIT 1").empty() &&
                 !database_->rows(database_->sql(rows) << " LIMIT 1").empty();
     if (is_ahead_ && !was_ahead)
         host_.warn(
@@ -168,24 +192,31 @@ void cursor_source::rewind() {
     horizon_.reset();
     is_caught_up_ = false;
     read_ = decode_position(settled_);
+    read_null_.reset();
+    if (has_cursor_value(read_)) return;
+    std::vector<owned_value> position = std::exchange(read_, {});
+    if (!null_order_) return;
+    // A position that was saved under another primary key starts again. Without a key, only the last row saves one.
+    if (position.size() != null_order_->names.size()) position.clear();
+    if (null_order_->is_unique || position.empty()) read_null_ = std::move(position);
 }
 
 // A position that was saved under another primary key still has a valid first value.
 statement cursor_source::unread_rows(std::string_view selected) {
     statement query = database_->sql(sdk::join("SELECT ", selected, " FROM ", table_, " t WHERE "));
     if (read_.empty())
-        query << "t." << order_.front() << " IS NOT NULL";
-    else if (read_.size() == 1 || read_.size() == order_.size())
-        rows_.append_after(query, std::span(order_).first(read_.size()), read_);
+        query << "t." << cursor_name() << " IS NOT NULL";
+    else if (read_.size() == 1 || read_.size() == order_.names.size())
+        rows_.append_after(query, std::span(order_.names).first(read_.size()), read_);
     else
-        query << "t." << order_.front() << " >= " << lower_bound_.emplace(rows_.comparable(order_.front(), read_.front())).view();
+        query << "t." << cursor_name() << " >= " << lower_bound_.emplace(rows_.comparable(cursor_name(), read_.front())).view();
     return query;
 }
 
 // Ends with LIMIT.
 statement cursor_source::rows_up_to(std::string_view selected, const owned_value& last) {
     statement query = unread_rows(selected);
-    query << " AND t." << order_.front() << " <= " << last.view() << " ORDER BY t." << joined(order_, ", t.") << " LIMIT ";
+    query << " AND t." << cursor_name() << " <= " << last.view() << " ORDER BY t." << joined(order_.names, ", t.") << " LIMIT ";
     return query;
 }
 
@@ -193,7 +224,7 @@ statement cursor_source::rows_up_to(std::string_view selected, const owned_value
 std::optional<owned_value> cursor_source::first_value(const statement& query) {
     std::optional<owned_value> found;
     database_->query(query, [&](columns, values row) { found.emplace(row.front()); });
-    if (found) found = rows_.comparable(order_.front(), *found);
+    if (found) found = rows_.comparable(cursor_name(), *found);
     return found;
 }
 
@@ -208,6 +239,8 @@ milliseconds cursor_source::take(sdk::batch& to, std::vector<receipt>& receipts,
 milliseconds cursor_source::fill(bool drains) {
     constexpr milliseconds barrier_poll{20};
     is_caught_up_ = false;
+    if (read_null_) read_null_page();
+    if (backlog_.size() != 0) return {};
     const bool is_polling = horizon_ || polls_.remaining() == milliseconds{};
     if (is_watched_ && is_polling && checked_.is_due(std::chrono::seconds(1))) {
         require_same_table();
@@ -216,7 +249,7 @@ milliseconds cursor_source::fill(bool drains) {
     }
     if (!horizon_) {
         if (!drains && polls_.remaining() > milliseconds{}) return polls_.remaining();
-        horizon_ = first_value(unread_rows("t." + order_.front()) << " ORDER BY t." << order_.front() << " DESC LIMIT 1");
+        horizon_ = first_value(unread_rows("t." + cursor_name()) << " ORDER BY t." << cursor_name() << " DESC LIMIT 1");
         is_caught_up_ = !horizon_;
         horizon_ ? polls_.found_rows() : polls_.found_nothing();
         if (!horizon_) return polls_.remaining();
@@ -228,28 +261,59 @@ milliseconds cursor_source::fill(bool drains) {
     return {};
 }
 
-// Returns whether more rows may follow below the horizon. Without a unique order, a page cannot end between rows with the same value.
-bool cursor_source::read_page(const owned_value& horizon) {
-    constexpr std::size_t max_ties = 100'000;
-    const std::string order = "t." + joined(order_, ", t.");
+// Rows without a key are one tie, and so one page.
+void cursor_source::read_null_page() {
+    const row_order& order = null_order_.value();
+    const std::span<const std::string> key = std::span(order.names).subspan(1);
+    begin_page();
+    statement query = database_->sql(sdk::join("SELECT ", rows_.all_columns(), ", t.", joined(order.names, ", t."), " FROM ", table_,
+                                               " t WHERE t.", cursor_name(), " IS NULL"));
+    const std::vector<owned_value>& position = read_null_.value();
+    if (!position.empty()) rows_.append_after(query << " AND ", key, std::span(position).subspan(1));
+    if (order.is_unique) query << " ORDER BY t." << joined(key, ", t.");
+    const std::size_t limit = order.is_unique ? page_.rows() : max_ties + 1;
+    query << " LIMIT " << std::to_string(limit);
+    const bool is_whole_page = database_->stream(std::move(query), [&](columns names, values row) {
+        add_row(names, row, order);
+        return !order.is_unique || backlog_.has_room(max_page_bytes);
+    });
+    require_room_for_ties(order, limit);
+    if (is_whole_page && backlog_.size() < limit)
+        read_null_.reset();
+    else
+        read_null_ = decode_position(backlog_.last_position());
+    page_.adapt(backlog_.size(), backlog_.bytes());
+}
+
+void cursor_source::begin_page() {
     rows_.refresh();
-    const std::string selected = sdk::join(rows_.all_columns(), ", ", order);
-    const std::optional<owned_value> page_end =
-        is_order_unique_ ? std::nullopt : first_value(rows_up_to(order, horizon) << sdk::join("1 OFFSET ", page_.rows() - 1));
     copies_.clear();
     contents_.clear();
     known_copies_.clear();
-    const std::size_t limit = page_.rows() + (is_order_unique_ ? 0 : max_ties);
+}
+
+void cursor_source::require_room_for_ties(const row_order& order, std::size_t limit) const {
+    if (order.is_unique || backlog_.size() < limit) return;
+    throw sdk::bad_config("more than ", max_ties, " rows of ", table_, " have the same ", cursor_name(),
+                          "; add a primary key to the table");
+}
+
+// Returns whether more rows may follow below the horizon. Without a unique order, a page cannot end between rows with the same value.
+bool cursor_source::read_page(const owned_value& horizon) {
+    const std::string order = "t." + joined(order_.names, ", t.");
+    begin_page();
+    const std::string selected = sdk::join(rows_.all_columns(), ", ", order);
+    const std::optional<owned_value> page_end =
+        order_.is_unique ? std::nullopt : first_value(rows_up_to(order, horizon) << sdk::join("1 OFFSET ", page_.rows() - 1));
+    const std::size_t limit = page_.rows() + (order_.is_unique ? 0 : max_ties);
     const statement page = rows_up_to(selected, page_end ? *page_end : horizon) << std::to_string(limit);
     const bool is_whole_page = barrier_.value().read(page, [&](columns names, values row) {
-        add_row(names, row);
+        add_row(names, row, order_);
         return backlog_.has_room(max_page_bytes);
     });
-    if (!is_whole_page && !is_order_unique_) finish_tie(selected, limit);
+    if (!is_whole_page && !order_.is_unique) finish_tie(selected, limit);
     const std::size_t rows = backlog_.size();
-    if (!is_order_unique_ && rows >= limit)
-        throw sdk::bad_config("more than ", max_ties, " rows of ", table_, " have the same ", order_.front(),
-                              "; add a primary key to the table");
+    require_room_for_ties(order_, limit);
     if (rows > 0) read_ = decode_position(backlog_.last_position());
     page_.adapt(rows, backlog_.bytes());
     return page_end || rows == limit || !is_whole_page;
@@ -257,22 +321,24 @@ bool cursor_source::read_page(const owned_value& horizon) {
 
 // Adds the rows that tie with the last one of a page that was cut short. Only the database knows which values are equal.
 void cursor_source::finish_tie(std::string_view selected, std::size_t limit) {
-    const owned_value last = rows_.comparable(order_.front(), decode_position(backlog_.last_position()).front());
+    const owned_value last = rows_.comparable(cursor_name(), decode_position(backlog_.last_position()).front());
     known_copies_ = contents_;
     barrier_.value().read(rows_up_to(selected, last) << std::to_string(limit), [&](columns names, values row) {
-        add_row(names, row);
+        add_row(names, row, order_);
         return true;
     });
 }
 
 // Only the last row of a tie may save the position. The database may also consider different texts equal.
-void cursor_source::add_row(columns names, values row) {
-    const values ordering = row.last(order_.size());
+void cursor_source::add_row(columns names, values row, const row_order& order) {
+    const values ordering = row.last(order.names.size());
     std::string position = encode_position(ordering);
-    const std::string_view payload = rows_.encode(names, row.first(row.size() - order_.size()));
+    const std::string_view payload = rows_.encode(names, row.first(row.size() - order.names.size()));
     const values printed = database_->library_row();
-    identity_.assign(table_).append(printed.empty() ? position : encode_position(printed.last(order_.size()))).append(rows_.identity());
-    if (!is_order_unique_) {
+    identity_.assign(table_)
+        .append(printed.empty() ? position : encode_position(printed.last(order.names.size())))
+        .append(rows_.identity());
+    if (!order.is_unique) {
         const sdk::message_id content = content_id(sdk::join(position, payload));
         if (const auto known = known_copies_.find(content); known != known_copies_.end() && known->second > 0) {
             --known->second;
@@ -281,7 +347,7 @@ void cursor_source::add_row(columns names, values row) {
         ++contents_[content];
         identity_ += std::to_string(copies_[content_id(identity_)]++);  // identical rows get different ids
     }
-    const bool may_tie = !is_order_unique_ && backlog_.size() > 0, ties = may_tie && backlog_.last_position() == position;
+    const bool may_tie = !order.is_unique && backlog_.size() > 0, ties = may_tie && backlog_.last_position() == position;
     if (ties || (may_tie && (ordering.front().kind == type::text || ordering.front().kind == type::number)))
         backlog_.last_position().clear();
     metadata_.clear();

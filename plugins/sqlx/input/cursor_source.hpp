@@ -12,6 +12,7 @@
 namespace mqb::sqlx {
 
 // Each round finds the highest new value (the horizon), waits for the writers that could still add rows below it, and reads up to it.
+// The rows in which the column is NULL come before the first round. Their positions consist of NULL and the row's key.
 class cursor_source final : public source {
 public:
     cursor_source(const sdk::context& made, const config& with);
@@ -37,7 +38,14 @@ public:
     sdk::checkpoint_reports handle_checkpoint(const sdk::checkpoint_request& request) const override;
 
 private:
+    struct row_order {
+        std::vector<std::string> names;  // of the cursor column, then of those that break ties; quoted
+        bool is_unique = false;
+    };
+
     void choose_order(const table_description& table, const column& cursor);
+    void choose_null_order(const table_description& table, const column& cursor);
+    const std::string& cursor_name() const noexcept { return order_.names.front(); }
     void report_null_rows();
     void report_cursor_ahead();
     std::optional<table_watch::renumbering> find_renumbering();
@@ -48,10 +56,13 @@ private:
     statement unread_rows(std::string_view selected);
     std::optional<owned_value> first_value(const statement& query);
     milliseconds fill(bool drains);
+    void read_null_page();
     bool read_page(const owned_value& horizon);
+    void begin_page();
+    void require_room_for_ties(const row_order& order, std::size_t limit) const;
     statement rows_up_to(std::string_view selected, const owned_value& last);
     void finish_tie(std::string_view selected, std::size_t limit);
-    void add_row(columns names, values row);
+    void add_row(columns names, values row, const row_order& order);
 
     sdk::host_ref host_;
     config config_;
@@ -65,10 +76,12 @@ private:
     broker::pace checked_;
     std::optional<writer_barrier> barrier_;
     std::string table_;
-    std::vector<std::string> order_;  // the cursor column, then those that break ties; quoted
-    bool is_order_unique_ = false, has_loaded_ = false, is_caught_up_ = false;
-    std::string settled_, saved_;    // positions
-    std::vector<owned_value> read_;  // the position of the last row that was read
+    row_order order_;
+    std::optional<row_order> null_order_;  // if the cursor column allows NULL
+    bool has_loaded_ = false, is_caught_up_ = false;
+    std::string settled_, saved_;                        // positions
+    std::vector<owned_value> read_;                      // the position of the last row with a cursor value that was read
+    std::optional<std::vector<owned_value>> read_null_;  // likewise for those without one, while there may be more of them
     std::optional<owned_value> horizon_;
     std::map<sdk::message_id, std::size_t> copies_;        // of each row in the page, if the order is not unique
     std::map<sdk::message_id, std::size_t> contents_;      // the same by exact payload, which an id does not always cover

@@ -1,5 +1,5 @@
 // Reads a table as a work queue. Rows are leased through the column `locked_until`, so several inputs can share the table.
-// With read_once, or in a drain of a table that is no queue, it delegates to a table_scan.
+// With read_once, or if a drain with `delete_after_read: false` finds that it cannot lease the rows, it delegates to a table_scan.
 #pragma once
 
 #include "drivers/drivers.hpp"

@@ -1,8 +1,17 @@
 #include "table_rows.hpp"
 
-#include "dialects/added_zone.hpp"
-
 namespace mqb::sqlx {
+
+std::vector<std::string> identifying_key(connection& database, const table_description& table) {
+    if (database.language.has_heirs(database, table)) return {};
+    std::vector<std::string> key;
+    for (const std::string& name : table.primary_key) {
+        const column* const part = table.find(name);
+        if (part == nullptr || part->is_nullable) return {};
+        key.push_back(database.language.quote(name));
+    }
+    return key;
+}
 
 table_rows::table_rows(sdk::host_ref host, const config& settings)
     : host_(host), settings_(settings), payload_encoder_(settings.timestamps == timestamp_format::rfc3339),
@@ -109,18 +118,15 @@ std::string_view table_rows::encode(columns names, values row) {
         identity_ = connect_encoder_->encode(names, row.first(row.size() - invisible_.size()));
         return identity_;
     }
-    const bool is_first_row = identity_.empty();
-    if (is_first_row && settings_.encoding_warnings && settings_.timestamps == timestamp_format::rfc3339)
-        warn_of_added_zones(host_, database_->language, names);
     if (settings_.source_types)
         types_.follow(database_->language, names, row, omitted_);
     else
         warn_of_json_null(names, row);
     const std::string_view payload = encode_with(payload_encoder_, names, row);
     const values printed = database_->library_row();
-    identity_ = payload;
-    if (!printed.empty() || !invisible_.empty())
-        identity_ = encode_with(identity_encoder_, names, (printed.empty() ? row : printed).first(row.size() - invisible_.size()));
+    const bool needs_own_row = !printed.empty() || !invisible_.empty();
+    if (needs_own_row) encode_with(identity_encoder_, names, (printed.empty() ? row : printed).first(row.size() - invisible_.size()));
+    identity_ = (needs_own_row ? identity_encoder_ : payload_encoder_).identity();
     return payload;
 }
 

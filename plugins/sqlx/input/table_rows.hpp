@@ -12,6 +12,10 @@ namespace mqb::sqlx {
 // A page ends after the row that reaches this size.
 inline constexpr std::size_t max_page_bytes = 8 << 20;
 
+// The quoted columns of the primary key, or none unless it identifies each row that a SELECT returns. SQLite allows NULL in it, and in
+// PostgreSQL it does not cover the tables that inherit.
+std::vector<std::string> identifying_key(connection& database, const table_description& table);
+
 // Queries name the table `t`. Threads: one. Errors: as for connection.
 class table_rows {
 public:

@@ -31,23 +31,10 @@ std::FILE* create_spool_file() {
     return file;
 }
 
-// Empty unless the primary key identifies each row that a SELECT returns. SQLite allows NULL in it, and in PostgreSQL it does not
-// cover the tables that inherit.
-std::vector<std::string> scan_key(connection& database, const table_description& table) {
-    if (database.language.has_heirs(database, table)) return {};
-    std::vector<std::string> key;
-    for (const std::string& name : table.primary_key) {
-        const column* const part = table.find(name);
-        if (part == nullptr || part->is_nullable) return {};
-        key.push_back(database.language.quote(name));
-    }
-    return key;
-}
-
 }  // namespace
 
 void table_scan::open(connection& database, const table_description& table) {
-    if (database_ == nullptr) key_ = scan_key(database, table);
+    if (database_ == nullptr) key_ = identifying_key(database, table);
     database_ = &database;
     lost_connection_ = nullptr;
     table_ = table.sql_name;

@@ -46,7 +46,7 @@ struct config : server_settings {
     std::optional<std::string> version_column, date_order;
     std::optional<rounding_policy> on_rounding;
     std::optional<changes::guess_policy> on_unknown_encoding;
-    bool flattened = false, encoding_warnings = false;
+    bool flattened = false;
     sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
     std::optional<std::vector<std::string>> schemas;
     std::optional<std::string> slot_name;
@@ -93,7 +93,7 @@ struct config : server_settings {
                 .consumer_only()
                 .warns(R"([{"is":"true","with":{"cursor_column":"*"},"text":"has no effect with cursor_column"}])")
                 .doc("Deletes a row of a queue table when it is acknowledged. With `false`, the row stays, and is redelivered each time "
-                     "its lease expires."),
+                     "its lease expires. With either value, the input writes its leases to the column `locked_until`."),
             option("lease", &config::lease)
                 .by_default(std::chrono::minutes(1))
                 .at_least(std::chrono::seconds(2))
@@ -154,16 +154,13 @@ struct config : server_settings {
                 .value("text", timestamp_format::text)
                 .value("rfc3339", timestamp_format::rfc3339)
                 .warns(R"([{"with":{"connect_record":"*"},"text":"has no effect with connect_record"}])")
-                .doc("The format of timestamps in rows that are read: the database's text or RFC 3339, both in UTC."),
+                .doc("The format of timestamps in rows that are read: the database's text or RFC 3339. One with a time zone is in UTC, and "
+                     "one without gets no offset."),
             portable_values_option(),
             option("source_types", &config::source_types)
                 .by_default(false)
                 .consumer_only()
                 .doc("Adds the types of the columns as the metadata `mqb.types`, for outputs that store types."),
-            option("encoding_warnings", &config::encoding_warnings)
-                .by_default(false)
-                .doc("Set by the host if a timestamp without a time zone may reach the output with the suffix `Z` and without its type. "
-                     "The endpoint then warns of such columns. A route file may not contain it."),
             option("bits", &config::bits)
                 .by_default("number")
                 .value("base64", bit_format::base64)

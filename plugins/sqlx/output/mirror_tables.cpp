@@ -2,6 +2,8 @@
 
 #include "catalog_actions.hpp"
 
+#include "mirror/pass_rows.hpp"
+
 namespace mqb::sqlx {
 
 namespace {
@@ -22,8 +24,10 @@ mirror::follower::environment environment_of(sdk::host_ref host) {
 mirror::row_message row_message_of(const outgoing& item) {
     using kind = mirror::row_message::kind;
     if (item.change.is_snapshot) return {kind::snapshot_row, item.metadata(mirror::pass_key)};
-    if (item.change.action == changes::operation::remove) return {kind::removal};
-    return {item.change.action == changes::operation::truncate ? kind::truncate : kind::change};
+    mirror::row_message message{.precedes_rows = !item.metadata(mirror::unread_key).empty()};
+    if (item.change.action == changes::operation::remove) message.what = kind::removal;
+    if (item.change.action == changes::operation::truncate) message.what = kind::truncate;
+    return message;
 }
 
 std::optional<table_description> describe_if_allowed(connection& database, const std::string& name) {
@@ -127,7 +131,7 @@ bool mirror_tables::write(const outgoing& item, const std::string& name, const m
     culprit_ = culprit::table;
     table_mapper& mapper = mappers_.get(name);
     if (!mapper.prepare(item)) return mapper.pass(item);
-    if (places.table) mapper.save_replaced_rows(follower_.saving_time(*subject_));
+    if (places.table) mapper.save_replaced_rows(follower_.saving_time(*subject_, message));
     if (!admit(item, *mapper.table())) return true;
     const topic_guard::finding order = topics_.check_change(item, !mapper.table()->key.empty());
     if (!order.doubt.empty()) follower_.doubt(*subject_, order.doubt);
@@ -141,6 +145,8 @@ bool mirror_tables::write(const outgoing& item, const std::string& name, const m
     if (places.table) {
         const bool is_restart = item.change.is_snapshot && mapper.table()->key.empty() && !item.metadata("cdc.snapshot_restart").empty();
         if (is_restart && item.is_direct()) follower_.note_reload(*subject_);  // Kafka may have delivered other rows first
+        if (message.what == mirror::row_message::kind::truncate && mapper.empties_table(item))
+            follower_.save_truncated_rows(*subject_, message, target);
         mapper.write(item);
     }
     if (work != nullptr) work->add_rows(item.ticket);

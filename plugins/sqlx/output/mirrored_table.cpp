@@ -136,6 +136,22 @@ void mirrored_table::save_cascaded_rows(std::uint64_t time_ms) {
     context_.output.host.warning(mirror::change_saving_text(table.sql_name, saved.report()));
 }
 
+// The rows that are saved again leave the earlier table, so that a nightly reload does not add a whole copy each night.
+void mirrored_table::save_all_rows(std::uint64_t time_ms, std::uint64_t earlier_ms) {
+    const table_description table = database().require_table(name_);
+    try {
+        session_ = repair::connect_for_comparison(context_.output.options, context_.cancellation);
+        const repair::saved_rows saved = replaced_rows(*session_, table, time_ms);
+        saved.create();
+        repair::run_once(*session_, saved.insertion());
+        context_.output.host.warning(mirror::truncate_saving_text(table.sql_name, saved.report()));
+        if (earlier_ms != 0) replaced_rows(*session_, table, earlier_ms).keep_differences_from(saved);
+    } catch (const sql_error& error) {
+        if (error.answer != sdk::status::bad_config) throw;
+        throw sdk::bad_config(mirror::change_saving_failure_text(table.sql_name, error.what()));
+    }
+}
+
 repair::saved_rows mirrored_table::replaced_rows(connection& session, const table_description& table, std::uint64_t time_ms) const {
     return {session, table, sqlx::target_table(table, context_.output.options, true).key_columns(), time_ms};
 }

@@ -37,6 +37,7 @@ public:
     std::vector<std::string> extra_keys(std::size_t max_keys) override { return differences_->extra_keys(max_keys); }
     void repair(const mirror::marker& end, const mirror::repair_plan& plan, const mirror::saving_times& times) override;
     void save_cascaded_rows(std::uint64_t time_ms) override;
+    void save_all_rows(std::uint64_t time_ms, std::uint64_t earlier_ms) override;
 
     std::optional<table_description> describe() const;
     // Throws rejected if either table is gone.

@@ -4,7 +4,6 @@
 #include "target_rules.hpp"
 
 #include "changes/markers.hpp"
-#include "dialects/added_zone.hpp"
 #include "drivers/drivers.hpp"
 #include "sql/query_kind.hpp"
 
@@ -410,7 +409,6 @@ void publisher::look_up(broker::ticket number, sdk::message_view message) {
     lookup.has_message_values = true;
     std::string_view first;
     database_->query(lookup, [&](columns names, values row) {
-        if (std::exchange(checks_zones_, false)) warn_of_added_zones(host(), database_->language, names);
         if (first.empty()) first = encoder_.encode(names, row);
     });
     sdk::metadata_block metadata;

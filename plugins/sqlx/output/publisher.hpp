@@ -93,8 +93,7 @@ private:
     bool has_reported_duplicate_ = false;
     bool is_initialized_ = false;
     bool has_looked_up_ = false;
-    bool checks_zones_ = config_.encoding_warnings && config_.timestamps == timestamp_format::rfc3339;  // until a lookup finds a row
-    bool is_dry_run_ = false;                                                                           // of the control `positions`
+    bool is_dry_run_ = false;  // of the control `positions`
 };
 
 }  // namespace mqb::sqlx

@@ -48,8 +48,7 @@ std::string table_mapper::prepare_saving(const target_table& table) const try {
     return saved.insertion();
 } catch (const sql_error& error) {
     if (error.answer != sdk::status::bad_config || output_.writer.has_failed()) throw;
-    throw sdk::bad_config("cannot save the rows that the changes of ", table.sql_name, " replace: ", error.what(),
-                          "; give the target's user the CREATE privilege in that table's schema, or lose those rows with save_rows: false");
+    throw sdk::bad_config(mirror::change_saving_failure_text(table.sql_name, error.what()));
 }
 
 void table_mapper::save_replaced_rows(std::uint64_t time_ms) {

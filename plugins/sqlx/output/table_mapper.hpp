@@ -36,6 +36,8 @@ public:
     bool pass(const outgoing& item);
     // Follows prepare(). Unless `time_ms` is 0, each write first saves the row that it replaces. It is for saved_table_name().
     void save_replaced_rows(std::uint64_t time_ms);
+    // Whether write() would delete all rows.
+    bool empties_table(const outgoing& item) { return std::ranges::count(plan_for_current_table(item), row_action::remove_all) != 0; }
     // False: it has added no rows.
     bool write(const outgoing& item);
 

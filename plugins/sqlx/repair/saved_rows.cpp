@@ -98,6 +98,10 @@ void saved_rows::keep_differences_from(const table_description& work, columns co
     if (run_once(database_, sdk::join("SELECT 1 FROM ", sql_name_, " LIMIT 1")).empty()) drop();
 }
 
+void saved_rows::keep_differences_from(const saved_rows& later) const {
+    if (later.sql_name_ != sql_name_) keep_differences_from(database_.require_table(later.id_.text()), stored_);
+}
+
 mirror::saved_table saved_rows::report() const { return report_on(database_, target_, id_); }
 
 std::vector<mirror::saved_table> list_saved_tables(connection& database, const table_description& target) {

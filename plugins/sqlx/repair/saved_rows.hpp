@@ -26,6 +26,8 @@ public:
     [[nodiscard]] std::string contains_row() const;
     // Forgets the rows that the work table has unchanged, and drops the table if none remains.
     void keep_differences_from(const table_description& work, columns compared) const;
+    // Likewise for the rows that a later saved table of the same target has.
+    void keep_differences_from(const saved_rows& later) const;
 
     // Requires the table.
     [[nodiscard]] mirror::saved_table report() const;

@@ -292,7 +292,8 @@ value field_converter::to_time(value given, const target& to, std::string& scrat
         return {type::text, scratch};
     }
     if (!moment && language_.ignores_zone_name(text))
-        warn_once(to, "ignores the name of a time zone; write an offset such as +02:00, or use timestamptz");
+        throw sdk::rejected(to.title, " would ignore the name of the time zone in ", broker::quoted(text),
+                            "; write an offset such as +02:00, or use timestamptz");
     return {type::text, text};
 }
 

@@ -39,7 +39,8 @@ public:
         : host_(host), options_(std::move(options)), source_(source), encoder_(encoder), backlog_(messages), cancellation_(cancellation),
           schedule_(host, options_, source), settled_end_(messages.end()), is_first_row_(options_.past == history::fresh),
           holds_stream_(options_.copies_all && options_.precedes_changes && options_.past == history::fresh) {
-        pending_.text(pending_key, "true");
+        unread_.text(mirror::unread_key, "true");
+        pending_.append(unread_.view()).text(pending_key, "true");
         restart_.text(restart_key, "true");
         if (!options_.copies_all || options_.exported_snapshot.empty()) return;
         view_ = source.make_view(source.connect_for_snapshot(cancellation), options_.exported_snapshot);
@@ -61,7 +62,9 @@ public:
             schedule_.save();
         }
         const bool may_not_fit = state->pass.replaces_table && !state->pass.is_begun;
-        return state->is_pending || may_not_fit ? pending_.view() : sdk::metadata_view{};
+        if (state->is_pending || may_not_fit) return pending_.view();
+        const bool is_copied = !state->unread.empty() && (!state->pass.exists() || state->pass.is_copy);
+        return is_copied ? unread_.view() : sdk::metadata_view{};
     }
 
     bool is_due(std::string_view file, std::uint64_t offset) const override {
@@ -588,7 +591,7 @@ private:
     passes passes_{host_, options_, schedule_, notices_};
     references references_;
     std::map<std::string, std::set<std::string>> streamed_;  // the tables of recent changes, by schema
-    sdk::metadata_block pending_, restart_, pass_metadata_;
+    sdk::metadata_block unread_, pending_, restart_, pass_metadata_;
 
     std::unique_ptr<read_view> view_;  // only while there are unread tables
     overlay overlay_;

@@ -82,19 +82,37 @@ void row_encoder::add(std::string_view name, value cell) {
         text_ += '"';
         sdk::append_base64(text_, cell.data);
         text_ += '"';
-    } else if (cell.kind == type::timestamp && has_rfc3339_timestamps_) {
-        append_timestamp(cell.data);
+    } else if (has_rfc3339_timestamps_ && is_timestamp(cell.kind)) {
+        append_timestamp(cell);
     } else {
         append_json_string(text_, cell.data);
     }
 }
 
 // Sessions use UTC. Values that RFC 3339 cannot express, such as `infinity`, keep their text.
-void row_encoder::append_timestamp(std::string_view text) {
-    const std::string_view local = text.substr(0, text.size() - (text.ends_with("+00") ? 3 : 0));
+void row_encoder::append_timestamp(value cell) {
+    const std::string_view text = cell.data;
+    const bool has_offset = text.ends_with("+00");
+    const std::string_view local = text.substr(0, text.size() - (has_offset ? 3 : 0));
     if (local.size() < 19 || local[4] != '-' || local[10] != ' ' || local.find_first_not_of("0123456789:.", 11) != std::string_view::npos)
         return append_json_string(text_, text);
-    text_.append(1, '"').append(local.substr(0, 10)).append(1, 'T').append(local.substr(11)).append("Z\"");
+    text_.append(1, '"').append(local.substr(0, 10)).append(1, 'T').append(local.substr(11));
+    if (has_offset || cell.kind == type::utc_timestamp)
+        text_ += 'Z';
+    else
+        local_time_ends_.push_back(text_.size());
+    text_ += '"';
+}
+
+std::string_view row_encoder::identity() {
+    if (local_time_ends_.empty()) return text_;
+    identity_.clear();
+    std::size_t copied = 0;
+    for (const std::size_t end : local_time_ends_) {
+        identity_.append(text_, copied, end - copied).append(1, 'Z');
+        copied = end;
+    }
+    return identity_.append(text_, copied);
 }
 
 std::string_view row_encoder::encode(columns names, values row) {

@@ -12,7 +12,10 @@
 
 namespace mqb::sqlx {
 
-enum class type : std::uint8_t { null, text, integer, number, boolean, binary, json, timestamp, array };
+// A `timestamp` has a zone only if its text has one. A `utc_timestamp`, which is MySQL's TIMESTAMP, is in UTC without saying so.
+enum class type : std::uint8_t { null, text, integer, number, boolean, binary, json, timestamp, array, utc_timestamp };
+
+constexpr bool is_timestamp(type kind) noexcept { return kind == type::timestamp || kind == type::utc_timestamp; }
 
 // `data` is borrowed. A boolean is "true" or "false", and binary data is not encoded.
 struct value {
@@ -67,17 +70,24 @@ class row_encoder {
 public:
     explicit row_encoder(bool has_rfc3339_timestamps = false) noexcept : has_rfc3339_timestamps_(has_rfc3339_timestamps) {}
 
-    void clear() { text_ = '{'; }
+    void clear() {
+        text_ = '{';
+        local_time_ends_.clear();
+    }
     void add(std::string_view name, value cell);
     // Valid until the next call.
     std::string_view finish() { return text_ += '}'; }
     std::string_view encode(columns names, values row);
+    // What a message id hashes: the finished row with a `Z` after each local timestamp. Stored deduplication keys depend on that form.
+    // Valid until the next call.
+    std::string_view identity();
 
 private:
-    void append_timestamp(std::string_view text);
+    void append_timestamp(value cell);
 
     bool has_rfc3339_timestamps_;
-    std::string text_;
+    std::string text_, identity_;
+    std::vector<std::size_t> local_time_ends_;  // offsets in `text_`
 };
 
 // The kind of a built-in PostgreSQL type; `text` for all others.

@@ -249,10 +249,14 @@ follower::table& follower::enter(std::string_view schema, std::string_view name,
         record = {.schema = record.schema, .table = record.table, .revision = record.revision + 1};
     }
     record.target = target_name;
-    if (!policy_.repairs) return subject;
-    note_provenance(record, target.survey());
-    note_other_writer(record);
-    save(subject);
+    if (!policy_.repairs && !policy_.saves_rows) return subject;
+    const table_survey survey = target.survey();
+    if (survey.has_rows && !survey.was_mirrored) record.found_rows_ms = wall_clock_ms();
+    if (policy_.repairs) {
+        note_provenance(record, survey);
+        note_other_writer(record);
+    }
+    if (policy_.repairs || record.found_rows_ms != 0) save(subject);
     return subject;
 }
 
@@ -267,13 +271,26 @@ void follower::note_own_rows(table_record& record) const {
     note_other_writer(record);
 }
 
-std::uint64_t follower::saving_time(const table& subject) const noexcept {
+std::uint64_t follower::saving_time(const table& subject, const row_message& message) const noexcept {
     const table_record& record = subject.record;
     if (!policy_.saves_rows) return 0;
     if (record.rewound_ms != 0) return record.rewound_ms;
     const bool is_copied_directly = !record.pass.empty() && record.purpose == pass_purpose::copy && !record.has_work_table;
+    // Without markers, only the message shows that a copy is running.
+    const bool is_part_of_copy = is_copied_directly || message.what == row_message::kind::snapshot_row || message.precedes_rows;
+    if (record.found_rows_ms != 0 && is_part_of_copy) return record.found_rows_ms;
     const bool overwrites_other_rows = is_copied_directly && !record.is_fresh && policy_.repairs && record.refusal.empty();
     return overwrites_other_rows ? record.pass_ms : 0;
+}
+
+// The source may be about to reload older rows, as from a dump.
+void follower::save_truncated_rows(table& subject, const row_message& truncate, target_table& target) {
+    const bool is_saved_anyway = saving_time(subject, truncate) != 0;
+    if (!policy_.saves_rows || is_saved_anyway || !target.survey().has_rows) return;
+    const std::uint64_t time_ms = std::max(wall_clock_ms(), subject.record.truncated_ms + 1);
+    target.save_all_rows(time_ms, subject.record.truncated_ms);
+    subject.record.truncated_ms = time_ms;
+    save(subject);
 }
 
 destinations follower::destinations_of(const table& subject, const row_message& message) noexcept {
@@ -633,6 +650,7 @@ void follower::begin_copy(table& subject, const marker& notice, target_table& ta
         note_own_rows(record);
         record.is_fresh = true;
         record.is_shared = false;
+        record.found_rows_ms = 0;
     }
     record.may_be_archive = survey.has_rows;
     if (record.is_fresh && !has_other_key) return;
@@ -662,6 +680,7 @@ void follower::end(table& subject, const marker& notice, target_table& target, c
         return fail_pass(subject, "the beginning of a pass has not arrived", true);
     }
     record.is_fresh = false;
+    if (record.purpose == pass_purpose::copy) record.found_rows_ms = 0;
     if (record.has_work_table) {
         if (!record.refusal.empty()) return fail_pass(subject, record.refusal, false);
         if (record.lane != survey.lane) return fail_pass(subject, "a pass has come through several partitions", true);

@@ -44,6 +44,8 @@ public:
     virtual void repair(const marker& end, const repair_plan& plan, const saving_times& times) = 0;
     // Saves all rows if a cascade in the target can change them, because that has no message which could save them.
     virtual void save_cascaded_rows(std::uint64_t /*time_ms*/) {}
+    // Before a truncate, and logs where they are. `earlier_ms` is 0, or names the saved table of the previous truncate.
+    virtual void save_all_rows(std::uint64_t time_ms, std::uint64_t earlier_ms) = 0;
 
 protected:
     ~target_table() = default;
@@ -61,6 +63,7 @@ struct row_message {
 
     kind what = kind::change;
     std::string_view pass = {};  // its `cdc.pass`
+    bool precedes_rows = false;  // a change with unread_key
 };
 
 // Invariants:
@@ -110,8 +113,10 @@ public:
     [[nodiscard]] static destinations destinations_of(const table& subject, const row_message& message) noexcept;
     // The same, for a message that is no repeat. It notes the removals that the table misses.
     destinations route(table& subject, const row_message& message);
-    // Not 0: before a message deletes or overwrites a row of the table, the output saves that row. The value is for saved_table_name().
-    [[nodiscard]] std::uint64_t saving_time(const table& subject) const noexcept;
+    // Not 0: before the message deletes or overwrites a row of the table, the output saves that row. The value is for saved_table_name().
+    [[nodiscard]] std::uint64_t saving_time(const table& subject, const row_message& message = {}) const noexcept;
+    // Call it before a truncate empties the table.
+    void save_truncated_rows(table& subject, const row_message& truncate, target_table& target);
     // For each snapshot row, also a repeat.
     void count_row(table& subject, sdk::message_view row);
     // Call it before counted rows are acknowledged, or they seem lost after a restart.

@@ -40,6 +40,7 @@ struct scripted_table final : target_table {
         effects += plan.deletes ? "delete" : "upsert";
         last_plan = plan;
     }
+    void save_all_rows(std::uint64_t /*time_ms*/, std::uint64_t earlier_ms) override { effects += earlier_ms == 0 ? "save" : "save again"; }
 
     table_survey facts;
     difference_counts counts{.source_rows = 5, .target_rows = 10, .extra = 5};
@@ -277,6 +278,35 @@ TEST_CASE_FIXTURE(follower_fixture, "a second copy does not empty a table withou
     begin(pass_cause::schedule, pass_purpose::copy);
     CHECK_FALSE(route->route(table(), {row_message::kind::snapshot_row}).table);
     CHECK(send(marker_kind::end) == "delete");
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a copy without markers saves the rows that the table had before") {
+    policy.repairs = false;
+    bool saves = false;
+    SUBCASE("an empty table") {}
+    SUBCASE("the mirror's own rows") { target.facts.has_rows = target.facts.was_mirrored = true; }
+    SUBCASE("other rows") { target.facts.has_rows = saves = true; }
+    for (int run = 0; run < 2; ++run) {
+        restart();
+        CHECK((route->saving_time(table(), {row_message::kind::snapshot_row}) != 0) == saves);
+        CHECK((route->saving_time(table(), {.precedes_rows = true}) != 0) == saves);
+        CHECK(route->saving_time(table(), {}) == 0);
+        target.facts.has_rows = target.facts.was_mirrored = true;
+    }
+}
+
+TEST_CASE_FIXTURE(follower_fixture, "a truncate saves the rows of a table that has any") {
+    const auto truncate = [&] {
+        restart();
+        route->save_truncated_rows(table(), {row_message::kind::truncate}, target);
+        return std::exchange(target.effects, {});
+    };
+    CHECK(truncate().empty());
+    copy();
+    CHECK(truncate() == "save");
+    CHECK(truncate() == "save again");
+    policy.saves_rows = false;
+    CHECK(truncate().empty());
 }
 
 TEST_CASE_FIXTURE(follower_fixture, "a first copy is written directly, and saves the rows that it replaces until it ends") {

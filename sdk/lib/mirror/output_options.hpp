@@ -23,8 +23,8 @@ constexpr auto save_rows_option(auto member) {
         .by_default(true)
         .publisher_only()
         .doc(
-            "Before a mirror's repair deletes or overwrites a row, it copies the row to a table named `mqb_saved_…`, unless a statement "
-            "in the source explains the difference. After the source was restored, captured changes also save the rows that they replace.");
+            "Makes a mirror copy rows to a table named `mqb_saved_…` before it deletes or overwrites what may be their only copy: in a "
+            "first snapshot, at a truncate, in a repair, and after the source was restored.");
 }
 
 // For a std::optional<std::vector<std::string>>.

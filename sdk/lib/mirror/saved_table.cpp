@@ -51,9 +51,19 @@ std::string repair_saving_text(std::string_view target, const saved_table& saved
 }
 
 std::string change_saving_text(std::string_view target, const saved_table& saved) {
-    return sdk::join("while ", target, " is in doubt, the rows that its changes replace are saved in ", saved.table, ". ",
+    return sdk::join(target, " may have the only copy of some rows, so the rows that its source replaces are saved in ", saved.table, ". ",
                      "Some of those changes are valid, so put back only the rows that you need. To discard them all, run `", saved.remove,
                      "` once the table is in step");
+}
+
+std::string truncate_saving_text(std::string_view target, const saved_table& saved) {
+    return sdk::join("the source of ", target, " was truncated, and the mirror has saved its ", saved.rows, " rows in ", saved.table,
+                     ". To put them back, run `", saved.restore, "`. To discard them, run `", saved.remove, '`');
+}
+
+std::string change_saving_failure_text(std::string_view target, std::string_view error) {
+    return sdk::join("cannot save the rows that the changes of ", target, " replace: ", error,
+                     "; give the target's user the CREATE privilege in that table's schema, or lose those rows with save_rows: false");
 }
 
 std::string saving_failure_text(std::string_view error) {

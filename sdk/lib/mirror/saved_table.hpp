@@ -22,6 +22,9 @@ bool is_saved_table_of(std::string_view table, std::string_view name);
 // For the log.
 std::string repair_saving_text(std::string_view target, const saved_table& saved);
 std::string change_saving_text(std::string_view target, const saved_table& saved);
+std::string truncate_saving_text(std::string_view target, const saved_table& saved);
+// The error of a change that is not applied.
+std::string change_saving_failure_text(std::string_view target, std::string_view error);
 // The error of a repair that has stopped before it changed anything.
 std::string saving_failure_text(std::string_view error);
 

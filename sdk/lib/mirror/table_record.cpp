@@ -26,6 +26,8 @@ struct json_form<table_record> {
         visit("is_shared", value.is_shared);
         visit("is_dropped", value.is_dropped);
         visit("may_be_archive", value.may_be_archive);
+        visit("found_rows_ms", value.found_rows_ms);
+        visit("truncated_ms", value.truncated_ms);
         json_form<table_identity>::members(value.identity, visit);
         visit("row_filter", value.row_filter);
         visit("migrations", value.migrations);

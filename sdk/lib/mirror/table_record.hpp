@@ -32,6 +32,10 @@ struct table_record {
     bool is_dropped = false;      // by the source
     bool may_be_archive = false;  // its source has or may have been truncated, or lost a partition
 
+    // Each names a table with saved rows.
+    std::uint64_t found_rows_ms = 0;  // when the mirror found rows in it that it had not written; 0 once a copy with markers has ended
+    std::uint64_t truncated_ms = 0;   // of the last truncate that has deleted rows
+
     table_identity identity = {};  // of the source's table, when the copy was last known to follow it
     std::string row_filter = {};   // under which the source has had all its rows
 
