@@ -57,7 +57,7 @@ class Case(web.Case):
         running = bridge.Running(self.folder, ["run", routes, "--drain", "--state-dir", "state"], preexec_fn=limit_memory)
         self.addCleanup(running.close)
         running.state = "state"
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return {uuid.UUID(letter["source"]["message_id"]).int: letter["error"] for letter in self.dead_letters(running)}
 
     def assert_agrees(self, reader, *steps, output=None, stored=None, rows=ROWS):

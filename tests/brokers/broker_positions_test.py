@@ -26,7 +26,7 @@ class Positions:
 
     def run_routes(self, code=0):
         done = self.bridge("run", "routes.yaml", "--drain")
-        self.assertEqual(done.returncode, code, done.stderr)
+        self.assert_ended(done, code)
         return done.stderr
 
     def read_three_of_five(self, **options):

@@ -19,7 +19,7 @@ class Commands(Case):
     def read(self, *options):
         self.write("out", "")
         done = self.bridge("run", "--drain", "r.json", *options)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         self.log = done.stderr
         return self.lines()
 

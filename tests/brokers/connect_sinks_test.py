@@ -84,7 +84,7 @@ class Imported(Case):
 
     def run_imported(self, settings, code=0):
         running = self.start("run", self.route_file(settings), "--state-dir", "state", "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def assert_names_each(self, settings, unsupported):

@@ -44,7 +44,7 @@ class Gallery(web.Case):
 
     def drained(self, *names):
         running = self.example("--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return [list(map(json.loads, self.lines(name))) for name in names]
 
     def service(self, source):

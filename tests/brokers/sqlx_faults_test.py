@@ -37,7 +37,7 @@ class Faults:
         """Drains into the file out, always with the same state directory."""
         routes = self.write("kept.json", json.dumps({"routes": {"r": route(source, file("out"))}}))
         running = self.start("run", routes, "--drain", "--state-dir", "kept")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def gaps(self, running):

@@ -56,7 +56,7 @@ class Routes(Case):
 
     def run_routes(self, source, **more):
         done = self.bridge("run", self.configure(source, **more), "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         return done.stderr
 
     def parts(self, name):

@@ -177,7 +177,7 @@ class Conversions(bridge.Case):
 
     def run_routes(self, routes):
         done = self.bridge("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         return done.stderr
 
     def stored_rows(self, endpoint, *steps):

@@ -11,7 +11,7 @@ class Asking(dead_letters.Letters):
             (self.folder / f"{name}.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
         self.write_routes(text)
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.said = running.text
         return running.ledgers()
 

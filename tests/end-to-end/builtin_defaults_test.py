@@ -25,7 +25,7 @@ class Case(bridge.Case):
     def drain(self, *lines):
         self.write("in.txt", "".join(line + "\n" for line in lines))
         running = self.start("run", "r.json", "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return running.ledgers()["r"]
 
     def written(self):

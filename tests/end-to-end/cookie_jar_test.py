@@ -29,7 +29,7 @@ class CookieJar(bridge.Case):
         (self.folder / "in.jsonl").write_text("".join(f'{{"n":{i}}}\n' for i in range(count)))
         self.write_routes(text)
         running = self.start("run", "--drain", "routes.yaml")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         for ledger in running.ledgers().values():
             self.assertEqual(ledger["received"], sum(ledger[name] for name in bridge.COUNTERS), ledger)
         return running

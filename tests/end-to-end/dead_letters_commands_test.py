@@ -27,7 +27,7 @@ class Route(Letters):
     def drain(self, text, code=0):
         self.write("in", text)
         done = self.bridge("run", "r.yaml", "--drain")
-        self.assertEqual(done.returncode, code, done.stderr)
+        self.assert_ended(done, code)
         return done.stderr
 
     def host(self):

@@ -21,7 +21,7 @@ class Fanout(dead_letters.Letters):
         (self.folder / "in.jsonl").write_bytes(b"".join(line + b"\n" for line in lines))
         self.write_routes(f"r:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: lines, resume: false}}}}\n  output:\n{output}")
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.said = running.text
         ledger = running.ledgers()["r"]
         self.assertEqual(ledger["received"], sum(ledger[name] for name in bridge.COUNTERS), ledger)

@@ -23,7 +23,7 @@ class FilterTransform(dead_letters.Letters):
         self.write_routes(f"r:\n  exit_on_empty: true\n{more}  input: {{file: {{path: in.jsonl, format: lines, resume: false}}, steps: [{input}]}}\n"
                                   f"  output: {{file: {{path: out.jsonl, format: {format}}}, steps: [{output}]}}\n")
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.said = running.text
         ledger = running.ledgers()["r"]
         self.assertEqual(ledger["received"], sum(ledger[name] for name in bridge.COUNTERS), ledger)

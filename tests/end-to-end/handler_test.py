@@ -18,7 +18,7 @@ class Handler(bridge.Case):
         self.write("in.txt", "".join(line + "\n" for line in lines))
         self.write_routes(ROUTE % (keys, mark, f", steps: [{steps}]" if steps else ""))
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         ledger = running.ledgers()["r"]
         self.assert_exact(ledger)
         return running, ledger

@@ -10,7 +10,7 @@ class NestedEndpoints(bridge.Case):
         self.write("in.txt", "".join(f"m{i}\n" for i in range(COUNT)))
         self.write_routes(text)
         running = self.start("run", "routes.yaml", "--plugin", NESTING)
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def assert_all_arrived(self, name="out.txt"):

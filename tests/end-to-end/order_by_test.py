@@ -32,7 +32,7 @@ class OrderBy(bridge.Case):
         self.write("answers.json", json.dumps(answers))
         self.write_routes(ROUTE % json.dumps(ordered))
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         self.assert_delivered(running.ledgers()["r"], MESSAGES)
         lines = [line.split(" ", 2)[1:] for line in (self.folder / "out.log").read_text().splitlines()]
         return count, [json.loads(words[1]) for words in lines if words[0] == "send"], lines

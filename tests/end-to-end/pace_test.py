@@ -19,7 +19,7 @@ class Pace(bridge.Case):
 
     def seconds(self, code=0):
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         ledger = running.ledgers()["r"]
         self.assertEqual(ledger["received"], sum(ledger[name] for name in bridge.COUNTERS), ledger)
         self.assertEqual(ledger["delivered"], 12)

@@ -21,7 +21,7 @@ class RandomPanic(dead_letters.Letters):
         self.write_routes(f"r:\n  exit_on_empty: true\n  allow_fault_injection: true\n{more}  input: {{file: {{path: in.jsonl, format: lines}}, steps: [{input}]}}\n"
                                   f"  output: {{file: {{path: out.jsonl, format: {format}}}, steps: [{output}]}}\n")
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.said = running.text
         ledger = running.ledgers()["r"]
         self.assert_exact(ledger)

@@ -31,7 +31,7 @@ class Sequence(bridge.Case):
         endpoints = ", ".join(FILE % f"{name}.txt" for name in names)
         self.write_routes(ROUTE % (keys, endpoints, more))
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         ledger = running.ledgers()["r"]
         self.assert_exact(ledger)
         return running, ledger

@@ -19,7 +19,7 @@ class Scripted(bridge.Case):
         self.write("answers.json", json.dumps(answers))
         self.write_routes(ROUTE + more)
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running, running.ledgers()["asking"]
 
     def log(self, name):

@@ -32,7 +32,7 @@ class Case(bridge.Case):
 
     def drain(self, routes):
         result = self.bridge("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         return result.stderr
 
     def taken(self, name="out"):

@@ -16,7 +16,7 @@ class StepsCase(bridge.Case):
     def command(self, name, document, *words, code=0):
         self.write("r.yaml", document if isinstance(document, str) else json.dumps(document))
         done = self.bridge(*name.split(), "r.yaml", *words)
-        self.assertEqual(done.returncode, code, done.stderr + done.stdout)
+        self.assert_ended(done, code)
         return done
 
     def diagnostics(self, document, code=0):

@@ -25,7 +25,7 @@ class Templates(bridge.Case):
         self.write_routes(text)
         with unittest.mock.patch.dict(os.environ, variables):
             running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def lines(self, name):

@@ -19,7 +19,7 @@ class Timeout(bridge.Case):
         self.write("answers.json", json.dumps(answers))
         self.write_routes(ROUTE % steps)
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         ledger = running.ledgers()["r"]
         self.assert_exact(ledger)
         return running, ledger

@@ -27,7 +27,7 @@ class Case(bridge.Case):
 
     def drain(self, **keys):
         ended = self.bridge("run", "--drain", self.routes(**keys))
-        self.assertEqual(ended.returncode, 0, ended.stderr)
+        self.assert_ended(ended)
 
     def trace(self, value, *options):
         return json.loads(self.bridge("trace", value, "--json", *options).stdout or '{"entries": [], "gaps": []}')

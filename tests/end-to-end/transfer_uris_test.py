@@ -416,7 +416,7 @@ class ShortForms(bridge.Case):
         done = self.bridge(
             "transfer", "file:in?format=envelope_text", target.format(*(f"file%3A{name}%3Fformat%3Dlines" for name in "ab")), "--drain"
         )
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         return [[json.loads(line)["n"] for line in one.read_text().splitlines()] for one in files]
 
     def test_outputs_that_are_made_of_outputs(self):

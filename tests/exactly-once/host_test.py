@@ -38,7 +38,7 @@ class Host(routes.Case):
 
     def command(self, *arguments, code=0):
         done = self.bridge(*arguments)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assert_ended(done, code)
         return done.stdout + done.stderr
 
     def load(self, state="state"):

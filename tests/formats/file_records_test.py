@@ -203,7 +203,7 @@ class Binary(Files):
 class Objects(bridge.Case):
     def drain(self, source, target):
         result = self.bridge("run", "--drain", self.write("r.json", json.dumps({"routes": {"r": {"input": source, "output": target}}})))
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         return result.stdout
 
     def test_an_object_of_the_wrong_size_gives_no_record(self):

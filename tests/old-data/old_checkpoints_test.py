@@ -23,7 +23,7 @@ class OldCheckpoints(Case):
     def run_inputs(self, inputs):
         """The new lines of each input."""
         running = self.host("--drain", **{name: route(source, file(self.write(name + ".out", ""))) for name, source in inputs.items()})
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         self.assertNotIn("source_gaps", json.dumps(running.ledgers()))
         return {name: self.lines(name + ".out") for name in inputs}
 

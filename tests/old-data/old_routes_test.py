@@ -36,7 +36,7 @@ class Case(samples.Case):
 
     def call(self, *arguments, code=0):
         done = self.bridge(*arguments)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assert_ended(done, code)
         return done.stderr
 
     def drain(self, *names, code=0, **how):

@@ -108,7 +108,7 @@ class Case(routes.Case):
     def finish(self, source, target=None, code=0, **more):
         """Drains the route and returns the lines of `out`. `self.log` has its log."""
         running = self.launch(source, target, "--drain", **more)
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.log = running.text
         self.gaps = sum(ledger.get("counts", {}).get("source_gaps", 0) for ledger in running.ledgers().values())
         return self.lines()

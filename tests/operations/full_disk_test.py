@@ -33,7 +33,7 @@ class FullDisk(operations.Case):
     def store_a_letter(self):
         self.configure(self.definitions)
         done = self.bridge("run", "routes.json", "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
 
     def dlq(self, *arguments):
         done = self.bridge("dlq", *arguments, "--json")

@@ -39,7 +39,7 @@ class Isolation(operations.Case):
         self.settings = {}
         self.configure({"r": definition})
         running = self.start("run", "routes.json", "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.assert_exact(running.ledgers()["r"])
         return running
 

@@ -26,7 +26,7 @@ class Placement(deployment.Case):
 
     def drain_on(self, disk: str, code: int = 0) -> str:
         done = self.bridge("run", "routes.json", "--drain", "--state-dir", disk)
-        self.assertEqual(done.returncode, code, done.stderr)
+        self.assert_ended(done, code)
         return done.stderr
 
     def test_a_checkpoint_survives_the_disk(self) -> None:

@@ -36,7 +36,7 @@ class LifeCycle:
         self.append(lines, name)
         self.configure({name: copying(name, max_message_bytes=5) | options})
         done = self.bridge("run", "routes.json", "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
 
     def test_filters_edits_and_failed_replays(self):
         self.refuse(long_lines(300), "other")

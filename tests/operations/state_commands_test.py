@@ -26,7 +26,7 @@ RENAME = ("move", "--from-route", "r", "--to-route", "renamed")
 class Case(operations.Case):
     def call(self, *words: str, code: int = 0) -> subprocess.CompletedProcess:
         done = self.bridge(*words)
-        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        self.assert_ended(done, code)
         return done
 
     def state(self, action: str, *options: str, code: int = 0) -> subprocess.CompletedProcess:

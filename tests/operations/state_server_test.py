@@ -23,7 +23,7 @@ class Server(deployment.Case):
     def drain_on_new_disk(self, definitions, *options):
         self.configure(definitions)
         done = self.bridge("run", "routes.json", "--drain", "--state-dir", f"disk{next(self.hosts)}", *options)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
 
     def test_a_store_outlives_the_disk_also_of_an_isolated_route(self):
         long = secrets.token_hex(3000)

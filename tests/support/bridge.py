@@ -36,6 +36,14 @@ def environment():
     return clean | {"HOME": "/nowhere", "MQB_PLUGIN_PATH": str(PLUGINS), "MQB_STATE_DIR": "state"}
 
 
+def drain_code(log):
+    """The exit code of a drain or a transfer that has not failed: 3 if the final counts in its log show a loss, else 0."""
+    columns, counters = "dead_lettered|rejected", "source_gaps|messages_missed|messages_lost"
+    in_table = rf"^route +state .* ({columns}) |^.+: ({counters}) \d+$"  # it shows only counts above 0
+    in_json = rf'"({columns}|{counters})":[1-9]'
+    return 3 if re.search(f"{in_table}|{in_json}", log, re.MULTILINE) else 0
+
+
 def without_step(error):
     """The error of a step without its place, which it must end with."""
     found = re.fullmatch(r"(?s)(.*) \(step at \S+\[\d+\], \S+:\d+\)", error)
@@ -183,6 +191,11 @@ class Case(unittest.TestCase):
             waited = time.monotonic() - began
             self.assertLess(waited, PATIENCE, f"nothing in {PATIENCE} s")
             time.sleep(min(max(0.01, waited / 10), 0.1))  # asking often starts a process, which takes time from other tests
+
+    def assert_ended(self, run, failure=0):
+        """Of a `Running` or a result of `bridge`. Its exit code is `failure` if that is given, and otherwise agrees with its counts."""
+        code, log = (run.end(), run.text) if isinstance(run, Running) else (run.returncode, run.stderr)
+        self.assertEqual(code, failure or drain_code(log), log)
 
     def assert_exact(self, ledger):
         self.assertEqual(ledger["received"], sum(ledger[c] for c in COUNTERS), ledger)

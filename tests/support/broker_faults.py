@@ -17,7 +17,7 @@ class Case(routes.Case):
         """Returns the payloads and the plugin's counters."""
         self.write("out", "")
         running = self.resume(source, None, "--drain", **settings)
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return self.lines(), self.counts(running)
 
     def stall(self, source, messages, **settings):

@@ -50,4 +50,4 @@ class Case(bridge.Case):
 
     def drain_routes(self, code=0):
         running = self.start("run", "routes.yaml", "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)

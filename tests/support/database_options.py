@@ -19,7 +19,7 @@ class Case(routes.Case):
         """Returns the documents that this run wrote to TARGET."""
         self.write("out", "")
         self.running = self.start("run", path, "--drain", "--state-dir", "state")
-        self.assertEqual(self.running.end(), 0, self.running.text)
+        self.assert_ended(self.running)
         return [json.loads(line) for line in self.lines()]
 
     def store(self, documents, target):

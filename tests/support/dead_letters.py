@@ -28,7 +28,7 @@ class Letters(bridge.Case):
 
     def run_to_end(self, *options, code=0):
         running = self.start("run", "routes.yaml", *options)
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def dlq(self, *arguments, code=0):

@@ -39,7 +39,7 @@ class Case(web.Case):
         """Drains the input, and returns its messages. `self.log` is the host's log."""
         self.write("out", "")
         running = self.host_with_files(route(source, file("out"), **options), "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.log = running.text
         return self.messages()
 

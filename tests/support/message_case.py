@@ -21,7 +21,7 @@ class Case(bridge.Case):
         self.write("in.jsonl", "".join(json.dumps({"message_id": ID, "payload": text, "metadata": meta}) + "\n" for text, meta in pairs))
         self.route(step, **options)
         running = self.start("run", "r.json", "--drain", *["--strict"] * strict)
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.log, self.ledger = running.text, running.ledgers()["r"]
         self.assert_exact(self.ledger)
         letters = json.loads(self.bridge("dlq", "list", "--json").stdout) if self.ledger["dead_lettered"] else []

@@ -28,7 +28,7 @@ class Case(bridge.Case):
         # A drain abandons a call after this time, and an unoptimised build needs seconds to reach the validator's step limit.
         self.routes({"r": self.route(middleware, **how) | {"shutdown_timeout": f"{bridge.PATIENCE}s"}})
         running = self.start("run", "r.yaml", "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         self.log, self.ledger = running.text, running.ledgers()["r"]
         self.assert_exact(self.ledger)
         self.errors = (

@@ -25,7 +25,7 @@ class Case(web.Case):
 
     def drain_file(self, path):
         running = self.run_file(path, "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return running
 
     def write_endpoint(self, side, endpoint, **more):

@@ -45,7 +45,7 @@ class Case(bridge.Case):
 
     def drain(self, source, target, code=0, **more):
         running = self.host("--drain", r=route(source, target, **more))
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def stop(self, running, code=0):

@@ -50,4 +50,4 @@ class StepCase(Case):
         readme = pathlib.Path(__file__).parents[2] / "plugins" / plugin / "README.md"
         example = re.search(r"```yaml\n(.*?)```", readme.read_text(), re.S)[1]
         running = self.start("run", self.write("example.yaml", example), "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)

@@ -21,7 +21,7 @@ class Log(operations.Case):
     def logged(self, *steps, **options):
         self.configure({"r": route(file("in", resume=False), file("out"), steps=list(steps), **options)})
         done = self.bridge("run", "routes.json", "--drain", "--log-format", "json")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         events = map(json.loads, done.stderr.splitlines())
         return [(event["level"], event["text"]) for event in events if event.get("endpoint", "").startswith("steps")]
 

@@ -175,7 +175,7 @@ class Amqp(contract.Contract, routes.Case):
         self.write("received", "")
         config = self.write("kept.json", json.dumps({"routes": {"r": route(source, file("received"), **more)}}))
         done = self.bridge("run", config, "--drain", "--state-dir", "kept")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         return self.lines("received")
 
     def test_M02_a_stop_costs_one_delivery_and_the_count_reaches_max_deliveries(self):

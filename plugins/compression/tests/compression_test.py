@@ -31,7 +31,7 @@ class Compression(dead_letters.Letters):
         self.write("routes.yaml", f"routes:\n  r:\n    exit_on_empty: true\n    input:\n      dir_spool: {{path: in, stop_on_done: true}}\n      steps: [compression: {{{options}}}]\n"
                                   "    output: {file: {path: out.txt, format: lines}}\n")
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.said = running.text
         ledger = running.ledgers()["r"]
         self.assert_exact(ledger)

@@ -56,7 +56,7 @@ class Case(web.Case):
     def drain_imported(self, config, kafka):
         self.imported(config, "--worker", self.write("worker.properties", f"bootstrap.servers={kafka.url()}\n"))
         done = self.bridge("run", "imported.yaml", "--drain", "--state-dir", "state")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
 
     def transform(self, steps, records, topic="${metadata:cdc.topic}"):
         messages = []

@@ -46,7 +46,7 @@ class Case(bridge.Case):
     def run_routes(self, text, code=0, name="routes.yaml"):
         self.write_routes(name, text)
         running = self.start("run", name)
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def fill(self, count=3, more="", name="in.txt", route=""):

@@ -25,7 +25,7 @@ class Files(bridge.Case):
 
     def run_to_end(self, code=0):
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.assert_exact(running.ledgers()["flow"])
         return running
 

@@ -29,7 +29,7 @@ class CsvOutput(bridge.Case):
     def run_route(self, csv_block="{}", delimiter="\\n", expect=0):
         self.write("routes.yaml", ROUTE.format(csv=csv_block, delimiter=delimiter))
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), expect, running.text)
+        self.assert_ended(running, expect)
         ledger = running.ledgers()["rows"]
         self.assert_exact(ledger)
         return running, ledger

@@ -23,7 +23,7 @@ class Case(bridge.Case):
 
     def drain(self, path):
         result = self.bridge("run", path, "--drain", "--summary", "summary.json")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         return result
 
     def append(self, name, text):

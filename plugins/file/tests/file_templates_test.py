@@ -17,7 +17,7 @@ class FileTemplates(dead_letters.Letters):
         self.write("routes.yaml", f"routes:\n  r:\n    exit_on_empty: true\n{route}    input: {{file: {{path: in.jsonl, format: lines}}}}\n"
                                   f"    output: {{file: {{path: '{path}', format: lines{more}}}}}\n")
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.said = running.text
         ledger = running.ledgers()["r"]
         self.assertEqual(ledger["received"], sum(ledger[name] for name in bridge.COUNTERS), ledger)

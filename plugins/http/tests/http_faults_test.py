@@ -34,7 +34,7 @@ class Refusals(web.Case):
         if state:
             self.until_state(running, state)
         is_over.set()
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         self.assertEqual((sorted(stored, key=int), self.dead_letters(running)), (numbers(200), []))
         self.assertIn(f"status {refusal[0]}", running.text)
 

@@ -101,7 +101,7 @@ class Positions(web.Case):
 
     def read(self, url, code=0):
         running = self.host_with_files(route({"http": {"url": url, "mode": "sse"}}, file("out")), "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running.text
 
     def ids(self, stub):

@@ -64,7 +64,7 @@ class Output(routes.Case):
 
     def finish(self, running, reasons=(), code=0):
         """Expects one dead letter for each pattern in `reasons`."""
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         letters = self.dead_letters(running)
         self.assertEqual(len(letters), len(reasons), letters)
         for reason in reasons:

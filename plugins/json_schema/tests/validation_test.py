@@ -76,7 +76,7 @@ class Validation(Case):
             routes[f"r{n}"] = self.route({"json_schema": {"schema_file": f"r{n}.json", "on_error": "drop"}}, name=f"r{n}")
         self.routes(routes)
         done = self.bridge("run", "r.yaml", "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         for n, (schema, valid, _) in enumerate(cases):
             with self.subTest(schema):
                 self.assertEqual(self.delivered(f"r{n}"), valid)

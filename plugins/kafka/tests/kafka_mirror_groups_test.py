@@ -106,7 +106,7 @@ class Case(routes.Case):
     def catch_up(self, **options):
         """Only the pass at the end of the route can translate what it has copied."""
         running = self.host("--drain", r=self.mirror(group_interval="10m", **options))
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         self.assertNotIn("not translated", running.text)
         return running
 

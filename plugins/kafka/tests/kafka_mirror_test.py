@@ -35,7 +35,7 @@ class Clusters(bridge.Case):
 
     def drain(self, route):
         running = self.run_routes("--drain", r=route)
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return running
 
     def assert_fails(self, route, text):

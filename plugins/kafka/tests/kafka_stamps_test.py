@@ -39,7 +39,7 @@ class Stamps(kafka_exactly_once_test.Case):
     def drain_again(self, earlier):
         """With the same route and state directory."""
         running = self.start("run", f"{earlier.state}.json", "--state-dir", earlier.state, "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return running
 
     def delete_topic(self, name):

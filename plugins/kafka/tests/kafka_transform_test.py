@@ -35,7 +35,7 @@ class Kafka(bridge.Case):
         route = {"input": self.server.input(source) | {"steps": [step]}, "output": self.server.output(target, **options)}
         self.write("r.json", json.dumps({"routes": {"r": route}}))
         running = self.start("run", "r.json", "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         self.ledger = running.ledgers()["r"]
         consumer = confluent_kafka.Consumer(settings | {"group.id": "unused", "enable.auto.commit": False, "fetch.wait.max.ms": 20})
         self.addCleanup(consumer.close)

@@ -15,7 +15,7 @@ class Objects(bridge.Case):
 
     def drain(self, path):
         result = self.bridge("run", path, "--drain")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         return result
 
     def store(self, path="", **options):

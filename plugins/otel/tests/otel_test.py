@@ -57,7 +57,7 @@ class Otel(bridge.Case):
 
     def written(self, all_metadata, **how):
         self.running = self.traced(all_metadata, "--drain", **how)
-        self.assertEqual(self.running.end(), 0, self.running.text)
+        self.assert_ended(self.running)
         return [json.loads(line).get("metadata", {}) for line in (self.folder / "out").read_text().splitlines()]
 
     def test_M25_variables_for_traces_override_the_general_ones(self):

@@ -16,7 +16,7 @@ class Case(bridge.Case):
         ends = {"input": {"file": {"path": "in", "format": "envelope_text", "resume": False}, "steps": list(steps)},
                 "output": output or {"file": {"path": "out", "format": "envelope_text"}}}
         self.running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": ends | more}})), "--drain")
-        self.assertEqual(self.running.end(), code, self.running.text)
+        self.assert_ended(self.running, code)
         self.ledger = self.running.ledgers()["r"]
         return [json.loads(line) for line in (self.folder / "out").read_text().splitlines()]
 

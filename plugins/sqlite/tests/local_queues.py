@@ -83,7 +83,7 @@ class LetterCase(routes.Case):
 
     def reject(self, payloads):
         done = self.bridge("run", self.routes(payloads), "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
         return done.stderr
 
     def ids(self):

@@ -13,7 +13,7 @@ class Start(bridge.Case):
 
     def drain(self, path):
         result = self.bridge("run", path, "--drain")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         return result
 
     def put(self, line):

@@ -29,7 +29,7 @@ class Case(routes.Case):
     def run_route(self, source, target, *steps, code=0):
         config = {"routes": {"r": {"input": source, "steps": steps, "output": target}}}
         running = self.start("run", self.write("r.json", json.dumps(config)), "--drain", "--state-dir", f"state{next(self.hosts)}")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.assertEqual(running.ledgers()["r"]["dead_lettered"], 0, running.text)
         return running.text
 

@@ -48,7 +48,7 @@ class Cascades:
         output = self.target.table(table, schemas=[self.name], mirror=True, create=True, **self.options)
         route = routes.route(capture, output, require=["effectively_once", "ordered"])
         running = self.start("run", self.write("mirror.json", json.dumps({"routes": {"r": route}})), "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running.text
 
     def assert_mirrored(self, *statements):

@@ -123,7 +123,7 @@ class KeyedByRow(Case):
         source = self.source.capture(tables=tables, format="debezium", truncates="event", column_types=True)
         path = self.write("capture.json", json.dumps({"routes": {"r": routes.route(source, routes.file("out", format="envelope_json"))}}))
         result = self.bridge("run", path, "--drain", "--state-dir", "state")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         return self.lines()
 
     def publish(self, lines, partition):

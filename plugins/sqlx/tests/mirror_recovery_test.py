@@ -49,7 +49,7 @@ class Mirror(routes.Case):
 
     def catch_up(self, code=0):
         running = self.launch("--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running.text
 
     def mirrored(self, target=None):

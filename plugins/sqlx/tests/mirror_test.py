@@ -197,7 +197,7 @@ class Mirror(routes.Case):
         self.kill_during_the_snapshot()
         self.interrupt_the_stream()
         self.start_bridge("--drain")
-        self.assertEqual(self.running.end(), 0, self.running.text)
+        self.assert_ended(self.running)
         self.assertEqual(json.loads(self.bridge("dlq", "list", "--json").stdout), [])
         self.assert_equal_tables(read_rows)
 

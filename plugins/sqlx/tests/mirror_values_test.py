@@ -22,7 +22,7 @@ class Values(routes.Case):
                 *(f"INSERT INTO t VALUES ({key}, {', '.join(edges[key % len(edges)] for edges in values.values())})" for key in keys)
             )
             running = self.start("run", config, "--drain")
-            self.assertEqual(running.end(), 0, running.text)
+            self.assert_ended(running)
         expected, actual = (sorted(read_rows(server, "t", columns)) for server in (source, target))
         for rows in zip(expected, actual, strict=True):
             self.assertEqual([cells for cells in zip(columns.values(), *rows, strict=True) if cells[1] != cells[2]], [])

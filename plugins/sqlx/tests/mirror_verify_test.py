@@ -79,7 +79,7 @@ class Case(routes.Case):
 
     def catch_up(self):
         done = self.bridge("run", self.config, "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
 
     def verify(self, code, *options):
         done = self.bridge("verify", self.config, "--json", *options)

@@ -124,7 +124,7 @@ class Capture(Case):
 
     def messages(self, code=0, **options):
         running = self.launch(self.source(**options), "--drain")
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         self.log = running.text
         return self.delivered()
 

@@ -38,7 +38,7 @@ class Passes:
 
     def finish(self, **options):
         running = self.run_route("--drain", **options)
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
 
     def messages(self):
         for message in map(json.loads, self.lines()):

@@ -42,7 +42,7 @@ class Snapshots:
 
     def finish(self, source, **more):
         running = self.run_route(source, "--drain", **more)
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return running.text
 
     def until_delivered(self, running, count):

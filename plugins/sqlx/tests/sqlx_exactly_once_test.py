@@ -57,7 +57,7 @@ class Stamps:
         """These hosts share a state directory, with which the input recognizes a file that has grown."""
         with mock.patch.object(self, "hosts", iter(["shared"])):
             running = self.host("--drain", r=self.definition(*arguments, **options))
-        self.assertEqual(running.end(), code, running.text)
+        self.assert_ended(running, code)
         return running
 
     def skipped(self, running):

@@ -38,7 +38,7 @@ class Mirror(operations.Case):
 
     def drained_ledger(self):
         running = self.start("run", "routes.json", "--drain")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assert_ended(running)
         return running.ledgers()[self.name]
 
     def until_table_is(self, state):

@@ -39,7 +39,7 @@ class Common:
         target = self.target.table("${metadata:cdc.table}", mirror=True, create=True)
         self.file = self.write("mirror.json", json.dumps({"routes": {"r": routes.route(source, target, require=["ordered"])}}))
         done = self.bridge("run", self.file, "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assert_ended(done)
 
     def verify(self, code, *options):
         done = self.bridge("verify", self.file, "--json", *options)

@@ -163,7 +163,7 @@ class Live(bridge.Case):
         """The lines that this run writes."""
         lines = self.write("out", "")
         result = self.bridge("run", self.configure(timer, output), "--drain")
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
         self.log = result.stderr
         return lines.read_text().splitlines()
 

@@ -53,7 +53,7 @@ class ChangingFiles(bridge.Case):
     def assert_drain_adds(self, *numbers):
         before = self.rows()
         host = self.launch("--drain")
-        self.assertEqual(host.end(), 0, host.text)
+        self.assert_ended(host)
         self.assertEqual(self.rows(), before + list(numbers), host.text)
 
     def append(self, text):
