@@ -103,7 +103,7 @@ class Tables(Faults):
         self.assertIn("another input reads", running.text)
 
     def test_check_connect_names_the_tables_that_it_creates(self):
-        cursor = self.server.table(self.name, cursor_column="id")
+        cursor = self.server.table(self.name, cursor_column="id", single_writer=True)
         for ends, table in ((({"static": "x"}, self.server.output(self.name)), self.name), ((cursor, None), "mqb_cursors_" + self.name)):
             self.assertIn(f"the table '{table}'", self.check(*ends, "--connect").stdout)
             self.assertNotIn("the table '", self.check(*ends, "--connect").stdout)
@@ -169,7 +169,7 @@ class Servers(Tables):
     def test_a_cursor_that_does_not_fit_its_column_is_refused(self):
         self.sql("CREATE TABLE {t} (id INT PRIMARY KEY, at TIMESTAMP)")
         for column, valid, invalid in (("id", "7", "text:abc"), ("at", "text:2026-01-31", "1500")):
-            source = self.server.table(self.name, cursor_column=column, group=column, checkpoint_store=column + ".json")
+            source = self.server.table(self.name, cursor_column=column, group=column, checkpoint_store=column + ".json", single_writer=True)
             self.resume(source)
             for position, code in ((invalid, 2), (valid, 0)):
                 done = self.bridge("checkpoint", "set", "r", "kept.json", "--to", position, "--state-dir", "kept")

@@ -65,6 +65,8 @@ class Tables:
         )
         empty = dict.fromkeys(exact(line)) | {"id": -9223372036854775808}
         wanted = [empty, exact(line)]
+        if self.kind is databases.MariaDb:  # DATETIME has no zone
+            wanted[1]["at"] = wanted[1]["at"].removesuffix("Z")
         if self.kind is databases.Sqlite:  # it has no decimal type, so the column is text
             wanted[1]["amount"] = str(wanted[1]["amount"])
         for options in self.ways_to_insert():
@@ -145,16 +147,16 @@ class Tables:
         running = self.host(r=route(self.append(['{"n":1}']), self.server.table(self.name + "_${payload:n}")))
         self.until(lambda: self.status(running).get("dead_lettered") == 3)
 
-    def test_a_cursor_resumes_inside_a_tie_and_counts_null_rows(self):
+    def test_a_cursor_resumes_inside_a_tie_and_inside_its_null_rows(self):
         times = ["00.856665", "00.856665", "01.000001", "01.000001", "02.5"]
         rows = ", ".join(f"({n}, '2026-01-01 00:00:{time}')" for n, time in enumerate(times))
         for key in ("PRIMARY KEY", ""):
             with self.subTest(key):
                 self.name += "k"
                 self.create(f"id INTEGER {key}, at {self.timestamp} NULL")
-                self.server.sql(f"INSERT INTO {self.name} VALUES {rows}, (9, NULL)")
+                self.server.sql(f"INSERT INTO {self.name} VALUES {rows}, (5, NULL), (6, NULL)")
                 got = []
-                for accepted in (1, 2):
+                for accepted in (1, 2, 2):
                     self.write("script.log", "")
                     output = self.scripted(*[{"answer": "done"}] * accepted, *[{"answer": "again"}] * 1000)
                     running = self.host(r=route(self.cursor("at"), output, batch_size=1))
@@ -162,12 +164,12 @@ class Tables:
                     self.until(lambda count=accepted, host=running: self.status(host).get("delivered") == count)  # the cursor is saved
                     running.close()
                     got += [json.loads(payload)["id"] for _, payload in self.sends()[:accepted]]
-                running = self.drain(self.cursor("at"), file(self.name))
+                self.drain(self.cursor("at"), file(self.name))
                 got += [json.loads(line)["id"] for line in self.lines(self.name)]
-                self.assert_all(got, range(5), most_repeats=2)
-                self.assertEqual(self.counts(running), {"rows_without_cursor": 1})
+                self.assert_all(got, range(7), most_repeats=3)
                 self.server.sql(f"INSERT INTO {self.name} VALUES (8, '2020-01-01 00:00:00')")
                 self.assertEqual(self.read("at"), [])
+                self.assertEqual(self.counts(self.drain(self.cursor("at"), None)), {"rows_without_cursor": 2})
 
     def test_a_cursor_waits_out_the_second_of_a_coarse_timestamp(self):
         self.create("id INTEGER PRIMARY KEY, at TIMESTAMP(0) DEFAULT CURRENT_TIMESTAMP")
@@ -382,8 +384,11 @@ class MariaDb(Servers, Case):
     survives_deadlocks = ()  # InnoDB rolls back the smaller transaction
     lock_waits = "SELECT variable_value > 0 FROM information_schema.global_status WHERE variable_name = 'innodb_row_lock_current_waits'"
 
+    def cursor(self, column="id", **more):
+        return super().cursor(column, **{"single_writer": True} | more)
+
     def test_a_cursor_is_at_most_once_unless_there_is_a_single_writer(self):
-        self.assertRegex(self.check(self.cursor(), None).stderr, "can lose messages .* on MariaDB a cursor skips")
+        self.assertRegex(self.check(self.cursor(single_writer=False), None).stderr, "can lose messages .* on MariaDB a cursor skips")
         self.assertIn("at least once", self.check(self.cursor(single_writer=True), file("out")).stdout)
 
     def test_a_day_that_does_not_exist_is_a_dead_letter(self):

@@ -260,27 +260,12 @@ class Conversions(bridge.Case):
         log = self.run_routes({"r": {"input": source, "output": {"file": {"path": "out.jsonl"}}}})
         self.assertEqual(log.count("has its underlying integer"), 1)
 
-    def test_a_zone_that_a_local_timestamp_gains_is_reported(self):
-        columns = {"id": "int64", "instant": "timestamp", "at": "local_timestamp"}
-        table = self.postgres.source(self.source_path, columns, [{"id": 1, "instant": None, "at": "2024-01-02 03:04:05"}])
-        for source in (table, self.postgres.capture(self.source_path)):
-            log = self.run_routes({self.source_path.name: {"input": source, "output": {"file": {"path": "out.csv"}}}})
-            self.assertRegex(log, r"column \W+at\W.*has no time zone")
-            self.assertNotIn("instant", log)
-
-    def local_times(self, database):
-        return database.source(self.source_path, {"id": "int64", "at": "local_timestamp"}, [{"id": 1, "at": "2024-01-02 03:04:05"}])
-
-    def test_a_zone_in_an_untyped_branch_is_reported(self):
-        branches = [{"file": {"path": name}} for name in ("out.csv", "out.avro")]
-        log = self.run_routes({"r": {"input": self.local_times(self.postgres), "output": {"fanout": branches}}})
-        self.assertIn("has no time zone", log)
-
-    def test_a_zone_from_a_lookup_is_reported(self):
-        source = self.postgres.source(self.source_path, {"id": "int64"}, [{"id": 1}, {"id": 2}])
-        lookup = {"url": self.postgres.server.url(), "table": self.source_path.name, "lookup_query": "SELECT localtimestamp AS at"}
-        log = self.run_routes({"r": {"input": source, "output": {"sqlx": lookup}}})
-        self.assertEqual(log.count("has no time zone"), 1, log)
+    def test_a_local_timestamp_gains_no_zone_in_an_untyped_branch_or_a_lookup(self):
+        source = self.postgres.source(self.source_path, {"id": "int64", "at": "local_timestamp"}, [{"id": 1, "at": "2024-01-02 03:04:05"}])
+        lookup = {"url": self.postgres.server.url(), "table": self.source_path.name, "lookup_query": "SELECT at FROM {table}"}
+        branches = [{"file": {"path": "out.jsonl"}, "steps": [{"lookup": {"from": {"sqlx": lookup}, "into": "found"}}]}]
+        self.run_routes({"r": {"input": source, "output": {"fanout": [*branches, {"file": {"path": "out.avro"}}]}}})
+        self.assertEqual((self.folder / "out.jsonl").read_text().count('"at":"2024-01-02T03:04:05"'), 2)
 
     def test_debezium_intervals_and_bits_are_reported(self):
         table, server = self.source_path.name, self.postgres.server

@@ -43,11 +43,11 @@ def promise_of(case, route):
 
 def capabilities(case, side, config, is_durable):
     """The columns of the endpoint's row."""
-    route = unlimited_route(side, config)
+    route = unlimited_route(side, config) | {"require": ["at_most_once"]}
     promise = promise_of(case, route)
     order = "yes"
     if not promise.is_ordered:
-        requested = promise_of(case, route | {"require": ["ordered"]})
+        requested = promise_of(case, route | {"require": ["at_most_once", "ordered"]})
         order = "on request" if requested and requested.is_ordered else "no"
     return ["yes" if value else "no" for value in (promise.is_lossless, promise.is_once, is_durable)] + [order]
 

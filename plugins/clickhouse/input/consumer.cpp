@@ -22,7 +22,10 @@ void log_start(sdk::host_ref host, const std::optional<std::string>& name, const
 bool needs_final(query_client& client) {
     if (client.settings().common_parameters().contains("final")) return false;
     const http_client::response response = client.perform(table_queries::merging_engine(client.settings()));
-    return verdict_of(response) == verdict::success && !response.body.empty();
+    const verdict result = verdict_of(response);
+    if (result == verdict::misconfigured || result == verdict::bad_data) return false;  // the reader's first query names a wrong login
+    if (result != verdict::success) throw sdk::disconnected(error_text(response));
+    return !response.body.empty();
 }
 
 }  // namespace

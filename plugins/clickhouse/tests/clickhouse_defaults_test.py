@@ -50,6 +50,17 @@ class Defaults(Case):
     def test_a_cursor_saves_its_position(self):
         self.assert_reads_all_once(self.cursor(), self.insert)
 
+    def test_a_cursor_that_can_skip_rows_is_refused(self):
+        self.assertEqual(self.bridge("check", self.route_file(self.table(cursor_column="id"))).returncode, 2)
+        self.assert_check(self.route_file(self.table(cursor_column="id"), require=["at_most_once"]))
+
+    def test_a_cursor_first_reads_the_rows_without_a_value(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD COLUMN at Nullable(DateTime)")
+        self.server.sql(f"INSERT INTO {self.name} SELECT number, if(number < 2500, NULL, toDateTime(number)) FROM numbers(2600)")
+        path = self.route_file(self.table(cursor_column="at", min_age="1s"))
+        self.assertEqual(sorted(row["id"] for row in self.run_file(path)), list(range(2600)))
+        self.assertEqual(self.run_file(path), [])
+
     def test_a_named_position_needs_a_place(self):
         self.insert(1)
         address = self.server.url().replace("http:", "clickhouse:")

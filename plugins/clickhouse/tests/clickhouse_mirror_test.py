@@ -113,14 +113,28 @@ class Mirror(clickhouse_server.Case):
         self.configure({"format": "debezium"}, format="debezium")
         self.check_changes()
 
-    def test_an_input_warns_of_replaced_rows(self):
+    def test_an_input_reads_no_replaced_rows(self):
         self.server.sql(f"CREATE TABLE {self.table} (id Int32, {ENGINE} ORDER BY id")
         self.server.sql(f"SYSTEM STOP MERGES {self.table}")
-        self.assertIn("{final: 1}", self.drain(input=self.server.input(self.table)).text)
         for rows in ("(1, 1, 0), (2, 1, 0)", "(1, 2, 0), (2, 2, 1)"):
             self.server.sql(f"INSERT INTO {self.table} VALUES {rows}")
-        self.assertNotIn("{final: 1}", self.drain(input=self.server.input(self.table, settings={"final": 1})).text)
+        self.drain(input=self.server.input(self.table))
         self.assertEqual(self.lines(), [{"id": 1, "version": 2, "gone": 0}])
+
+    def test_a_snapshot_behind_a_filter_and_a_truncate_save_rows(self):
+        def saved_rows():
+            names = [name for (name,) in self.sql("SHOW TABLES LIKE 'mqb_saved_%'")]
+            return sorted(row for name in names for row in self.sql(f"SELECT id, v FROM {name}"))
+
+        self.source.sql("CREATE TABLE t (id int PRIMARY KEY, v int NOT NULL)", "INSERT INTO t VALUES (1, 1), (2, 2)")
+        self.sql(f"CREATE TABLE t (id Int32, v Int32, {ENGINE} ORDER BY id")
+        self.sql("INSERT INTO t VALUES (1, 9, 1, 0)")
+        self.configure(steps=[{"filter": "id != 0"}])
+        self.follow()
+        self.assertEqual(saved_rows(), [(1, 9)])
+        self.follow("TRUNCATE t", "INSERT INTO t VALUES (1, 1)")
+        self.assert_equal_rows()
+        self.assertEqual(saved_rows(), [(1, 1), (1, 9), (2, 2)])
 
     def kill_at_insert(self, is_stored):
         has_arrived, is_killed = threading.Event(), threading.Event()

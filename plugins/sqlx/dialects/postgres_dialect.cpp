@@ -376,7 +376,8 @@ public:
 
     bool ignores_zone_name(std::string_view timestamp) const override {
         const std::string_view suffix = timestamp.substr(std::min(timestamp.find(':'), timestamp.size()));
-        return std::ranges::any_of(suffix, base::is_letter) && !suffix.ends_with("BC") && !suffix.ends_with('M');
+        const bool is_utc = suffix.ends_with('Z') || suffix.ends_with("UTC") || suffix.ends_with("GMT");
+        return std::ranges::any_of(suffix, base::is_letter) && !is_utc && !suffix.ends_with("BC") && !suffix.ends_with('M');
     }
 
     bool rounds_text(const sql_type& column_type, std::string_view given) const override {

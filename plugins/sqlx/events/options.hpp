@@ -3,7 +3,6 @@
 
 #include "changes/change.hpp"
 #include "options/choices.hpp"
-#include "options/filter_warning.hpp"
 
 #include <mqb/sdk/option.hpp>
 
@@ -46,7 +45,6 @@ struct format_settings {
                 .by_default("row")
                 .value("row", changes::format::row)
                 .value("debezium", changes::format::debezium)
-                .warns(capture_filter_warning)
                 .doc("The payload: the row as a JSON object, or Debezium's change event. A row has the metadata `cdc.table`, and "
                      "`postgres.operation` or `mysql.operation`: `insert`, `update` or `delete`."),
             option("topic_prefix", &self::topic_prefix)

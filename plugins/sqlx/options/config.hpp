@@ -5,7 +5,6 @@
 #include "changes/options.hpp"
 #include "choices.hpp"
 #include "drivers/server_settings.hpp"
-#include "filter_warning.hpp"
 #include "mirror/output_options.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -258,7 +257,6 @@ struct config : server_settings {
                 .by_default("row")
                 .value("row", changes::format::row)
                 .value("debezium", changes::format::debezium)
-                .warns(publication_filter_warning)
                 .publisher_only()
                 .doc("What a payload is: a row, or a change event of Debezium. Requires `columns: auto`."),
             changes::flattened_option(&config::flattened),

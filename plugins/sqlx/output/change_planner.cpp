@@ -105,10 +105,8 @@ void change_planner::plan_message(const outgoing& item) {
         if (policy_.deletes == delete_policy::ignore) return;
         throw sdk::rejected("key_from: a delete cannot find its row; to skip deletes, set on_delete: ignore");
     }
-    if (table_->key.empty() && !table_->prefers_own_key) {
-        if (action != operation::insert) warn_once("captured updates and deletes are inserted as new rows; set `key` to apply them");
-        return plan_record(item);
-    }
+    // The host passes a delete to such a table only if the route has tested the operation.
+    if (table_->key.empty() && !table_->prefers_own_key) return plan_record(item);
     notice_source_table(item);
     if (action == operation::remove && policy_.deletes == delete_policy::ignore) return;
     // A table that was created as the parent of a foreign key gets its primary key with its first change.

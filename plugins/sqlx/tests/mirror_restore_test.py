@@ -103,6 +103,22 @@ class Restores(Mirror):
         self.assertEqual((self.rows(), self.saved_rows()), ([*BACKED_UP, (11, 1)], [(1, 1), (2, 0)]))
         self.assertEqual(restored_sources.saved_tables(self.target, "b"), [])
 
+    def test_a_first_snapshot_behind_a_filter_saves_them_too(self):
+        self.steps = [{"filter": "id > 0"}]
+        self.target.sql("CREATE TABLE a (id INT PRIMARY KEY, n INT)", "INSERT INTO a VALUES (1, 1), (11, 1)")
+        self.catch_up()
+        self.source.sql("UPDATE a SET n = 5 WHERE id = 2")
+        self.catch_up()
+        self.assertEqual((self.rows()[:2], self.saved_rows()), ([(1, 0), (2, 5)], [(1, 1)]))
+        self.assertEqual(restored_sources.saved_tables(self.target, "b"), [])
+
+    def test_a_truncate_saves_each_version_of_a_row_once(self):
+        self.catch_up()
+        self.source.sql("INSERT INTO a VALUES (11, 1)", *["TRUNCATE a", "INSERT INTO a VALUES (1, 0), (2, 7)"] * 2)
+        log = self.catch_up()
+        self.assertEqual((self.rows(), self.saved_rows()), ([(1, 0), (2, 7)], sorted([*BACKED_UP, (2, 7), (11, 1)])))
+        self.assertIn("has saved its 11 rows", log)
+
     def test_a_gap_without_a_restore_is_repaired_and_can_be_undone(self):
         self.catch_up()
         self.source.sql("DELETE FROM a WHERE id = 1", "UPDATE a SET n = 1 WHERE id = 2")

@@ -23,10 +23,18 @@ def mysql_cdc(**options):
 
 
 class Options(Case):
-    def test_the_loss_of_a_mysql_cursor_names_its_remedy(self):
-        route = {"input": table(url=MYSQL, cursor_column="id"), "output": TARGET}
-        path = self.write("cursor.json", json.dumps({"routes": {"r": route}}))
-        self.assertRegex(self.bridge("check", path).stderr, "can lose messages .* set single_writer")
+    def test_a_cursor_that_can_skip_rows_is_refused_unless_the_route_accepts_that(self):
+        cursor = table(url=MYSQL, cursor_column="id")
+        refused = self.bridge("check", self.route_file(cursor))
+        self.assertEqual(refused.returncode, 2, refused.stderr)
+        self.assertRegex(refused.stderr, r"can lose messages .* set single_writer.* require: \[at_most_once\]")
+        self.assert_check(self.route_file(cursor, require=["at_most_once"]))
+
+    def test_such_a_cursor_of_mq_bridge_is_accepted(self):
+        route = {"input": table(url=MYSQL, cursor_column="id", cursor_id="c"), "output": {"null": {}}}
+        path = self.write("old.json", json.dumps({"r": route}))
+        self.assert_check(path)
+        self.assertIn("at_most_once", self.bridge("import", path).stdout)
 
     def test_inputs(self):
         snapshot = {"start": "earliest", "initial_snapshot": "beside_changes", "timestamps": "rfc3339"}
@@ -35,9 +43,9 @@ class Options(Case):
             (table(cursor_column="id", resume=False, url=[POSTGRES] * 2), {"group": None, "url": f"{POSTGRES},{POSTGRES}"}),
             (table(cursor_column="id", resume=False, group="g"), "cannot be combined"),
             (table(url=MYSQL, read_once=True), {"bits": "number", "group": None}),
-            (table(read_once=True, connect_record="with_schema"), {"encoding_warnings": False}),
-            (table(read_once=True, encoding_warnings=False), "is set by the host"),
+            (table(read_once=True, encoding_warnings=False), "remove this line"),
             (table(), "delete_after_read"),
+            (table(select_query="SELECT * FROM t"), "delete_after_read"),
             (table(publication="p"), "postgres_cdc"),
             (postgres_cdc(tables=["t"]), snapshot | {"group": "mqb_r", "publication": "mqb_r", "create_publication": True}),
             (postgres_cdc(tables=["t"], group="g", start="latest"), {"publication": "g", "start": "latest"}),
@@ -92,6 +100,49 @@ class OnServer:
     def test_a_cursor_saves_its_position(self):
         self.assert_reads_all_once(self.cursor(), self.insert)
 
+    def test_transfer_only_reads_a_table_with_the_columns_of_a_queue(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD locked_until TIMESTAMP NULL")
+        self.server.sql(f"INSERT INTO {self.name} VALUES (1, NULL), (2, '2037-01-01 00:00:00')")
+        before = self.server.sql(f"SELECT * FROM {self.name} ORDER BY id")
+        done = self.bridge("transfer", f"{self.server.url()}?table={self.name}", "users.jsonl", "--drain")
+        self.assertEqual(self.server.sql(f"SELECT * FROM {self.name} ORDER BY id"), before)
+        exported = [json.loads(line)["locked_until"] for line in self.lines("users.jsonl")]
+        self.assertEqual((done.returncode, [value and value[:4] for value in exported]), (0, [None, "2037"]), done.stderr)
+
+    def test_a_cursor_first_reads_the_rows_without_a_value(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD version INT")
+        self.server.sql(f"INSERT INTO {self.name} VALUES " + ", ".join(f"({n}, NULL)" for n in range(40)))
+        path = self.route_file(self.server.table(self.name, cursor_column="version", single_writer=True, cursor_delay="0s"))
+        self.assertEqual([row["id"] for row in self.run_file(path)], list(range(40)))
+        self.server.sql(f"INSERT INTO {self.name} VALUES (40, 1), (41, NULL)")
+        self.assertEqual([row["id"] for row in self.run_file(path)], [41, 40])
+        self.assertEqual(self.run_file(path), [])
+
+    def test_only_a_timestamp_with_a_zone_gets_an_offset(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD wall {self.local_time}, ADD instant {self.instant}")
+        insert = f"INSERT INTO {self.name} VALUES (%d, '2026-01-31 10:00:00', '2026-01-31 10:00:00')"
+        self.server.sql(insert % 1)
+        rows = self.run_file(self.route_file(self.server.table(self.name, read_once=True)))
+        rows += self.run_file(self.route_file(self.capture()))
+        self.server.sql(insert % 2)
+        rows += self.run_file("routes.yaml")
+        self.assertEqual([(row["wall"], row["instant"][19:]) for row in rows], [("2026-01-31T10:00:00", "Z")] * 3)
+
+    def test_checking_and_peeking_leave_a_running_route_alone(self):
+        for name, source in (("r", self.capture()), ("s", self.cursor())):
+            self.server.sql(f"DELETE FROM {self.name}")
+            self.write("out", "")
+            path = self.route_file(source, name=name)
+            running = self.start("run", path, "--state-dir", "state")
+            self.insert(1)
+            self.until(self.lines)
+            self.assertEqual(self.bridge("check", "--connect", path).returncode, 0)
+            self.assertEqual(self.bridge("peek", f"{self.server.url()}?table={self.name}").returncode, 0)
+            self.insert(2)
+            self.until(lambda: '{"id":2}' in self.lines())
+            self.stop(running)
+            self.assertNotRegex(running.text, "(?i)warn|reconnect")
+
     def test_a_capture_needs_only_its_tables(self):
         self.assert_reads_all_once(self.capture(), self.insert)
 
@@ -125,6 +176,8 @@ class OnServer:
 
 
 class PostgreSql(OnServer, Case):
+    local_time, instant = "timestamp", "timestamptz"
+
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(databases.Postgres())
@@ -133,6 +186,21 @@ class PostgreSql(OnServer, Case):
         super().setUp()
         self.until(lambda: not self.server.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
         self.server.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots", "DROP PUBLICATION IF EXISTS mqb_r")
+
+    def test_a_capture_does_not_make_the_server_refuse_updates(self):
+        self.server.sql(f"ALTER TABLE {self.name} DROP CONSTRAINT {self.name}_pkey")
+        self.insert(1)
+        refused = self.bridge("run", self.route_file(self.capture()), "--drain", "--state-dir", "state")
+        self.server.sql(f"UPDATE {self.name} SET id = 2")
+        self.assertEqual((refused.returncode, self.server.sql("SELECT slot_name FROM pg_replication_slots")), (1, []))
+        self.assertIn("REPLICA IDENTITY FULL", refused.stderr)
+        self.assertEqual(self.run_file(self.route_file(self.capture(publish_keyless_tables=True))), [{"id": 2}])
+
+    def test_the_name_of_a_zone_is_not_ignored(self):
+        self.server.sql(f"ALTER TABLE {self.name} ADD at timestamp")
+        self.write("in", '{"id":1,"at":"2026-01-31 10:00:00 UTC"}\n{"id":2,"at":"2026-01-31 10:00:00 CET"}\n')
+        done = self.bridge("run", self.route_file(target=self.server.table(self.name)), "--drain", "--state-dir", "state")
+        self.assertEqual((self.server.sql(f"SELECT id FROM {self.name}"), done.returncode), ([(1,)], 3))
 
     def test_a_json_column_is_one_csv_column(self):
         self.server.sql(f"ALTER TABLE {self.name} ADD j jsonb", f"""INSERT INTO {self.name} VALUES (1, NULL), (2, '{{"a":1}}')""")
@@ -162,6 +230,8 @@ class PostgreSql(OnServer, Case):
 
 
 class MariaDb(OnServer, Case):
+    local_time, instant = "DATETIME", "TIMESTAMP NULL"
+
     @classmethod
     def setUpClass(cls):
         cls.server = cls.enterClassContext(binlog_servers.LoggingServer())

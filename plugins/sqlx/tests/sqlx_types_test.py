@@ -131,7 +131,8 @@ class Tables:
         expected = self.with_default_formats(self.create_source())
         self.server.sql(f"CREATE VIEW {self.name}_v AS SELECT * FROM {self.name}")
         query = {"select_query": f"SELECT * FROM {self.name}", "delete_after_read": True}
-        for suffix, options in (("", {"read_once": True}), ("_v", {"read_once": True}), ("", {"cursor_column": "id"}), ("", query)):
+        cursor = {"cursor_column": "id", "single_writer": True}
+        for suffix, options in (("", {"read_once": True}), ("_v", {"read_once": True}), ("", cursor), ("", query)):
             self.assertEqual(self.types_from(self.server.table(self.name + suffix, source_types=True, **options)), [expected])
 
 
@@ -196,7 +197,7 @@ class Servers(Tables):
 
 class PostgreSql(Servers, Case):
     kind, index, blob = databases.Postgres, 0, "BYTEA"
-    formatted = {"timestamp(3)": "local_timestamp(ms) as utc"}  # noqa: RUF012
+    formatted = {}  # noqa: RUF012
     catalog = (
         "SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = '{}'::regclass AND attnum > 0 ORDER BY attnum"
     )
@@ -257,7 +258,7 @@ class PostgreSql(Servers, Case):
 @unittest.skipIf(binlog_servers.IS_MYSQL, "the expected declarations are MariaDB's")
 class MariaDb(Servers, Case):
     kind, index, blob, cast = binlog_servers.LoggingServer, 1, "BINARY(16)", "CHAR"
-    formatted = {"datetime(3)": "local_timestamp(ms) as utc", "timestamp(6) NULL": "timestamp(us)", "bit(9)": "uint64"}  # noqa: RUF012
+    formatted = {"timestamp(6) NULL": "timestamp(us)", "bit(9)": "uint64"}  # noqa: RUF012
     catalog = "SELECT column_name, column_type FROM information_schema.columns WHERE table_name = '{}' ORDER BY ordinal_position"
     sources = (
         ("decimal(9,2)", "1", "decimal(9,2)"),

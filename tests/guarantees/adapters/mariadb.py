@@ -86,6 +86,7 @@ class UpsertByKey(Dialect, sql_tables.UpsertByKey):
 
 class CursorWithManyWriters(Dialect, sql_tables.Cursor):
     input_row = 'sqlx: {url: "mysql://m/d", table: t, cursor_column: id}'
+    requires = ("at_most_once",)
 
     def input(self):
         return self.table(cursor_column="id", cursor_delay="50ms")
