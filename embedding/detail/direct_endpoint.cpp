@@ -1,6 +1,7 @@
 #include "embedding/detail/direct_endpoint.hpp"
 
 #include "embedding/detail/engine.hpp"
+#include "host/state/step_directories.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/deferred.hpp>
@@ -22,13 +23,20 @@ std::uint64_t nanoseconds(std::chrono::milliseconds time) {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::nanoseconds>(time).count());
 }
 
-core::instance_directories directories_of(const std::weak_ptr<engine>& in, const std::string& state_name) {
-    return [in, state_name](std::string_view name, std::string_view path) -> std::string {
+core::instance_directories directories_of(const std::shared_ptr<engine>& owner, const core::route_definition& definition,
+                                          const std::string& state_name) {
+    const std::weak_ptr<engine> in = owner;
+    const auto plain = [in](std::string_view name, std::string_view path) {
+        const auto still = in.lock();
+        return still ? still->instance_directory(name, path) : std::string{};
+    };
+    const core::instance_directories directories = state::adopting_step_directories(plain, definition, owner->log());
+    return [in, directories, state_name](std::string_view name, std::string_view path) -> std::string {
         const auto still = in.lock();
         if (!still) return {};
-        const std::string own = still->instance_directory(name, path);
+        const std::string own = directories(name, path);
         if (own.empty() || state_name.empty()) return own;
-        const std::string lasting = still->instance_directory(state_name, path);
+        const std::string lasting = directories(state_name, path);
         if (lasting.empty()) return {};
         // Release 0.5.0 saved every position under the endpoint's own name.
         std::error_code error;
@@ -44,7 +52,7 @@ core::instance_directories directories_of(const std::weak_ptr<engine>& in, const
 direct_endpoint::direct_endpoint(core::route_definition definition, std::shared_ptr<const config::known_types> types,
                                  const std::shared_ptr<engine>& in, const std::string& state_name)
     : occupant(definition.name, definition.shutdown_timeout, channels_of(definition), in), definition_(std::move(definition)),
-      types_(std::move(types)), directory_of_(directories_of(in, state_name)), log_(in->log()), executor_(in->executor()),
+      types_(std::move(types)), directory_of_(directories_of(in, definition_, state_name)), log_(in->log()), executor_(in->executor()),
       clock_(executor_, box_) {
     wake_.deliver = [](core::mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
     pause_.deliver = [](core::mail& m) noexcept { static_cast<own_timer&>(m).pending = false; };

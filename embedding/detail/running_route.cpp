@@ -1,6 +1,7 @@
 #include "embedding/detail/running_route.hpp"
 
 #include "embedding/detail/engine.hpp"
+#include "host/state/step_directories.hpp"
 
 #include <utility>
 
@@ -13,10 +14,11 @@ running_route::running_route(core::route_definition definition, std::shared_ptr<
     core::route_environment around{types->endpoints, types->middlewares, in->log(), in->executor(),
                                    in->dead_letters(definition.requires_exactly_once)};
     // The route keeps this for as long as there is anything of it, and with it the types that it uses.
-    around.directory_of = [types, weak = std::weak_ptr{in}](std::string_view route, std::string_view path) {
+    const auto directories = [types, weak = std::weak_ptr{in}](std::string_view route, std::string_view path) {
         const auto still = weak.lock();
         return still ? still->instance_directory(route, path) : std::string{};
     };
+    around.directory_of = state::adopting_step_directories(directories, definition, in->log());
     route_ = std::make_shared<core::route>(std::move(definition), around);
 }
 

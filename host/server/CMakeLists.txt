@@ -64,6 +64,8 @@ add_library(mqb_server STATIC
     state/position_guard.cpp
     state/state_record.cpp
     state/state_watch.cpp
+    state/step_guard.cpp
+    state/step_record.cpp
     supervisor/descriptor_limit.cpp
     supervisor/host_stop.cpp
     supervisor/lag_survey.cpp

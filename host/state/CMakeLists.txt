@@ -31,6 +31,7 @@ add_library(mqb_state STATIC
     sqlite_dead_letters.cpp
     state_directory.cpp
     state_server.cpp
+    step_directories.cpp
     stored_letter.cpp
     task_thread.cpp
     utf8.cpp)

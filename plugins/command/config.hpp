@@ -50,7 +50,7 @@ struct config {
     std::optional<std::uint32_t> connect_timeout_ms;
     std::uint32_t request_timeout_ms = 0;
     std::uint64_t max_message_bytes = 0;
-    bool is_pure = false;
+    bool is_pure = false, is_single_instance = false;
     std::optional<std::int64_t> interval_ms;
     std::optional<std::string> cron, zone;
 
@@ -132,7 +132,11 @@ struct step_config : config {
                sdk::options(sdk::option("pure", &config::is_pure)
                                 .by_default(false)
                                 .doc("For a step on plain lines, declares that each result depends only on its line and that the program "
-                                     "has no side effects. The program then runs once for each batch, instead of once for each message."));
+                                     "has no side effects. The program then runs once for each batch, instead of once for each message."),
+                            sdk::option("single_instance", &config::is_single_instance)
+                                .by_default(false)
+                                .doc("Declares that the program keeps state across messages. The route then has one instance of the step, "
+                                     "with one state directory, whatever its `concurrency`."));
     }
 };
 

@@ -141,8 +141,12 @@ public:
         const core::route_definition planned_points = order.route;  // the host does not know of the quarantine
         if (order.suspects) add_quarantine(order.route, types_.middlewares, std::move(*order.suspects), *memory_);
         if (order.command.lease_duration.count() != 0) term_ = std::make_shared<lease_term>(order.command.lease_duration);
-        core::route_environment in{
-            types_.endpoints, types_.middlewares, link, pool_.executor(), kept_.letters_for(order.route), kept_.instance_directories(link)};
+        core::route_environment in{types_.endpoints,
+                                   types_.middlewares,
+                                   link,
+                                   pool_.executor(),
+                                   kept_.letters_for(order.route),
+                                   kept_.instance_directories(order.route, link)};
         stop_hooks hooks;
         if (order.may_extend_stop) hooks.on_extended = [this] { update([&] { ++status_.stop_extensions; }); };
         in.observer = monitor_ = std::make_shared<route_monitor>(

@@ -2,6 +2,7 @@
 
 #include "host/server/state/letter_hint.hpp"
 #include "host/state/letter_recovery.hpp"
+#include "host/state/step_directories.hpp"
 
 #include <linux/magic.h>
 #include <sys/vfs.h>
@@ -47,13 +48,14 @@ void host_state::warn_of_volatile_letters(const core::route_definition& route, c
               "put --state-dir on a permanent disk, or set \"state\"");
 }
 
-core::instance_directories host_state::instance_directories(core::logger& log) const {
-    return [this, &log](std::string_view route, std::string_view path) {
-        const auto made = directory.instance_directory(route, path);
+core::instance_directories host_state::instance_directories(const core::route_definition& route, core::logger& log) const {
+    const auto directories = [this, &log](std::string_view owner, std::string_view path) {
+        const auto made = directory.instance_directory(owner, path);
         if (made) return made->string();
-        log.write(core::log_level::warning, route, path, made.error().text);
+        log.write(core::log_level::warning, owner, path, made.error().text);
         return std::string{};
     };
+    return state::adopting_step_directories(directories, route, log);
 }
 
 }  // namespace mqb::host

@@ -28,7 +28,7 @@ struct host_state {
     // Warns if the route requires at_least_once, and its dead letters would be on a file system in memory.
     void warn_of_volatile_letters(const core::route_definition& route, core::logger& log) const;
     // Of each endpoint; what cannot be made is told to the log, and the endpoint goes without.
-    [[nodiscard]] core::instance_directories instance_directories(core::logger& log) const;
+    [[nodiscard]] core::instance_directories instance_directories(const core::route_definition& route, core::logger& log) const;
 };
 
 // `clean` takes secrets out of the errors of dead letters. Fails with a text for people.

@@ -270,6 +270,7 @@ std::vector<config::finding> position_guard::check(const loaded_routes& loaded) 
         }
     }
     watch_.check(loaded, found);
+    steps_.check(loaded, places, found);
     proposed_ = updated_record(recorded_, current, loaded);
     std::vector<config::finding> result = found.sorted();
     for (config::finding& finding : result) finding.file = file_at(finding.at, places);
@@ -301,6 +302,7 @@ void position_guard::check_unrecorded(const config::planned_route& route, config
 
 void position_guard::commit() {
     watch_.commit();
+    steps_.commit();
     // Without its mark, a recorded route would count as one of an earlier release.
     if (const auto marked = origins_.mark(starting_routes_, state::route_origin::this_release); !marked)
         return log_.write(core::log_level::warning, "", "",

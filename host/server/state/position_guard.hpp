@@ -5,6 +5,7 @@
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/server/plans/position_record.hpp"
 #include "host/server/state/state_watch.hpp"
+#include "host/server/state/step_guard.hpp"
 #include "host/state/route_origins.hpp"
 #include "host/state/state_directory.hpp"
 #include "host/state/state_server.hpp"
@@ -21,7 +22,7 @@ class position_guard {
 public:
     position_guard(const state::state_directory& directory, core::logger& log);
 
-    // Returns an error for each position that a route would abandon, and for each earlier_release_refusal.
+    // Returns an error for each position that a route would abandon, for each earlier_release_refusal, and those of step_guard.
     [[nodiscard]] std::vector<config::finding> check(const loaded_routes& loaded);
     // Records the positions of the last check, whose routes now run.
     void commit();
@@ -35,6 +36,7 @@ private:
     const state::state_directory& directory_;
     core::logger& log_;
     state_watch watch_{directory_, log_};
+    step_guard steps_{directory_, log_};
     state::route_origins origins_{directory_};
     std::vector<std::string> starting_routes_;  // of the last check
     position_record recorded_;

@@ -38,7 +38,7 @@ void run_factory::create(watched_route& route, std::shared_ptr<const lease_term>
     if (kept_ != nullptr) {
         kept_->warn_of_volatile_letters(definition, log_);
         environment.dead_letters = kept_->letters_for(definition);
-        environment.directory_of = kept_->instance_directories(log_);
+        environment.directory_of = kept_->instance_directories(definition, log_);
     }
     const std::optional<replay_order> order = route.replay ? route.replay->order : std::nullopt;
     if (kept_ != nullptr && (route.plan.isolated || order)) {

@@ -2,6 +2,7 @@
 #include "core/wall_time.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/fleet/registry.hpp"
+#include "host/server/state/step_record.hpp"
 #include "host/state/letter_transaction.hpp"
 #include "host/tools/state/actions.hpp"
 #include "host/tools/state/backup_file.hpp"
@@ -39,7 +40,7 @@ std::vector<std::filesystem::path> section_files(const workspace& site, const st
     if (!path.empty()) return files_of_option(path);
     std::vector<std::filesystem::path> files = files_below(site.local.directory / "instances");
     std::ranges::copy(files_below(site.local.directory / state::route_origins_folder), std::back_inserter(files));
-    for (const char* const name : {"letters.db", "letters.db-wal", "letters.last", "readers.json", state_record_note})
+    for (const char* const name : {"letters.db", "letters.db-wal", "letters.last", "readers.json", state_record_note, step_record_note})
         if (std::filesystem::exists(site.local.directory / name)) files.push_back(site.local.directory / name);
     return files;
 }

@@ -3,6 +3,7 @@
 #include "host/server/fleet/registry.hpp"
 #include "host/server/plans/position_record.hpp"
 #include "host/server/state/letter_hint.hpp"
+#include "host/server/state/step_record.hpp"
 #include "host/state/letter_transfer.hpp"
 #include "host/state/route_file_copy.hpp"
 #include "host/tools/state/actions.hpp"
@@ -361,6 +362,8 @@ private:
         site_.local.write_record(record);
         write_letter_hint(site_.local.directory, nullptr);
         site_.active.write(state_record_note, "");
+        if (const std::string steps = site_.active.read(step_record_note); !steps.empty()) site_.local.write(step_record_note, steps);
+        site_.active.write(step_record_note, "");
         const std::vector<state::server_table> rest = site_.server->tables("").value();
         for (const state::server_table& table : rest) {
             if (table.name.starts_with("store/")) site_.warn(table.name + " stays on the server, because none of these routes uses it");
