@@ -20,7 +20,7 @@ cat orders.csv
 echo "== mqbridge check routes.yaml"
 "$program" check routes.yaml
 echo "== mqbridge run routes.yaml"
-"$program" run routes.yaml --summary ledger.json
+"$program" run routes.yaml --summary ledger.json || (($? == 3)) # the exit code after a dead letter
 echo "== the output ($scratch/orders.jsonl)"
 cat orders.jsonl
 echo "== the message counts as JSON ($scratch/ledger.json)"

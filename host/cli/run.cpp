@@ -136,6 +136,11 @@ void log_dialect_notes(const run_options& options, loaded_routes& loaded) {
     for (const std::string& note : std::exchange(loaded.dialect_notes, {})) log.write_uncollapsed(core::log_level::info, "", "", note);
 }
 
+// Scripts around mq-bridge expect 0 after its `dlq` has taken a message.
+bool is_all_translated(const loaded_routes& loaded) {
+    return std::ranges::all_of(loaded.file_of_route, [&](const auto& route) { return loaded.translated_files.contains(route.second); });
+}
+
 bool has_ended_by_itself(const route_report& route) { return route.snapshot.state == core::route_state::completed; }
 
 void prepare_state_disk(const std::filesystem::path& directory, core::logger& log) {
@@ -191,6 +196,7 @@ int run(const run_options& options) {
     loading::use_versions(loaded.plugins);
     if (source.separate) source.separate->commit(log);
     const bool is_partial_drain = options.drain && source.separate && !source.separate->refused().empty();
+    const bool keeps_exit_codes = is_all_translated(loaded);
     operator_interfaces* interfaces = nullptr;
     const auto open_interfaces = [&](supervisor& all) {
         host_configuration current{files, std::make_shared<const config::known_types>(loaded.types), fixed_settings_of(loaded),
@@ -213,7 +219,7 @@ int run(const run_options& options) {
     if (options.reload_on_sighup) in.on_hangup = [&] { interfaces->reloads.reload(); };
     try {
         return run_plan(std::move(loaded.routes), in, [&](const std::vector<route_report>& routes) {
-            const bool is_job = options.drain || std::ranges::all_of(routes, has_ended_by_itself);
+            const bool is_job = !keeps_exit_codes && (options.drain || std::ranges::all_of(routes, has_ended_by_itself));
             const int code = tell_end(routes, {options.summary, options.strict, is_job}, clean, log);
             return is_partial_drain ? int{exit_failed} : code;
         });

@@ -21,6 +21,8 @@ function route(name, values, keys = {}) {
   return Route.fromConfig({ input: { source: {} }, output: { sink: {} }, ...keys }, name);
 }
 
+const runIncomplete = (incomplete) => assert.rejects(incomplete.run(), mqbridge.IncompleteError);
+
 function deadLetters(name) {
   return JSON.parse(execFileSync(process.env.MQB_BINARY, ["dlq", "list", "--json", "--route", name])).map((one) => one.error);
 }
@@ -82,7 +84,7 @@ test("a route fails if it waits for the reader of a channel and the program can 
   const late = program("unread", `${start} setTimeout(() => consumer.poll().then(() => consumer.commit()), 2500); await route.run();`);
   assert.deepEqual([late.status, late.stderr], [0, ""]);
   const slow = program("unread", `${start} route.handlerTimeoutMs = 2500; await route.withHandler(() => new Promise(() => {})).run();`);
-  assert.equal(slow.status, 0, slow.stderr);
+  assert.match(slow.stderr, /IncompleteError: route: not everything arrived: 1 dead letter/);
 });
 
 test("a send to a channel waits for the commit, unless it sets ack to false", async () => {
@@ -105,7 +107,7 @@ test("failures are retried or dead-lettered with the stack", async () => {
     return { hang: new Promise(() => undefined), type: new Map() }[message.text()] ?? message;
   });
   failing.handlerTimeoutMs = 1000;
-  await failing.run();
+  await assert.rejects(failing.run(), /IncompleteError: failures: not everything arrived: 3 dead letters$/);
   assert.deepEqual(sink.texts(), ["good", "later"]);
   const [thrown, hung, wrongType] = deadLetters("failures");
   assert.match(thrown, /Error: boom.*troubled/s);
@@ -115,17 +117,18 @@ test("failures are retried or dead-lettered with the stack", async () => {
 
 test("handlers by kind and by batch", async () => {
   const kinds = ["add", "other"].map((kind) => Message.fromJson({ n: 1 }, { kind }));
-  await route("kinds", kinds).addHandler("add", (data) => data.n + 1).run();
+  await runIncomplete(route("kinds", kinds).addHandler("add", (data) => data.n + 1));
   assert.deepEqual(sink.texts(), ["2"]);
   assert.match(deadLetters("kinds")[0], /no handler for the kind "other"/);
-  await route("batches", [..."abcd"]).withBatchHandler(async (batch) => (batch.length === 3 ? ["A", new Error("no b"), null] : [])).run();
+  const handleBatch = async (batch) => (batch.length === 3 ? ["A", new Error("no b"), null] : []);
+  await runIncomplete(route("batches", [..."abcd"]).withBatchHandler(handleBatch));
   assert.deepEqual(sink.texts(), ["A"]);
   assert.match(deadLetters("batches").join(), /no b.*one item for each of the 1 messages, not 0/s);
 });
 
 test("results that JSON would change are dead-lettered, and a replay calls the handler", async () => {
   const results = { a: NaN, b: [Buffer.from("b")], c: [new Message("c"), null] };
-  await route("replayed", [..."abc"]).withHandler((message) => results[message.text()]).run();
+  await runIncomplete(route("replayed", [..."abc"]).withHandler((message) => results[message.text()]));
   assert.match(deadLetters("replayed").join(), /not NaN.*bytes inside JSON.*cannot hold null/s);
   const status = await route("replayed", []).withHandler((message) => message.text().toUpperCase()).replay();
   assert.deepEqual([status.delivered, sink.texts(), deadLetters("replayed"), sinkRoute], [3, [..."ABC"], [], "replayed"]);
@@ -141,7 +144,7 @@ test("an output's promises are awaited, and each can fail its message", async ()
       await new Promise(setImmediate);
       if (failures[one.text()]?.length) throw failures[one.text()].pop();
     });
-  await sending.run();
+  await runIncomplete(sending);
   assert.deepEqual([tries, deadLetters("promises").length], [[..."abcc"], 1]);
   await assert.rejects(Consumer.fromConfig({ memory: { topic: "t" } }, { until_empty: true }), /unknown option until_empty/);
 });

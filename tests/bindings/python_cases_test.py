@@ -116,7 +116,7 @@ class Handlers(Case):
 
         route = self.route(["raise", "hang", "good", "type", "later", "exit"]).with_handler(troubled)
         route.handler_timeout = 2
-        route.run()
+        self.assertRaisesRegex(mqbridge.IncompleteError, "not everything arrived: 4 dead letters$", route.run)
         self.assertEqual(self.sink.texts(), ["good", "later"])
         raised, hung, wrong_type, exited = self.dead_letters()
         self.assertRegex(raised, r"(?s)ZeroDivisionError.*Traceback.*in troubled")
@@ -127,7 +127,8 @@ class Handlers(Case):
     def test_dead_letters_are_replayed_only_with_a_handler(self):
         name, config = "masking", {"input": {"file": {"path": "cards.txt"}}, "output": {"file": {"path": "masked.txt"}}}
         pathlib.Path("cards.txt").write_text("4111\nbad\n")
-        Route.from_config(config | {"exit_on_empty": True}, name).with_handler(lambda _: 1 / 0).run()
+        with self.assertRaises(mqbridge.IncompleteError):
+            Route.from_config(config | {"exit_on_empty": True}, name).with_handler(lambda _: 1 / 0).run()
         with self.assertLogs("mqbridge", "WARNING") as logged:
             self.assertEqual(Route.from_config(config, name).replay()["received"], 0)
             self.until(lambda: "which this replay would bypass" in "".join(logged.output))
@@ -138,7 +139,8 @@ class Handlers(Case):
 
     def test_by_kind(self):
         messages = [Message.from_json({"n": 1}, {"kind": kind}) for kind in ("add", "other")]
-        self.route(messages).add_handler("add", lambda data: data["n"] + 1).run()
+        with self.assertRaises(mqbridge.IncompleteError):
+            self.route(messages).add_handler("add", lambda data: data["n"] + 1).run()
         self.assertEqual(self.sink.texts(), ["2"])
         self.assertIn("no handler for the kind 'other'", self.dead_letters()[0])
 
@@ -146,7 +148,8 @@ class Handlers(Case):
         def handle(batch):
             return [] if batch[0].text() == "d" else [batch[0].text() * 2, ValueError("no b"), None]
 
-        self.route("abcde").with_batch_handler(handle).run()
+        with self.assertRaises(mqbridge.IncompleteError):
+            self.route("abcde").with_batch_handler(handle).run()
         self.assertEqual(self.sink.texts(), ["aa"])
         first, *others = self.dead_letters()
         self.assertEqual(("no b" in first, ["one item for each of the 2 messages, not 0" in one for one in others]), (True, [True, True]))
@@ -269,7 +272,7 @@ class Extensions(Case):
             return [failures[one.text()].pop() if failures.get(one.text()) else None for one in messages]
 
         self.sink.send_batch = send_batch
-        route.run()
+        self.assertRaises(mqbridge.IncompleteError, route.run)
         self.assertEqual((tries, ["no a" in one for one in self.dead_letters()]), ([*"abcc"], [True]))
 
     def test_an_output_that_returns_unfinished_work_fails_its_route(self):

@@ -57,7 +57,8 @@ class Handlers(Case):
             return 6 // message.json()
 
         async def main():
-            await self.route([1, 0, 2, 3]).with_handler(handler).run_async()
+            with self.assertRaises(mqbridge.IncompleteError):
+                await self.route([1, 0, 2, 3]).with_handler(handler).run_async()
             self.assertEqual(loops, {asyncio.get_running_loop()})
 
         run(main())
@@ -82,7 +83,7 @@ class Handlers(Case):
 
         route = self.route("a").with_handler(handler)
         route.handler_timeout = 0.3
-        route.run()
+        self.assertRaises(mqbridge.IncompleteError, route.run)
         self.until(lambda: ended == ["a"])
         self.assertIn("has not returned", str(self.dead_letters()))
 

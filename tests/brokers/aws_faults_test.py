@@ -166,7 +166,7 @@ class Sqs(ReplacedKeys, Case):
         for created, counts in (("1", {}), ("2", {"source_gaps": 1}), ("2", {})):
             self.created = created
             running = self.start("run", "--drain", routes)
-            self.assertEqual((running.end(), self.counts(running)), (0, counts), running.text)
+            self.assertEqual((running.end(), self.counts(running)), (3 if counts else 0, counts), running.text)
 
 
 class S3(ReplacedKeys, Case):

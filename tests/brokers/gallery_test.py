@@ -95,7 +95,7 @@ class Gallery(web.Case):
         service = self.stub(lambda h: h.reply(answers[h.path].pop(0)))
         self.send(['{"id":1}', '{"id":2}'], self.up(servers.Rabbit).output("placed-orders"))
         running = self.example("--drain", API_URL=service.url)
-        self.assertEqual((running.end(), running.ledgers()["orders"]["delivered"]), (0, 1), running.text)
+        self.assertEqual((running.end(), running.ledgers()["orders"]["delivered"]), (3, 1), running.text)
         self.assertEqual(["status 400" in one["error"] for one in self.dead_letters(running)], [True])
 
     def test_http_to_nats(self):

@@ -15,7 +15,7 @@ class Gaps(Case):
         self.assertTrue(running.wait_until(lambda: running.output_size))
         for path in paths[37:39]:
             path.unlink()
-        self.assertEqual((running.end(), running.ledgers()["r"]["delivered"]), (0, 38), running.text)
+        self.assertEqual((running.end(), running.ledgers()["r"]["delivered"]), (3, 38), running.text)
         return self.counts(running)
 
 

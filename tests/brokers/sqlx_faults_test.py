@@ -302,7 +302,7 @@ class MariaDb(Servers, Case):
 
     def test_an_unknown_error_fails_its_row_alone(self):
         running = self.refuse_second_row(6136)
-        self.assertEqual((running.end(), self.rows(), len(self.errors(running))), (0, [(1,), (3,)], 1))
+        self.assertEqual((running.end(), self.rows(), len(self.errors(running))), (3, [(1,), (3,)], 1))
 
     def test_a_full_table_blames_no_message(self):
         running = self.refuse_second_row(1114, ">=")

@@ -58,7 +58,7 @@ class Storm(shape_broker.Case):
                     self.broker.tell(f"chance {side}-{number} {operation} {fault} {CHANCE}")
         self.write_routes("".join(self.storm_route(*pair, number, concurrency, ordered) for number, pair in enumerate(pairs)))
         running = self.start("run", "routes.yaml")
-        self.assertIn(running.end(), (0, 1), running.text)  # 1 where something was left to be delivered again
+        self.assertIn(running.end(), (bridge.drain_code(running.text), 1), running.text)  # 1 where something was left to be delivered again
         totals = {"faults": 0, "dead": 0, "repeated": 0}
         for number, pair in enumerate(pairs):
             with self.subTest(pair=pair):

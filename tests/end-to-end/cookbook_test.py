@@ -101,8 +101,8 @@ class Cookbook(Page):
         self.assertLessEqual(steps.count("\n  - "), 2)
         (self.folder / "routes.yaml").write_text(ENDPOINTS + steps)
         (self.folder / "in").write_text("".join(json.dumps(envelope) + "\n" for envelope in envelopes["in"]))
-        strictness = [] if envelopes["dead"] else ["--strict"]
-        self.output_of(bridge.BINARY, "run", "routes.yaml", "--drain", "--state-dir", "state", *strictness)
+        done = self.bridge("run", "routes.yaml", "--drain", "--state-dir", "state", "--strict")
+        self.assertEqual(done.returncode, 3 if envelopes["dead"] else 0, done.stderr)
         results = [json.loads(line) for line in (self.folder / "out").read_text().splitlines()]
         for result, expected in zip(results, envelopes["out"], strict=True):
             self.assertEqual(content(result["payload"]), content(expected["payload"]))

@@ -37,22 +37,12 @@ class Store(Letters):
             self.assertIn("refused", shown)
             self.assertNotIn("\x1b", shown)
 
-    def test_strict(self):
-        self.write_routes(self.route())
-        self.lines([b"one", b"two"])
-        self.answers([])
-        self.run_to_end("--strict", code=0)
-        self.answers([REFUSED])
-        self.run_to_end("--strict", "--state-dir", "strict", code=3)
-        self.run_to_end("--state-dir", "lenient", code=0)
-        self.assertEqual(len(self.dlq("list", "--state-dir", "lenient")), 1)
-
     def test_what_a_dlq_takes_counts_and_is_not_in_the_store(self):
         self.lines([b"one", b"two"])
         self.answers([{}, REFUSED])
         output = "{steps: [{dlq: {endpoint: {file: {path: dead.txt, format: lines}}}}], scripted: {script: orders.json, log: orders.log}}"
         self.write_routes(self.route(output=output))
-        ledger = self.run_to_end("--strict", code=3).ledgers()["orders"]
+        ledger = self.run_to_end(code=3).ledgers()["orders"]
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (1, 1))
         self.assertEqual((self.folder / "dead.txt").read_bytes(), b"two\n")
         self.assertEqual(self.dlq("list"), [])

@@ -24,7 +24,7 @@ class Failures(bridge.Case):
         routes = {f"r{i}": {"input": {"file": {"path": "in.jsonl", "format": "lines"}}, "steps": output.pop("steps", []), "output": output}
                   for i, output in enumerate(outputs)}
         done = self.bridge("run", self.write("r.json", json.dumps({"routes": routes})), "--drain")
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.returncode, 3, done.stderr)
         errors = [letter["error"] for letter in json.loads(self.bridge("dlq", "list", "--json").stdout)]
         self.assertEqual(len(errors), len(routes), done.stderr)
         for error in errors:

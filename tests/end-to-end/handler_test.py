@@ -77,7 +77,7 @@ class Handler(bridge.Case):
         self.write("in.txt", "boom\npublish a\n")
         self.write_routes(ROUTE % ("max_deliveries: 3", "", ""))
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(running.end(), 3, running.text)
         ledger = running.ledgers()["r"]
         self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (1, 1))
         self.assertEqual(self.dead_letters(), [("handler: it explodes", 3)])

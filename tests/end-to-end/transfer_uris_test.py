@@ -280,9 +280,9 @@ class Transfer(bridge.Case):
         self.assertEqual(self.ledger()["state"], "failed")
         self.assertEqual(self.ledger()["dead_lettered"], 0)
         for words, more, code in (
-            ("--strict", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 3),
-            ("--quiet", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 0),
-            ("--strict", "", 3),
+            ("--quiet", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 3),
+            ("--no-strict", "|dlq?endpoint=file%3Adead.txt%3Fformat%3Dlines", 0),
+            ("--quiet", "", 3),
         ):
             with self.subTest(words + more):
                 for name in ("out.txt", "dead.txt"):

@@ -113,7 +113,7 @@ class Harness(bridge.Case):
 
     def drain(self):
         self.launch("--drain")
-        self.assertEqual(self.host.end(), 0, self.report())
+        self.assertEqual(self.host.end(), bridge.drain_code(self.host.text), self.report())
 
     def command(self, *words, host=None):
         folder = (host or self.host).summary_file.parent

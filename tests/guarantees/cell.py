@@ -221,7 +221,7 @@ class Cell(bridge.Case):
             self.assertEqual(self.count("source_gaps"), 0, "a gap was reported, but nothing is missing")
         if self.side == "input" and self.promise.is_lossless and self.endpoint.can_drain:
             self.launch("--drain")  # delivers what the source would redeliver later
-            self.assertEqual(self.host.end(), 0, "the exit code of a drain")
+            self.assertEqual(self.host.end(), bridge.drain_code(self.host.text), "the exit code of a drain")
         self.assertEqual(len(self.dead_letters()), dead_letters, "dead letters")
         arrived = self.arrived()
         self.assertLess(max(arrived), self.written, "a message that was never written")

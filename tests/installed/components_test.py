@@ -45,7 +45,7 @@ class Components(web.Case):
         (self.folder / "in").write_bytes(b'"first"\nbusy\nrefused\n\xff\nlast\n')
         target = {"logbook": {"url": service.url, "token": "token", "compression": "gzip"}}
         running = self.host("--drain", "--plugin", "build/libmqb_logbook.so", r=route(file("in"), target))
-        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(running.end(), 3, running.text)
         self.assertCountEqual(stored, ['"first"', "busy", "last"])
         self.assertEqual([running.ledgers()["r"][count] for count in ("delivered", "dead_lettered")], [3, 2])
         self.assertEqual({(seen.target, seen.headers["authorization"]) for seen in service.requests}, {("/lines", "Bearer token")})

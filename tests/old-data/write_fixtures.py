@@ -107,7 +107,9 @@ class Writer:
 
     def call(self, *arguments):
         environment = bridge.environment() | {"FIXTURES": str(self.folder)}
-        return subprocess.run([bridge.BINARY, *arguments], cwd=self.folder, env=environment, check=True, stdout=subprocess.PIPE).stdout
+        done = subprocess.run([bridge.BINARY, *arguments], cwd=self.folder, env=environment, check=False, stdout=subprocess.PIPE)
+        assert done.returncode in (0, 3), arguments  # one drain is there to make dead letters
+        return done.stdout
 
     def run(self, source, target):
         save(self.folder / "scratch.json", source, target)

@@ -27,6 +27,11 @@ def prepared(case):
             path = Path(scratch, name)
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text)
+        # In 0.5.0, a route without a name is called "route". It still is if it has state under that name.
+        Path(scratch, "state").mkdir(mode=0o700)
+        Path(scratch, "state/instances/route").mkdir(parents=True)
+        Path(scratch, "state/route-origins").mkdir()
+        Path(scratch, "state/route-origins/route").touch()
         variables = {"PATH": os.environ["PATH"], "HOME": scratch, "PWD": scratch, "MQB_STATE_DIR": "state", "MQB_CONTAINER_MEMORY": "none"}
         yield scratch, variables | case.get("variables", {})
 
@@ -42,7 +47,8 @@ def positions(program, case, scratch, variables):
             time.sleep(0.01)
         host.kill()
     routes = json.loads(record.read_text())["routes"] if record.exists() else {}
-    return {name: [{key: one[key] for key in ("source", "name", "local")} for one in found] for name, found in routes.items() if found}
+    named = {name: [one for one in found if one["name"]] for name, found in routes.items()}
+    return {name: [{key: one[key] for key in ("source", "name", "local")} for one in found] for name, found in named.items() if found}
 
 
 def outcome_of(program, case):

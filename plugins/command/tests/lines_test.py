@@ -143,7 +143,7 @@ class Lines(routes.Case):
             good = [line for line in lines if not line.startswith("bad")]
             expected[name] = (good, good, len(lines) - len(good))
         running = self.host("--drain", **definitions)
-        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(running.end(), 3, running.text)
         ledgers = running.ledgers()
         actual = {name: (self.lines(name), self.lines(f"{name}.runs"), ledgers[name]["dead_lettered"]) for name in expected}
         self.assertEqual(actual, expected)

@@ -65,7 +65,7 @@ class Routes(bridge.Case):
 
     def drain(self, fails=False):
         running = self.launch("--drain")
-        self.assertEqual(running.end() != 0, fails, running.text)
+        self.assert_ended(running, 1 if fails else 0)
         self.log = running.text
         return None if fails else running.ledgers()["r"]
 

@@ -469,7 +469,7 @@ class Headers(Case):
         with mock.patch.dict(os.environ, IBMMQ_URL=self.server.url()):
             host = self.start("run", "routes.yaml", "--drain", "--state-dir", "state")
         host.state = "state"
-        self.assertEqual((host.end(), self.depth(queue)), (0, 0), host.text)
+        self.assertEqual((host.end(), self.depth(queue)), (3, 0), host.text)
         expected = descriptor | {"format": b"MQCICS", "encoding": 785, "ccsid": 500, "data": cics}
         self.assertEqual(pick(self.get("ORDERS"), *expected), tuple(expected.values()))
         self.assertEqual(pick(self.get_jms("ORDERS"), "body", "correlation_id"), ("ü", UUID))

@@ -199,7 +199,7 @@ class Delivery(contract.Queues, Case):
         writer = self.host("--drain", r=route(self.append(numbers(9) + ["x" * 101] + numbers(9, 9)), self.target, max_deliveries=1))
         self.assertIn("2053 MQRC_Q_FULL", self.status(self.until_state(writer, "reconnecting"))["cause"])
         self.assertEqual([self.program.get(self.name, wait_ms=60000)["data"].decode() for _ in range(18)], numbers(18))
-        self.assertEqual(writer.end(), 0)
+        self.assertEqual(writer.end(), 3)
         self.assertRegex(self.dead_letters(writer)[0]["error"], "101 bytes.*2030")
 
     def test_browsing_leaves_all_and_a_durable_subscription_keeps_all(self):
@@ -322,7 +322,7 @@ class Messages(Case):
     def test_exits_of_another_plugin_change_descriptor_options_and_message(self):
         def drain(*ends, code=0):
             running = self.host("--drain", "--plugin-dir", bridge.BUILD / "examples/ibmmq-exit", r=route(*ends))
-            self.assertEqual(running.end(), code, running.text)
+            self.assert_ended(running, code)
             return running
 
         self.append(json.dumps({"message_id": 1, "payload": text}) for text in ("a", "", "b"))

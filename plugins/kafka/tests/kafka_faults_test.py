@@ -350,7 +350,7 @@ class Faults(exactly_once.Case):
         self.recreate(numbers(4, 10))
         for counts in ({"source_gaps": 1}, {}):
             again = self.start("run", f"{running.state}.json", "--state-dir", running.state, "--drain")
-            self.assertEqual((again.end(), self.counts(again)), (0, counts), again.text)
+            self.assertEqual((again.end(), self.counts(again)), (3 if counts else 0, counts), again.text)
         self.assert_all(self.lines(), numbers(14))
 
     def test_retention_overtakes_a_paused_reader_that_then_skips_to_the_end(self):

@@ -40,7 +40,7 @@ class StreamBuffer(bridge.Case):
         self.write_messages(["a", None, "a"])
         self.write_routes("a")
         running = self.start("run", "routes.yaml")
-        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(running.end(), 3, running.text)
         self.assertEqual(self.lines("a"), ["0", "2"])
         self.assertEqual(running.ledgers()["fill"]["dead_lettered"], 1)
         letters = json.loads(self.bridge("dlq", "list", "--json", "--state-dir", "state").stdout)

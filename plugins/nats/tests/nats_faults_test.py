@@ -12,7 +12,7 @@ import bridge
 import broker_faults
 import servers
 from proxy import Proxy
-from routes import file, numbers, route
+from routes import LONG, file, numbers, route
 
 sys.path.append(f"{servers.CACHE}/clients")
 nats = importlib.import_module("nats")
@@ -126,11 +126,49 @@ class JetStream(broker_faults.Case):
         self.publish(numbers(5, 3))
         self.assertEqual(self.drain_again(self.source()), (numbers(5, 3), {"source_gaps": 1}))
 
-    def test_check_names_the_limit(self):
-        for options, text in (({}, "keeps 1000000 messages"), ({"stream_retention": "work_queue"}, "refuses writes")):
+    def test_a_created_stream_keeps_every_message(self):
+        count = 1_050_000 if LONG else 3
+        self.write("in.txt", "x\n" * count)
+        url = f"{self.server.url()}/{self.name}.all?stream={self.name}"
+        done = self.bridge("transfer", "in.txt", url, "--drain")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.drain({"nats": {"url": self.server.url(), "stream": self.name + "-read", "subject": self.name + "-read.all"}}, None)
+        streams = [self.ask(lambda api, name=name: api.stream_info(name)) for name in (self.name, self.name + "-read")]
+        self.assertEqual(streams[0].state.messages, count)
+        for config in (stream.config for stream in streams):
+            self.assertEqual((config.max_msgs, config.max_bytes, config.max_msgs_per_subject, config.max_age), (-1, -1, -1, 0))
+
+    def test_at_least_once_reports_the_limits_of_an_existing_stream_and_keeps_them(self):
+        self.create(max_msgs=1000, max_bytes=100_000, max_age=3600)
+        required = {"require": ["at_least_once"]}
+        for running in (self.send(["x"], self.server.output(self.name), **required), self.drain(self.source(), None, **required)):
+            self.assertEqual(running.text.count("limits (max_msgs: 1000, max_bytes: 100000, max_age: 3600s)"), 1, running.text)
+        self.assertNotIn("drops messages", self.send(["x"], self.server.output(self.name)).text)
+        self.assertEqual(self.ask(lambda api: api.stream_info(self.name)).config.max_msgs, 1000)
+        self.ask(lambda api: api.update_stream(name=self.name, subjects=[f"{self.name}.>"], max_msgs=1000, discard="new"))
+        self.assertNotIn("drops messages", self.send(["x"], self.server.output(self.name), **required).text)
+
+    def test_check_names_a_limit_only_if_the_route_sets_one(self):
+        limit = {"stream_max_messages": 50}
+        for options, text in (({}, None), (limit, "keeps 50 messages"), (limit | {"stream_retention": "work_queue"}, "refuses writes")):
             done = self.check({"static": "x"}, {"nats": {"url": "nats://localhost", "stream": "s", "subject": "s"} | options})
-            self.assertEqual((done.returncode, done.stderr), (0, ""))
-            self.assertIn(text, done.stdout)
+            self.assertEqual((done.returncode, done.stderr, "limit:" in done.stdout), (0, "", bool(text)), done.stdout)
+            self.assertIn(text or "", done.stdout)
+
+    def test_a_check_does_not_join_the_queue_group_of_a_running_route(self):
+        link = self.enterContext(Proxy())
+        traffic = bytearray()
+        link.target, link.rewrite = self.server.port, lambda piece: traffic.extend(piece) or piece
+        source = {"nats": {"url": self.server.url(port=link.port), "subject": self.name, "jetstream": False}}
+        self.assertEqual(self.check(source, None, "--connect").returncode, 0)
+        self.assertRegex(traffic.decode(), rf"SUB {self.name} +\d+\r")
+        self.assertNotIn(b"mq-bridge-r", traffic)
+
+    def test_a_check_leaves_no_temporary_consumer_that_would_block_a_work_queue(self):
+        self.create(retention="workqueue")
+        self.publish(["kept"])
+        self.assertEqual(self.check(self.server.input(self.name, resume=False), None, "--connect").returncode, 0)
+        self.assertEqual(self.received(self.source()), ["kept"])
 
     def test_a_full_work_queue_refuses_writes_and_no_message_is_blamed(self):
         target = self.server.output(self.name, stream_retention="work_queue", stream_max_messages=50)
@@ -258,7 +296,7 @@ class JetStream(broker_faults.Case):
         stored = [self.ask(lambda api, n=n: api.get_msg(self.name, n)) for n in range(1, 11)]
         self.assertTrue(any("Nats-Expected-Last-Msg-Id" in message.headers for message in stored))
         self.resume(self.source())
-        self.assertEqual((writers.end(), len(self.dead_letters(writers))), (0, 2))
+        self.assertEqual((writers.end(), len(self.dead_letters(writers))), (3, 2))
         self.until(lambda: len(self.lines()) >= 200)
         self.assertEqual({name: [line for line in self.lines() if line.startswith(name)] for name in "ab"}, payloads)
 

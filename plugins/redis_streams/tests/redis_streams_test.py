@@ -75,7 +75,7 @@ class Streams(durable.Database, Case):
         running = self.host("--drain", r=route(self.append(["a", "x" * (2 << 20), "z"]), target))
         self.assertTrue(running.wait_for("OOM"))
         self.server.command("CONFIG", "SET", "maxmemory", 0)
-        self.assertEqual((running.end(), sorted(self.received(source))), (0, ["a", "z"]))
+        self.assertEqual((running.end(), sorted(self.received(source))), (3, ["a", "z"]))
         self.assertRegex(self.errors(running)[0], "the server accepts 1048576")
 
     def test_a_key_of_another_type_fails_the_route_or_the_templated_message(self):

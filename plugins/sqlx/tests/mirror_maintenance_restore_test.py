@@ -32,9 +32,11 @@ class Restores(mirror_maintenance_test.Mirror):
         self.workload.write()
         self.workload.run("COMMIT")
 
-    def drain(self, *codes):
+    def drain(self, may_fail=False):
         self.start_bridge("--drain")
-        self.assertIn(self.running.end(), codes)
+        code = self.running.end()
+        if not (may_fail and code == 1):
+            self.assertEqual(code, bridge.drain_code(self.running.text))
 
     def drop_slots(self):
         if self.source.is_postgres:
@@ -48,7 +50,7 @@ class Restores(mirror_maintenance_test.Mirror):
             return self.target.sql(self.workload.insertion("parents", FOREIGN_KEYS))
         rows = self.write(f"rows{self.seed}.jsonl", "".join(f'{{"id": {key}}}\n' for key in FOREIGN_KEYS))
         self.configure(loader={"input": {"file": {"path": str(rows)}}, "output": {"sqlx": {"url": self.target.url(), "table": "parents"}}})
-        return self.drain(0)
+        return self.drain()
 
     def configure(self, **others):
         capture = {"url": self.source.url()}
@@ -70,13 +72,13 @@ class Restores(mirror_maintenance_test.Mirror):
         """Returns the rows that only the target has after the event."""
         workload = self.workload
         self.work(workload.populate, 1)
-        self.drain(0)
+        self.drain()
         self.work(workload.transaction, 3)
-        self.drain(0)
+        self.drain()
         backup = restored_sources.FileCopy(self.source, self.folder) if event == "files" else restored_sources.Dump(self.source)
         layout = copy.deepcopy((workload.tables, workload.migrated, workload.partitions))
         self.work(workload.transaction, 4)
-        self.drain(0)
+        self.drain()
         self.add_second_writer(is_route=workload.random.random() < 0.5)
         workload.history.append(event)
         if event in ("dump", "files"):
@@ -100,9 +102,9 @@ class Restores(mirror_maintenance_test.Mirror):
             self.running.wait_for("snapshot|continues")
             self.work(self.write_rows, generator.randrange(1, 20))
             self.running.close()
-        self.drain(0, 1)  # a table may be set aside
+        self.drain(may_fail=True)  # a table may be set aside
         self.work(self.write_rows, 4)
-        self.drain(0, 1)
+        self.drain(may_fail=True)
         self.assertEqual(restored_sources.lost_rows(self.target, own_rows), {})
         self.verify(0, "--repair", "--allow-mass-delete")
         self.assertEqual(self.differences(), {})

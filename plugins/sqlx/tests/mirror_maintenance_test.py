@@ -85,7 +85,7 @@ class Maintenance(Mirror):
             self.verify(3 if self.differences() else 0)
             self.verify(0, "--repair", "--allow-mass-delete")
         else:
-            self.assertEqual(code, 0)
+            self.assertEqual(code, bridge.drain_code(self.running.text))
         self.assertEqual(self.differences(), {})
 
     def run_seed(self, seed, cursor):

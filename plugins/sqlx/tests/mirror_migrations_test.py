@@ -80,7 +80,7 @@ class Migrations:
 
     def catch_up(self, succeeds=True):
         running = self.launch("--drain")
-        self.assertEqual(running.end() == 0, succeeds, running.text)
+        self.assert_ended(running, 0 if succeeds else 1)
         self.log = running.text
 
     def apply(self, table, *statements):

@@ -242,7 +242,7 @@ class PgBouncer(PostgresTables, Case):
             source = self.append([json.dumps({"id": n}) for n in [*ids[:50], -1, *ids[50:]]], name)
             routes[name] = route(source, self.server.table(name, bulk_copy=number == 0), batch_size=7)
         running = self.host("--drain", **routes)
-        self.assertEqual((running.end(), len(self.dead_letters(running))), (0, 3), running.text)
+        self.assertEqual((running.end(), len(self.dead_letters(running))), (3, 3), running.text)
         self.assertEqual({name: [n for (n,) in self.sql(f"SELECT id FROM {name} ORDER BY 1")] for name in tables}, tables)
         self.assertEqual(self.session_states(), self.states)
 

@@ -62,7 +62,7 @@ def aggregate_of(line, amounts):
 RUNS = {
     1: (lambda s: s.lines("out01.jsonl"), IN),
     2: (lambda s: (s.lines("out02.jsonl"), "never-out.jsonl" in s.names(".")), (IN, False)),
-    3: (lambda s: (s.records("out03.jsonl"), s.ledger("route")), (WRAPPED, {"delivered": 5})),
+    3: (lambda s: (s.records("out03.jsonl"), s.ledger("03-single-route")), (WRAPPED, {"delivered": 5})),
     4: (lambda s: s.records("out04.jsonl"), [envelope(json.loads(line), MARKED_RAW) for line in IN]),
     6: (lambda s: s.lines("out06.jsonl"), IN),
     7: (lambda s: [s.ledger(route) for route in "abcde"], [{"delivered": 5}] * 5),
