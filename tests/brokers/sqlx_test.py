@@ -166,7 +166,7 @@ class Tables:
                     got += [json.loads(payload)["id"] for _, payload in self.sends()[:accepted]]
                 self.drain(self.cursor("at"), file(self.name))
                 got += [json.loads(line)["id"] for line in self.lines(self.name)]
-                self.assert_all(got, range(7), most_repeats=3)
+                self.assert_all(got, range(7), most_repeats=2)
                 self.server.sql(f"INSERT INTO {self.name} VALUES (8, '2020-01-01 00:00:00')")
                 self.assertEqual(self.read("at"), [])
                 self.assertEqual(self.counts(self.drain(self.cursor("at"), None)), {"rows_without_cursor": 2})

@@ -38,14 +38,20 @@ void run_init_statement(connection& database, const std::string& text) {
     }
 }
 
+bool only_creates(std::string_view statement) {
+    const std::string text = lower_case(base::trim(statement));
+    return text.starts_with("create") && text.contains("if not exists") && text.find(';') >= text.size() - 1;
+}
+
 }  // namespace
 
-void run_init_statements(const config& options, support::interrupter& cancellation) {
-    if (!options.init_statements) return;
+bool run_init_statements(const config& options, bool is_connect_check, support::interrupter& cancellation) {
+    if (!options.init_statements) return true;
     const std::vector<std::string>& statements = options.init_statements.value();
     const std::unique_ptr<connection> database = connect_to(options, access::create, cancellation);
     database->use_server_sql_mode();
     for (std::size_t i = 0; i < statements.size(); ++i) {
+        if (is_connect_check && !only_creates(statements[i])) return false;
         try {
             run_init_statement(*database, statements[i]);
         } catch (const sql_error& error) {
@@ -53,6 +59,7 @@ void run_init_statements(const config& options, support::interrupter& cancellati
             throw sdk::failure(kind, sdk::join("init_statements[", i, "]: ", error.what()));
         }
     }
+    return true;
 }
 
 }  // namespace mqb::sqlx

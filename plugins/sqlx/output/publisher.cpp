@@ -6,6 +6,7 @@
 #include "changes/markers.hpp"
 #include "drivers/drivers.hpp"
 #include "sql/query_kind.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -45,7 +46,7 @@ publisher::publisher(const sdk::context& made, const config& with)
       probe_(host(), config_, made.requires_order()),
       reader_(
           with.format, [this](const std::string& text) { host().warn(text); }, event_settings_of(with)),
-      retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)) {
+      retries_refused_(made.input_promises(MQB_REDELIVERS_REFUSED)), is_connect_check_(support::is_connect_check(made)) {
     if (config_.comparison) {
         comparison_ = std::make_unique<comparison_output>(made, config_, reader_);
         return;
@@ -111,8 +112,7 @@ void publisher::connect_and_prepare() {
     broker::reread_secrets(config_);
     if (comparison_) return comparison_->open(cancellation_);
     if (load_ && load_->has_failed()) return;  // an error here would be retried, whereas the next send fails the route
-    if (!is_initialized_) run_init_statements(config_, cancellation_);
-    is_initialized_ = true;
+    if (!is_initialized_) is_initialized_ = run_init_statements(config_, is_connect_check_, cancellation_);
     const bool looks_up = !config_.lookup_query.text.empty();
     open_connection();
     distance_.measure([this] { database_->execute(database_->language == mariadb_dialect() ? "DO 1" : "SELECT 1"); });
@@ -160,7 +160,7 @@ void publisher::connect_and_prepare() {
     if (positions_) positions_->open(*database_);
     if (tables_) tables_->open({host(), config_, *database_, *writer_, positions_.get()});
     if (mirror_logs_) witness_->reconnect(std::bind_front(&publisher::check_marks, this));
-    if (!config_.table.has_tokens()) mappers_.get(config_.table);
+    if (!config_.table.has_tokens() && is_initialized_) mappers_.get(config_.table);
 }
 
 sdk::status publisher::control(sdk::control_call& call) {
@@ -272,6 +272,7 @@ std::unique_ptr<table_mapper> publisher::make_mapper(const std::string& table_na
 
 void publisher::try_permissions() {
     if (comparison_) return;
+    if (!is_initialized_) return host().info("the table is not checked, because only a run executes init_statements that can change data");
     if (stamps_) try_state_permissions(*database_);
     if (query_) {
         database_->check_statement(query_->sql());

@@ -91,7 +91,8 @@ private:
     std::string numbered_column_;                     // in which insert_query would replace a 0; empty after the warning
     bool expects_tombstones_ = false;                 // after a delete event or a warning
     bool has_reported_duplicate_ = false;
-    bool is_initialized_ = false;
+    const bool is_connect_check_;
+    bool is_initialized_ = false;  // all init_statements have run
     bool has_looked_up_ = false;
     bool is_dry_run_ = false;  // of the control `positions`
 };

@@ -39,6 +39,11 @@ class Loads:
             self.drain(self.rows(number), self.server.table(self.name, init_statements=statements, insert_query=query))
         self.assertEqual(self.stored(), [2, 3])
 
+    def test_check_connect_runs_no_statement_that_changes_rows(self):
+        target = self.target("append", init_statements=[f"DELETE FROM {self.name}"])
+        done = self.check(self.rows(2), target, "--connect")
+        self.assertEqual((done.returncode, self.stored()), (0, [1]), done.stdout + done.stderr)
+
     def test_a_refused_statement_is_named(self):
         self.assert_unchanged(self.rows(2), self.target("append", init_statements=["SELECT 1", "CREATE TABEL t"]), "init_statements[1]")
 
