@@ -189,6 +189,12 @@ class Tables:
         self.assertIn("is beyond all rows", self.drain(self.cursor(), None).text)
         self.assert_weakened(self.server.table(self.name, delete_after_read=True), None, "no unique index")
 
+    def test_a_queue_deletes_no_row_that_shares_its_id(self):
+        self.create("id INTEGER, v INTEGER")
+        self.write_rows([{"id": 1, "v": n} for n in range(3)])
+        running = self.drain(self.server.table(self.name, delete_after_read=True), None, code=1, batch_size=1)
+        self.assertEqual((len(self.rows()), 'have the id "1"' in running.text), (3, True))
+
     def test_an_upsert_does_not_overwrite_a_row_with_another_key(self):
         self.create("id INTEGER PRIMARY KEY, mail VARCHAR(9) UNIQUE, v INTEGER")
         running = self.write_rows([{"id": n, "mail": "a", "v": v} for v, n in enumerate((1, 1, 2))], key="id")

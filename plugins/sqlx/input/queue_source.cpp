@@ -44,9 +44,10 @@ void queue_source::open_queue(const table_description& table) {
                       " s; set delete_after_read: true, or cursor_column or read_once to read the table without changing it");
     rows_.open(*database_, table, "locked_until");
     if (config_.select_query) database_->use_server_sql_mode();
-    if (config_.delete_after_read && std::ranges::find(table.unique_keys, std::vector{table.find("id")->name}) == table.unique_keys.end())
-        guarantee_.weakened(
-            sdk::join("the column id of ", table_, " has no unique index, and all rows with the id of a delivered one are deleted"));
+    has_unique_ids_ = std::ranges::contains(table.unique_keys, std::vector{table.find("id")->name});
+    if (config_.delete_after_read && !has_unique_ids_)
+        guarantee_.weakened(sdk::join("the column id of ", table_,
+                                      " has no unique index, so a row that reuses an id can be deleted with the delivered one"));
     // Losing a lease or a deletion in a crash of the server only causes a redelivery.
     database_->set_parameter("synchronous_commit", "off");
     // The route has given up the rows of the last connection.
@@ -170,19 +171,19 @@ bool queue_source::is_drained() {
     return database_->rows(rows << " LIMIT 1 OFFSET " << value{type::integer, offset}).empty();
 }
 
-void queue_source::change(std::string_view start, const std::vector<owned_value>& ids) {
+void queue_source::run_for_ids(std::string_view start, const std::vector<owned_value>& ids, std::string_view end, const row_visitor& each) {
     constexpr std::size_t max_ids = 1024;
     std::vector<value> some;
     for (const owned_value& id : ids) {
         some.push_back(id.view());
         if (some.size() < max_ids && &id != &ids.back()) continue;
-        database_->query((database_->sql(start) << " WHERE id IN ").in_list(some));
+        database_->query((database_->sql(start) << " WHERE id IN ").in_list(some) << end, each);
         some.clear();
     }
 }
 
 void queue_source::set_lease(std::string_view until, const std::vector<owned_value>& ids) {
-    if (has_leases_) change(sdk::join("UPDATE ", table_, " SET locked_until = ", until), ids);
+    if (has_leases_) run_for_ids(sdk::join("UPDATE ", table_, " SET locked_until = ", until), ids);
 }
 
 void queue_source::serve() {
@@ -211,9 +212,20 @@ void queue_source::give_back(const receipt& of) {
     release(of, returned_);
 }
 
+// A delete by such an id would remove rows that were not delivered.
+void queue_source::require_distinct_ids() {
+    std::optional<std::string> shared;
+    run_for_ids("SELECT id FROM " + table_, acknowledged_, " GROUP BY id HAVING count(*) > 1",
+                [&](columns, values row) { shared = printable(row.front()); });
+    if (shared)
+        throw sdk::bad_config("several rows of ", table_, " have the id ", broker::quoted(*shared),
+                              ", so none of them is deleted; give each row its own id, and add a unique index");
+}
+
 void queue_source::flush() {
+    if (config_.delete_after_read && !has_unique_ids_) require_distinct_ids();
     try {
-        if (config_.delete_after_read) change("DELETE FROM " + table_, acknowledged_);
+        if (config_.delete_after_read) run_for_ids("DELETE FROM " + table_, acknowledged_);
     } catch (const sql_error& error) {
         if (error.answer != sdk::status::rejected) throw;
         throw sdk::bad_config("cannot delete delivered rows from ", table_, ": ", error.what());

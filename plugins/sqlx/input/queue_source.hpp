@@ -49,7 +49,9 @@ private:
     statement fetch(std::size_t rows);
     bool add_row(columns names, values row, sdk::batch& to, const sdk::receive_call& call);
     milliseconds next_turn() const noexcept;
-    void change(std::string_view start, const std::vector<owned_value>& ids);
+    // Runs `start WHERE id IN (…) end`.
+    void run_for_ids(std::string_view start, const std::vector<owned_value>& ids, std::string_view end = {}, const row_visitor& each = {});
+    void require_distinct_ids();
     void set_lease(std::string_view until, const std::vector<owned_value>& ids);
     void release(const receipt& of, std::vector<owned_value>& to);
 
@@ -59,7 +61,7 @@ private:
     support::interrupter cancellation_;
     std::unique_ptr<connection> database_;
     std::string table_, limit_;
-    bool has_leases_ = false;
+    bool has_leases_ = false, has_unique_ids_ = false;
     const bool keeps_order_, may_scan_;
     other_leases others_;
     std::optional<owned_value> pending_id_;      // of the first row that another input has leased
