@@ -6,12 +6,12 @@ using namespace mqb::config;
 using fakes::complaints;
 using fakes::lines;
 
-const std::string route = "routes: {r: {input: {file: {path: x}}, output: {sink: {}}}}\n";
+constexpr const char* route = "routes: {r: {input: {file: {path: x}}, output: {sink: {}}}}\n";
 
 }  // namespace
 
 TEST_CASE("edition 2 is recorded and changes no option") {
-    const fakes::planned plain = fakes::plan(route), stated = fakes::plan("edition: 2\n" + route);
+    const fakes::planned plain = fakes::plan(route), stated = fakes::plan(std::string{"edition: 2\n"} + route);
     REQUIRE(stated.lines == lines{});
     CHECK_FALSE(plain.routes.at(0).states_edition);
     CHECK(stated.routes.at(0).states_edition);
@@ -27,7 +27,7 @@ TEST_CASE("edition 1 gives one error, whatever else the file has") {
 
 TEST_CASE("any other edition gives one error") {
     for (const std::string value : {"3", "two", "null", "[2]", "'${EDITION:-2}'"})
-        CHECK(complaints("edition: " + value + '\n' + route) ==
+        CHECK(complaints(std::format("edition: {}\n{}", value, route)) ==
               lines{"f.yaml:1:1: edition: must be 2, written as a number, or be left out"});
 }
 

@@ -5,7 +5,7 @@ namespace {
 
 using namespace mqb::config;
 
-const std::string properties = R"({"type": "object", "properties": {
+constexpr const char* properties = R"({"type": "object", "properties": {
   "url": {"type": "string"},
   "group_id": {"type": "string", "x-mqb-sides": ["consumer"]},
   "query_timeout_ms": {"type": "integer", "minimum": 1000},
@@ -15,9 +15,10 @@ const std::string properties = R"({"type": "object", "properties": {
   "shared": {"type": "boolean", "x-mqb-warnings": [{"text": "has no effect; it is accepted for compatibility with mq-bridge"}]},
   "tls": {"type": "object", "properties": {"required": {"type": "boolean"}}}})";
 
-const fakes::extra_type without_surface{"released", properties + '}'};
+fakes::extra_type without_surface() { return {"released", std::string{properties} + '}'}; }
 
-const fakes::extra_type released{"released", properties + R"json(, "x-mqb-surface": {
+fakes::extra_type released() {
+    return {"released", std::string{properties} + R"json(, "x-mqb-surface": {
   "names": [{"name": "url", "option": "url", "list": true},
             {"name": "resume", "side": "input", "schema": {"type": "boolean"}, "conflicts": ["group_id"]}],
   "rules": [
@@ -25,15 +26,16 @@ const fakes::extra_type released{"released", properties + R"json(, "x-mqb-surfac
     {"edition": 2, "option": "group_id", "when": "resume != false", "expression": "place.reader", "needs_route_name": true, "effect": "a"},
     {"edition": 2, "side": "input", "option": "no_declare_queue", "value": true, "effect": "b"},
     {"option": "group_id", "position": "{source: url, name: group_id}"}]}})json"};
+}
 
 }  // namespace
 
 TEST_CASE("a released plugin receives the manual's names, durations and sizes in its own form, with or without a surface") {
-    for (const fakes::extra_type& type : {released, without_surface})
+    for (const fakes::extra_type& type : {released(), without_surface()})
         CHECK(type.input_options("group: g, request_timeout: 1m30s, lease: 2h, max_message_bytes: 10MB, create: false, tls: true") ==
               R"({"group_id":"g","query_timeout_ms":90000,"lease_seconds":7200,"max_message_size":10000000,)"
               R"("no_declare_queue":true,"tls":{"required":true}})");
-    CHECK(released.input_options("url: [a, b]").starts_with(R"({"url":"a,b",)"));
+    CHECK(released().input_options("url: [a, b]").starts_with(R"({"url":"a,b",)"));
 }
 
 TEST_CASE("a wrong use of an adapted name gives one error with the fix") {
@@ -51,21 +53,21 @@ TEST_CASE("a wrong use of an adapted name gives one error with the fix") {
         {"shared: true", "shared: has no effect; remove this line"},
         {"timeout: 1s", "timeout: unknown key; expected an option such as request_timeout, url, group_id, lease or max_message_bytes"},
     };
-    for (const auto& [options, error] : rows) CHECK(released.input_error(options) == error);
+    for (const auto& [options, error] : rows) CHECK(released().input_error(options) == error);
 }
 
 TEST_CASE("a released plugin without a surface still takes the names of its schema") {
-    CHECK(without_surface.input_options("lease_seconds: 1") == R"({"lease_seconds":1,"no_declare_queue":false})");
+    CHECK(without_surface().input_options("lease_seconds: 1") == R"({"lease_seconds":1,"no_declare_queue":false})");
 }
 
 TEST_CASE("the rules of a released plugin for edition 2 apply, and those for edition 1 do not") {
-    CHECK(released.input_options("") == R"({"group_id":"r","no_declare_queue":true})");
-    CHECK(released.input_options("resume: false") == R"({"no_declare_queue":true})");
-    CHECK(released.input_options("group: null, create: null") == R"({"no_declare_queue":false})");
+    CHECK(released().input_options("") == R"({"group_id":"r","no_declare_queue":true})");
+    CHECK(released().input_options("resume: false") == R"({"no_declare_queue":true})");
+    CHECK(released().input_options("group: null, create: null") == R"({"no_declare_queue":false})");
 }
 
 TEST_CASE("the position of a released plugin names the option as route files write it") {
-    const reader_position position = released.as_input("url: a").routes.at(0).positions.at(0);
+    const reader_position position = released().as_input("url: a").routes.at(0).positions.at(0);
     CHECK(position.name == "r");
     CHECK(position.option == "group");
 }

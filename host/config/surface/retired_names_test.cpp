@@ -5,7 +5,8 @@ namespace {
 
 using namespace mqb::config;
 
-const fakes::extra_type mqtt{"mqtt", R"({"type": "object", "required": ["topic"], "properties": {
+fakes::extra_type mqtt() {
+    return {"mqtt", R"({"type": "object", "required": ["topic"], "properties": {
   "topic": {"type": "string"},
   "resume": {"type": "boolean"},
   "clean_session": {"type": "boolean", "x-mqb-sides": ["publisher"]},
@@ -14,11 +15,14 @@ const fakes::extra_type mqtt{"mqtt", R"({"type": "object", "required": ["topic"]
   "keep_alive": {"type": "string", "x-mqb-duration": 1000},
   "session_expiry": {"type": "string", "x-mqb-duration": 1000},
   "connect_timeout": {"type": "string", "x-mqb-duration": 1}}})"};
+}
 
-const fakes::extra_type object_store{"object_store", R"({"type": "object", "properties": {
+fakes::extra_type object_store() {
+    return {"object_store", R"({"type": "object", "properties": {
   "format": {"type": "string", "enum": ["envelope", "envelope_json", "lines"]}}})"};
+}
 
-std::string error_of(const std::string& options) { return mqtt.input_error("topic: t, " + options); }
+std::string error_of(const std::string& options) { return mqtt().input_error("topic: t, " + options); }
 
 }  // namespace
 
@@ -38,15 +42,15 @@ TEST_CASE("a name with a unit of time is retired wherever the name without it is
 }
 
 TEST_CASE("a retired value gives one error with the text to write") {
-    CHECK(object_store.input_error("format: normal") == R"(format: has a retired value; write "format: envelope")");
-    CHECK(object_store.input_options("format: envelope") == R"({"format":"envelope"})");
+    CHECK(object_store().input_error("format: normal") == R"(format: has a retired value; write "format: envelope")");
+    CHECK(object_store().input_options("format: envelope") == R"({"format":"envelope"})");
 }
 
 TEST_CASE("a null that kept an earlier default gives one error with that default") {
     const std::string text = ": null no longer selects the earlier default; write ";
     CHECK(error_of("envelope: null") == "envelope" + text + R"("envelope: true")");
-    CHECK(mqtt.input_error("topic: null") == "topic" + text + R"("topic: r")");
-    CHECK(mqtt.input_options("topic: t, envelope: ").starts_with(R"({"topic":"t")"));  // an empty value was never such a pin
+    CHECK(mqtt().input_error("topic: null") == "topic" + text + R"("topic: r")");
+    CHECK(mqtt().input_options("topic: t, envelope: ").starts_with(R"({"topic":"t")"));  // an empty value was never such a pin
 }
 
 TEST_CASE("a null means none beside an option that takes its place") {
@@ -57,13 +61,13 @@ TEST_CASE("a null means none beside an option that takes its place") {
 }
 
 TEST_CASE("a name is retired only for the types that had it") {
-    const fakes::extra_type other{"other", mqtt.schema};
+    const fakes::extra_type other{"other", mqtt().schema};
     CHECK(other.input_error("topic: t, max_inflight: 5").starts_with("max_inflight: unknown key"));
     CHECK(other.as_input("topic: t, envelope: null").lines == fakes::lines{});
 }
 
 TEST_CASE("a name that is retired on one side stays valid on the other") {
-    CHECK(mqtt.as_output("topic: t, clean_session: true").lines == fakes::lines{});
+    CHECK(mqtt().as_output("topic: t, clean_session: true").lines == fakes::lines{});
 }
 
 TEST_CASE("the error does not show a secret") {
@@ -82,7 +86,7 @@ TEST_CASE("each retired key of a route or a file gives one error") {
         {"journal: {max_age_ms: 60000}", R"(journal.max_age_ms: is a retired name; write "max_age: 1m")"},
     };
     for (const auto& [line, error] : rows)
-        CHECK(mqtt.plan_file(line + "\ninput: {queue: {}}\noutput: {sink: {}}\n").lines == fakes::lines{error});
-    CHECK(mqtt.plan_file("shutdown_timeout_ms: 1\nroutes: {}").lines ==
+        CHECK(mqtt().plan_file(line + "\ninput: {queue: {}}\noutput: {sink: {}}\n").lines == fakes::lines{error});
+    CHECK(mqtt().plan_file("shutdown_timeout_ms: 1\nroutes: {}").lines ==
           fakes::lines{R"(shutdown_timeout_ms: is a retired name; write "shutdown_timeout: 1ms")"});
 }
