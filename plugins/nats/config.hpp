@@ -143,9 +143,10 @@ struct config : broker::settings, broker::header_settings {
                        .value("work_queue")
                        .warns(R"([{"without":["stream"],"text":"has no effect without stream"},)"
                               R"({"with":{"jetstream":"false"},"text":"has no effect with jetstream: false"}])")
-                       .doc("The retention policy of a stream that the endpoint creates. With `limits`, a full stream drops its oldest "
-                            "messages, even unread ones. A `work_queue` removes each message when it is acknowledged, and refuses writes "
-                            "when it is full."),
+                       .doc("The retention policy of a stream that the endpoint creates. With `limits`, it keeps acknowledged "
+                            "messages, and drops its oldest ones at `stream_max_messages` or `stream_max_bytes`. A `work_queue` removes "
+                            "each "
+                            "message when it is acknowledged, and refuses writes at those limits."),
                    option("stream_subjects", &config::stream_subjects)
                        .warns(needs_jetstream)
                        .doc("The subjects of a stream that the endpoint creates. The default is `STREAM.>` if `subject` begins that way, "
@@ -157,7 +158,7 @@ struct config : broker::settings, broker::header_settings {
                        .warns(needs_jetstream)
                        .doc("The number of replicas of a stream that the endpoint creates."),
                    option("stream_max_messages", &config::stream_max_messages)
-                       .by_default(1'000'000)
+                       .by_default(-1)
                        .warns(
                            R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["jetstream","request_reply","stream_retention"],)"
                            R"("text":"a stream that the route creates keeps {} messages and then drops the oldest messages, read or not; )"
@@ -168,7 +169,7 @@ struct config : broker::settings, broker::header_settings {
                            R"("text":"a stream that the route creates refuses writes while it holds {} messages"}])")
                        .doc("The maximum number of messages in a stream that the endpoint creates. -1 means no limit."),
                    option("stream_max_bytes", &config::stream_max_bytes)
-                       .by_default(1 << 30)
+                       .by_default(-1)
                        .warns(
                            R"([{"limit":true,"above":0,"with":{"stream":"*"},"without":["jetstream","request_reply","stream_retention"],)"
                            R"("text":"a stream that the route creates keeps {} bytes and then drops the oldest messages, read or not; )"

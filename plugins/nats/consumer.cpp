@@ -14,7 +14,7 @@ consumer::consumer(const sdk::context& made, const config& with) : broker::log_c
                        .drop_reply = [this](std::string_view why) { drop_reply(why); },
                        .tick = tick};
     if (!config_.jetstream) {
-        reader_ = std::make_unique<core_reader>(host(), config_, std::move(owner));
+        reader_ = std::make_unique<core_reader>(made, config_, std::move(owner));
         return;
     }
     auto stream_reader = std::make_unique<jetstream_reader>(made, config_, std::move(owner));

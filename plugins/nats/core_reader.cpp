@@ -4,7 +4,8 @@ namespace mqb::nats {
 
 void core_reader::open() {
     open_connection();
-    const std::string group = config_.resume ? "mq-bridge-" + config_.stream.value_or("core") : "";
+    // As a member of the queue group, a check would take messages from the running route, and lose them.
+    const std::string group = config_.resume && !is_connect_check_ ? "mq-bridge-" + config_.stream.value_or("core") : "";
     for (const std::string& subject : config_.subject.names()) connection_->subscribe(subject, group);
     quiet_.restart();
 }

@@ -2,13 +2,15 @@
 #pragma once
 
 #include "reader.hpp"
+#include "support/connect_check.hpp"
 
 namespace mqb::nats {
 
 // It collects messages only while its backlog is empty, so the connection's buffer bounds the memory.
 class core_reader final : public reader {
 public:
-    using reader::reader;
+    core_reader(const sdk::context& context, const config& options, reader_owner owner)
+        : reader(context.host(), options, std::move(owner)), is_connect_check_(support::is_connect_check(context)) {}
 
     void open() override;
     void serve() override;
@@ -18,6 +20,8 @@ public:
 
 private:
     void finish() override;
+
+    const bool is_connect_check_;
 };
 
 }  // namespace mqb::nats

@@ -85,6 +85,8 @@ stream_info read_stream(const json_value& info) {
     out.max_messages = number_at(config, "max_msgs");
     out.max_bytes = number_at(config, "max_bytes");
     out.max_age_ns = number_at(config, "max_age");
+    out.max_messages_per_subject = number_at(config, "max_msgs_per_subject");
+    out.refuses_per_subject = at(config, "discard_new_per_subject").boolean;
     if (out.messages != 0) {
         out.first_stored_ns = nanoseconds_at(info, "state.first_ts");
         out.last_stored_ns = nanoseconds_at(info, "state.last_ts");
@@ -106,6 +108,14 @@ std::string_view excessive_setting(const json_value& response) {
     constexpr std::int64_t excess_of_pending = 10121, excess_of_inactivity = 10153;
     if (error_of(response) == excess_of_pending) return "max_ack_pending";
     return error_of(response) == excess_of_inactivity ? "inactive_threshold" : "";
+}
+
+// For a stream that the server refuses to create.
+std::string_view advice_on_size(const json_value& response) {
+    constexpr std::int64_t size_required = 10113;
+    if (error_of(response) == size_required)
+        return "; set stream_max_bytes, and stream_retention: work_queue to refuse writes at that size";
+    return error_of(response) == JSStorageResourcesExceededErr ? "; lower stream_max_bytes" : "";
 }
 
 void erase_setting(json_value& settings, std::string_view name) {
@@ -192,12 +202,6 @@ std::string durable_of(const config& with) {
 
 bool selects_all(const config& options, const stream_info& stream) {
     return std::ranges::all_of(stream.stored_subjects, [&](const std::string& stored) { return is_selected(options, stored); });
-}
-
-void warn_of_retention(sdk::host_ref host, const config& options, const stream_info& stream) {
-    if (!options.wants_work_queue() || (stream.is_work_queue && stream.refuses_when_full)) return;
-    host.warn(sdk::join("stream_retention has no effect, because the stream \"", *options.stream, "\" exists with other settings",
-                        stream.refuses_when_full ? "" : "; it drops unread messages when it is full"));
 }
 
 sdk::failure jetstream::unanswered(natsStatus status) const {
@@ -290,8 +294,7 @@ stream_info jetstream::create_stream(const std::vector<std::string>& subjects) {
     const json_value existing = request("STREAM.INFO." + name);
     const json_value& info = existing.find("config") != nullptr ? existing : response;
     if (info.find("error") != nullptr && !is_retryable(info))
-        throw sdk::bad_config(at(info, "error.description").text,
-                              error_of(info) == JSStorageResourcesExceededErr ? "; lower stream_max_bytes" : "");
+        throw sdk::bad_config(at(info, "error.description").text, advice_on_size(info));
     require(info, "stream");
     stream_info stream = read_stream(info);
     stream.is_new = is_new;

@@ -84,8 +84,6 @@ std::string listed(const std::vector<std::string>& names);
 std::string durable_of(const config& with);
 // Whether the input's subjects cover those of the stream.
 bool selects_all(const config& options, const stream_info& stream);
-// An existing stream is never changed, so this warns if it drops messages although the options ask for a work queue.
-void warn_of_retention(sdk::host_ref host, const config& options, const stream_info& stream);
 
 struct delivery {
     std::uint64_t sequence = 0;  // in the stream

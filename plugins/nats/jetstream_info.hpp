@@ -22,6 +22,8 @@ struct stream_info {
     std::int64_t first_stored_ns = 0, last_stored_ns = 0;  // 0 if it is empty
     std::int64_t messages = 0, bytes = 0, subject_count = 0, consumers = 0;
     std::int64_t max_messages = 0, max_bytes = 0, max_age_ns = 0;  // below 1: no limit
+    std::int64_t max_messages_per_subject = 0;                     // likewise
+    bool refuses_per_subject = false;
 };
 
 // A limit of 0 is none.

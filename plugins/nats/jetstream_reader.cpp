@@ -3,6 +3,7 @@
 #include "consumer_rewind.hpp"
 #include "former_consumer.hpp"
 #include "stream_setup.hpp"
+#include "support/connect_check.hpp"
 #include "support/lag_probe.hpp"
 
 #include <mqb/sdk/carried_marks.hpp>
@@ -34,8 +35,9 @@ pull_budget budget_of(const sdk::context& context) {
 
 jetstream_reader::jetstream_reader(const sdk::context& context, const config& options, reader_owner owner)
     : reader(context.host(), options, std::move(owner)), directory_(context.directory()), is_lag_probe_(support::is_lag_probe(context)),
+      is_connect_check_(support::is_connect_check(context)),
       requires_order_(context.requires_order() && (options.pending_first || !options.resume)), budget_(budget_of(context)),
-      guarantee_(context), gaps_(context, options) {
+      guarantee_(context), limits_(context), gaps_(context, options) {
     if (options.resume && sdk::must_give_stamps(context)) stamper_.emplace(options);
 }
 
@@ -164,7 +166,7 @@ void jetstream_reader::report_limits(const std::optional<stream_info>& stream) {
     if (consumer_.is_paused) host_.warn(name + " is paused, and delivers nothing until it is resumed on the server");
     const bool wants_all = stream ? selects_all(config_, *stream) : config_.subject == ">";
     if (consumer_.filters.empty() && !wants_all) host_.warn(name + " has no filter, so subject has no effect");
-    if (stream) warn_of_retention(host_, config_, *stream);
+    if (stream) limits_.report(config_, *stream);
 }
 
 unsettled_messages jetstream_reader::unsettled(bool includes_held) const {
@@ -254,6 +256,8 @@ void jetstream_reader::finish() {
             host_.warning("the temporary consumer stays until the server removes it, within five minutes: ", jetstream_->refusal());
         return;
     }
+    // For five minutes, the temporary consumer would keep the route's own off a work queue. The check needs no permission to delete it.
+    if (is_connect_check_ && !config_.resume && is_attached && jetstream_->delete_consumer(consumer_.name)) return;
     return_read_ahead();
     connection_->round_trip();
     store_marks();

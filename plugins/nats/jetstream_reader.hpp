@@ -6,6 +6,7 @@
 #include "pending_recovery.hpp"
 #include "pull_planner.hpp"
 #include "reader.hpp"
+#include "stream_limits.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 
@@ -70,9 +71,10 @@ private:
     void tell_of_all_held(std::string_view word);
 
     const std::string directory_;
-    const bool is_lag_probe_, requires_order_;
+    const bool is_lag_probe_, is_connect_check_, requires_order_;
     const pull_budget budget_;
     broker::guarantee guarantee_;
+    stream_limits limits_;
     gap_monitor gaps_;
     std::optional<delivery_stamper> stamper_;
     std::vector<sdk::commit_mark> unstored_marks_;

@@ -70,7 +70,7 @@ void publisher::open_stream() {
     if (stream.is_in_memory) guarantee_.weakened(name + " is stored in memory");
     if (stream.discards_unread) guarantee_.weakened(name + " has interest retention and no consumer, so it discards every message");
     if (stream.is_new) report_created(sdk::join("the stream '", *config_.stream, '\''));
-    warn_of_retention(host(), config_, stream);
+    limits_.report(config_, stream);
     stream_max_bytes_ = stream.max_bytes;
     stream_subjects_ = stream.subjects;
 }

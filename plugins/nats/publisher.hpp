@@ -3,6 +3,7 @@
 
 #include "message_chain.hpp"
 #include "receiver_check.hpp"
+#include "stream_limits.hpp"
 #include "stream_lookup.hpp"
 #include "subject_permissions.hpp"
 
@@ -14,7 +15,7 @@ namespace mqb::nats {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made) {
+        : broker::publisher(made, with), config_(with.in_route(made)), guarantee_(made), limits_(made) {
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
@@ -49,6 +50,7 @@ private:
 
     config config_;
     broker::guarantee guarantee_;
+    stream_limits limits_;
     connector connector_{[this] { return is_stopping(); }};
     broker::destination subjects_{host(), "subject", config_.subject};
     std::vector<std::string> stream_subjects_;  // empty: not known

@@ -185,7 +185,7 @@ class Nats(Server):
     type, script, program = "nats", "nats", "nats-server"
 
     def queue(self, name):
-        both = {"stream": name, "subject": f"{name}.all", "stream_max_messages": -1, "stream_max_bytes": -1}
+        both = {"stream": name, "subject": f"{name}.all"}
         return both | {"ack_wait": "3s"}, both
 
     def secured(self):
