@@ -71,6 +71,7 @@ add_library(mqb_engine STATIC
     route/route_tasks.cpp
     route/route_worker.cpp
     route/running_route.cpp
+    route/delete_guard.cpp
     route/screening_publisher.cpp
     route/send_plan.cpp
     route/send_review.cpp
@@ -184,6 +185,9 @@ add_library(mqb_builtins STATIC
     middlewares/fault.cpp
     middlewares/faulty_consumer.cpp
     middlewares/faulty_publisher.cpp
+    middlewares/changes/debezium_rules.cpp
+    middlewares/changes/partial_condition.cpp
+    middlewares/changes/row_rules.cpp
     middlewares/filter.cpp
     middlewares/id.cpp
     middlewares/loop_guards.cpp

@@ -60,30 +60,46 @@ value state_of(std::string_view json, workspace& work) {
     return lifted(work.document, work.document.at(0), work.memory);
 }
 
+enum class embedding { none, in_text, in_structure };
+
+struct embedded_null {
+    const node* field = nullptr;
+    embedding place = embedding::none;
+};
+
 // Finds a field or metadata key without a value that went into the result as the word null. Conditions and defaults end the search.
-const node* find_embedded_null(const code& program_code, const workspace& work, const node& term, bool is_embedded) {
+embedded_null find_embedded_null(const code& program_code, const workspace& work, const node& term, embedding place) {
     if (term.what == op::field || term.what == op::metadata) {
         const workspace::slot& slot = (term.what == op::field ? work.fields : work.metadata)[term.data];
-        return is_embedded && slot.evaluation == work.evaluation && slot.what.is_null() ? &term : nullptr;
+        const bool is_embedded = place != embedding::none && slot.evaluation == work.evaluation && slot.what.is_null();
+        return is_embedded ? embedded_null{&term, place} : embedded_null{};
     }
     const std::string_view name = term.what == op::call ? all_functions()[term.data].name : std::string_view{};
-    const bool embeds = term.what == op::list || term.what == op::object || term.what == op::join || name == "string" || name == "toJson";
+    const bool is_text = term.what == op::join || name == "string";
+    const bool is_structure = term.what == op::list || term.what == op::object || name == "toJson";
     const bool forwards = term.what == op::add || term.what == op::sequence || (term.what == op::call && name != "compact");
-    if (!embeds && !forwards) return nullptr;
-    for (const std::uint32_t operand : program_code.kids_of(term))
-        if (const node* found = find_embedded_null(program_code, work, program_code.nodes[operand], embeds)) return found;
-    return nullptr;
+    if (!is_text && !is_structure && !forwards) return {};
+    const embedding inner = is_text ? embedding::in_text : is_structure ? embedding::in_structure : embedding::none;
+    embedded_null worst;
+    for (const std::uint32_t operand : program_code.kids_of(term)) {
+        const embedded_null found = find_embedded_null(program_code, work, program_code.nodes[operand], inner);
+        if (found.place == embedding::in_text) return found;
+        if (!worst.field) worst = found;
+    }
+    return worst;
 }
 
-// Keys that are built from missing fields are equal for unrelated messages.
-void warn_of_embedded_null(const code& program_code, const workspace& work, machine& by) {
+// Keys that are built from missing fields are equal for unrelated messages. In an array or an object, a null can be meant.
+void check_embedded_null(const code& program_code, const workspace& work, machine& by) {
     const auto is_missing = [&](const workspace::slot& slot) { return slot.evaluation == work.evaluation && slot.what.is_null(); };
-    if (work.warning || (std::ranges::none_of(work.fields, is_missing) && std::ranges::none_of(work.metadata, is_missing))) return;
-    if (const node* found = find_embedded_null(program_code, work, program_code.nodes[program_code.start], false))
-        by.warn_once(
-            *found,
-            '"' + by.described(*found) +
-                "\" is missing or null in a message, but a text or key was built from it; correct the name, or give it a default with ??");
+    if (std::ranges::none_of(work.fields, is_missing) && std::ranges::none_of(work.metadata, is_missing)) return;
+    const embedded_null found = find_embedded_null(program_code, work, program_code.nodes[program_code.start], embedding::none);
+    if (!found.field || (work.warning && found.place == embedding::in_structure)) return;
+    const std::string text =
+        '"' + by.described(*found.field) +
+        "\" is missing or null in a message, but a text or key was built from it; correct the name, or give it a default with ??";
+    if (found.place == embedding::in_text) by.fail(*found.field, text);
+    by.warn_once(*found.field, text);
 }
 
 // What the evaluation answers, or why it has none. Exceptions end here.
@@ -166,7 +182,7 @@ outcome<typed_result> evaluator::evaluate(const program& p, const message& input
         } else {
             m.append_json(out_, v);
         }
-        warn_of_embedded_null(p.internal(), *work_, m);
+        check_embedded_null(p.internal(), *work_, m);
         return typed_result{plain_kind(v), out_};
     });
     work_->document.shrink();

@@ -21,17 +21,12 @@ std::string quotation(std::string_view source, std::uint32_t offset, std::uint32
     std::string text;
     token previous{word::end, offset, 0, {}};
     bool is_subscript = false;
-    int open_parentheses = 0;
     for (token next = tokens.next(); next.what != word::end; next = tokens.next()) {
         const bool is_adjacent = next.offset == previous.offset + previous.length;
         const bool is_hidden = next.what == word::pattern || (next.what == word::text && !is_subscript);
         const std::string_view shown = is_hidden ? "\"…\"" : source.substr(next.offset, next.length);
         if (text.size() + shown.size() > max_quotation_bytes) return text + "…";
         text.append(is_adjacent ? "" : " ").append(shown);
-        if (next.is("(")) ++open_parentheses;
-        // A node starts inside the parentheses of its first operand.
-        if (next.is(")") && open_parentheses == 0) text.insert(0, 1, '(');
-        if (next.is(")") && open_parentheses > 0) --open_parentheses;
         const bool follows_keyword = previous.is("in") || previous.is("and") || previous.is("or") || previous.is("not");
         const bool follows_value = (previous.what == word::name && !follows_keyword) || previous.is("#") || previous.is("]");
         is_subscript = next.is("[") && follows_value;

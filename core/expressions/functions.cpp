@@ -52,7 +52,7 @@ std::string near(std::string_view name, std::vector<std::string> known) {
 }
 
 std::vector<std::string> function_names() {
-    std::vector<std::string> known{"matches", "extract"};
+    std::vector<std::string> known{"matches", "extract", "asText", "asNumbers"};
     for (const function& f : all_functions()) known.emplace_back(f.name);
     known.insert(known.end(), closure_names.begin(), closure_names.end());
     return known;

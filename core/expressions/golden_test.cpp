@@ -28,8 +28,8 @@ TEST_CASE("operators of a transform") {
         {"a in (1..7)", "false"},
         {"a in [7, 8]", "true"},
         {"a not in [7, 8]", "false"},
-        {R"(a == "7")", "false"},
-        {"t == 5", "false"},
+        {R"(asText(a == "7"))", "false"},
+        {"asText(t == 5)", "false"},
         {"null == missing", "true"},
         {"0.1 + 0.2", "0.3"},
         {"1 / 3", "0.3333333333333333333333333333"},  // observed: 0.33333333333333337, which is no third
@@ -124,7 +124,10 @@ TEST_CASE("a filter over a field that may be missing, or a text") {
         {"{}", "amount > 100 or true", "keep"},  // observed: dropped
         {"{}", "amount * 2 > 100", "drop"},
         {"{}", "100 < amount", "drop"},
-        {R"({"a":1,"b":"1"})", "a == b", "drop"},
+        {R"({"a":1,"b":"1"})", "asText(a == b)", "drop"},
+        {R"({"n":"7"})", "n in [7, 8]", "keep"},
+        {R"({"n":"7"})", "asText(n in [7, 8])", "drop"},
+        {R"({"n":"x"})", "n not in [7, 8]", "keep"},
         {R"({"zip":"01234"})", R"(zip == "01234")", "keep"},
         {R"({"zip":"01234"})", "zip == 1234", "keep"},
         {R"({"x":true})", "x", "keep"},
@@ -148,6 +151,7 @@ TEST_CASE("a filter over a field that may be missing, or a text") {
 
 TEST_CASE("what is an error of a filter") {
     CHECK(filtered("amount > 100", R"({"amount":"abc"})") == "error: the string in \"amount\" is not a number");
+    CHECK(fails(filtered("a == b", R"({"a":1,"b":"1"})")));
     CHECK(fails(filtered("a > b", R"({"a":1,"b":"1"})")));
     CHECK(fails(filtered("amount * 2 > 100", R"({"amount":"99"})")));
     CHECK(filtered("x", R"({"x":1})") == "error: the result must be a boolean, but is of type number");

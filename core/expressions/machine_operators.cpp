@@ -1,6 +1,7 @@
 #include "core/expressions/machine.hpp"
 
 #include "core/expressions/date_format.hpp"
+#include "core/expressions/string_rules.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -23,32 +24,13 @@ const char* addition_hint(const value& a, const value& b) noexcept {
     return a.is_object() ? "; use merge(a, b)" : "";
 }
 
-constexpr std::size_t max_lookalike_size = 40;
-
-// The conversion that would let `text` equal a value of the type of `other`, or null.
-const char* missing_conversion(const value& text, const value& other) noexcept {
-    if (text.text.size > max_lookalike_size) return nullptr;
-    if (other.what == kind::date) return "parseDate(x)";
-    if (other.what == kind::boolean && (text.view() == "true" || text.view() == "false")) return "bool(x)";
-    decimal parsed;
-    return other.is_number() && read_decimal(text.view(), parsed) == reading::number ? "number(x)" : nullptr;
-}
-
-[[gnu::noinline]] void warn_of_unequal_types(machine& by, const node& at, const value& text, const value& other) {
-    if (const char* conversion = missing_conversion(text, other))
-        by.warn_once(at, '"' + by.described(at) + "\" compares a string with a " + std::string{type_name(other.what)} +
-                             ", and these are never equal; convert the string with " + conversion);
-}
-
-// Whether both strings are timestamps whose order in time is not `text_order`.
-bool are_misordered_times(std::string_view a, std::string_view b, int text_order) {
-    for (const std::string_view text : {a, b})
-        if (text.size() < 20 || text.size() > max_lookalike_size || text[4] != '-' || text[13] != ':') return false;
-    const std::size_t zone_size = a.ends_with('Z') ? 1 : 6;
-    if (a.size() == b.size() && b.ends_with(a.substr(a.size() - zone_size))) return false;
-    const parsed_date left = parse_date(a, "rfc3339");
-    const parsed_date right = parse_date(b, "rfc3339");
-    return left.problem.empty() && right.problem.empty() && (since_epoch(left.date) - since_epoch(right.date)) * text_order <= 0;
+// Fails if one value is a string that looks like a value of the other's type. Their comparison would be false whatever they are.
+[[gnu::noinline]] void refuse_unconverted(machine& by, const node& at, const value& a, const value& b) {
+    const value &text = a.is_text() ? a : b, &other = a.is_text() ? b : a;
+    const char* const conversion = rule_of(at) == string_rule::as_text ? nullptr : missing_conversion(text.view(), other.what);
+    if (!conversion) return;
+    by.fail(at, "a string is compared with a " + std::string{type_name(other.what)} +
+                    ", and these are never equal; convert the string with " + conversion + ", or the other value with string(x)");
 }
 
 std::string_view sign_of(op what) noexcept {
@@ -161,10 +143,7 @@ int machine::order(const node& at, const value& a, const value& b) {
     }
     if (are_strings(a, b)) {
         spend(at, std::min(a.text.size, b.text.size) / 64);
-        const int text_order = std::clamp(text_of(a).compare(text_of(b)), -1, 1);
-        if (!work_.warning && are_misordered_times(a.view(), b.view(), text_order))
-            warn_once(at, "two timestamps were ordered as text, which differs from their order in time; convert them with parseDate(x)");
-        return text_order;
+        return order_strings(text_of(a), text_of(b), a.is_bytes() ? string_rule::as_text : rule_of(at));
     }
     fail(at, "only two numbers, two strings or two dates can be ordered, not the types " + std::string{type_name(a.what)} + " and " +
                  std::string{type_name(b.what)});
@@ -195,8 +174,7 @@ value machine::compare(const node& n) {
         else if (b.is_text() && !a.is_text())
             b = cast(n, 1, b, is_equality);
     }
-    if (is_equality && a.is_text() != b.is_text() && !work_.warning)
-        warn_of_unequal_types(*this, n, a.is_text() ? a : b, a.is_text() ? b : a);
+    if (is_equality && a.is_text() != b.is_text()) refuse_unconverted(*this, n, a, b);
     if (is_equality) return value::of(are_equal(n, a, b) == (n.what == op::equal));
     if (a.is_null() || b.is_null()) {
         (void)no_value(n, a.is_null() ? 0 : 1);
@@ -229,7 +207,21 @@ bool machine::is_in(const node& n) {
                     (all.is_text() ? "; use contains(string, part) to search a string" : ""));
     const auto elements = elements_of(n, all);
     spend(n, elements.size());
-    return std::ranges::any_of(elements, [&](const value& e) { return are_equal(n, v, e); });
+    const auto contains = [&](const value& wanted) {
+        return std::ranges::any_of(elements, [&](const value& e) { return are_equal(n, wanted, e); });
+    };
+    if (contains(v)) return true;
+    const auto is_comparable = [&](const value& e) { return type_name(e.what) == type_name(v.what); };
+    if (rule_of(n) == string_rule::as_text || std::ranges::any_of(elements, is_comparable)) return false;
+    // As `cast` does for `==`.
+    const bool reads_number = is_filter() && v.is_text() && is_field(kid_node(n, 0).what) && kid_node(n, 1).what == op::constant;
+    if (reads_number && std::ranges::any_of(elements, &value::is_number)) {
+        decimal number;
+        return read_number(n, base::trim(text_of(v)), number) == reading::number && contains(value::of(number));
+    }
+    for (const value& e : elements)
+        if (v.is_text() != e.is_text()) refuse_unconverted(*this, n, v, e);
+    return false;
 }
 
 }  // namespace mqb::core::expressions

@@ -120,20 +120,20 @@ std::uint32_t parser::statements() {
 }
 
 std::uint32_t parser::expression(int least) {
+    const std::uint32_t from = words_->now.offset;
     std::uint32_t left = prefix();
     for (;;) {
         if (words_->now.is("?") && least <= weakest) {
-            left = conditional(left);
+            left = conditional(left, from);
             continue;
         }
-        const std::uint32_t next = operation(left, least);
+        const std::uint32_t next = operation(left, from, least);
         if (next == left) return left;
         left = next;
     }
 }
 
-std::uint32_t parser::conditional(std::uint32_t condition) {
-    const std::uint32_t from = code_.nodes[condition].offset;
+std::uint32_t parser::conditional(std::uint32_t condition, std::uint32_t from) {
     const token sign = take();
     enter(sign.offset);
     const std::uint32_t if_true = expression(weakest);
@@ -144,8 +144,7 @@ std::uint32_t parser::conditional(std::uint32_t condition) {
 }
 
 // The operation that begins behind `left`, or `left` where none of at least that strength does.
-std::uint32_t parser::operation(std::uint32_t left, int least) {
-    const std::uint32_t from = code_.nodes[left].offset;
+std::uint32_t parser::operation(std::uint32_t left, std::uint32_t from, int least) {
     const bool is_not_in = words_->now.is("not") && words_->next.is("in");
     const binary* sign = operator_of(is_not_in ? words_->next : words_->now);
     if (!sign || sign->strength < least) return left;
@@ -190,6 +189,7 @@ std::uint32_t parser::add(op what, std::uint32_t from, std::span<const std::uint
     n.count = static_cast<std::uint32_t>(kids.size());
     n.data = data;
     n.prepared = prepared;
+    set_rule(n, rule_);
     for (const std::uint32_t k : kids) n.depth = std::max<std::uint16_t>(n.depth, static_cast<std::uint16_t>(code_.nodes[k].depth + 1));
     if (n.depth > deepest_tree) throw mistake{from, n.length, "the nesting of operations is deeper than " + std::to_string(deepest_tree)};
     code_.kids.insert(code_.kids.end(), kids.begin(), kids.end());

@@ -15,6 +15,7 @@
 #include "core/expressions/code.hpp"
 #include "core/expressions/functions.hpp"
 #include "core/expressions/lexer.hpp"
+#include "core/expressions/string_rules.hpp"
 
 #include <initializer_list>
 
@@ -43,8 +44,8 @@ private:
     std::uint32_t statements();
     // Of operators at least that strong.
     std::uint32_t expression(int least);
-    std::uint32_t operation(std::uint32_t left, int least);
-    std::uint32_t conditional(std::uint32_t condition);
+    std::uint32_t operation(std::uint32_t left, std::uint32_t from, int least);
+    std::uint32_t conditional(std::uint32_t condition, std::uint32_t from);
     std::uint32_t prefix();
     std::uint32_t postfix(std::uint32_t of, std::uint32_t from);
     std::uint32_t bracket(std::uint32_t of, std::uint32_t from);
@@ -52,6 +53,7 @@ private:
     std::uint32_t name(const token& t);
     std::uint32_t metadata(const token& t);
     std::uint32_t called(const token& t);
+    std::uint32_t marker(const token& t, string_rule rule);
     std::uint32_t closure_call(const token& t, closure c);
     std::uint32_t pattern_call(const token& t);
     std::uint32_t method(std::uint32_t of, const token& name, std::uint32_t from);
@@ -86,6 +88,7 @@ private:
     std::uint32_t end_ = 0;  // of the word taken last
     int brackets_ = 0;
     int closures_ = 0;
+    string_rule rule_ = string_rule::standard;
     std::vector<std::uint32_t> scope_;  // the visible locals, innermost last
 };
 

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace mqb::core::expressions {
 
@@ -36,10 +37,10 @@ std::uint32_t parser::operand() {
             if (read_decimal(t.text, d) != reading::number)
                 throw mistake{t.offset, t.length,
                               "the number has more than " + std::to_string(decimal::most_digits) + " digits, or is out of range"};
-            if (looks_like_unquoted_text(std::string_view{code_.source}.substr(t.offset)) && code_.warnings.empty())
-                code_.warnings.push_back({t.offset, t.length,
-                                          "a date or a code with leading zeros is read as a number; for a string, put quotes inside the "
-                                          "expression, as in \"'007'\""});
+            if (looks_like_unquoted_text(std::string_view{code_.source}.substr(t.offset)))
+                throw mistake{t.offset, t.length,
+                              "a date or a code with leading zeros would be read as a number; for a string, put quotes inside the "
+                              "expression, as in \"'007'\""};
             return constant(t.offset, value::of(d));
         }
         case word::text: (void)take(); return text_constant(t.offset, unquoted(between_quotes(t), t.offset + 1));
@@ -84,8 +85,7 @@ std::uint32_t parser::name(const token& t) {
     const auto local = std::find_if(scope_.rbegin(), scope_.rend(), [&](std::uint32_t slot) { return code_.locals[slot] == t.text; });
     if (local != scope_.rend()) return add(op::local, t.offset, {}, *local);
     if (t.is("this"))
-        code_.warnings.push_back(
-            {t.offset, t.length, "\"this\" reads a field of that name; write $root for the payload, or $root.this for the field"});
+        throw mistake{t.offset, t.length, "\"this\" is not defined; write $root for the payload, or $root.this for a field of that name"};
     return field(t.offset, {{std::string{t.text}}});
 }
 
@@ -204,6 +204,7 @@ void parser::check_count(const function& f, std::size_t given, std::uint32_t fro
 
 std::uint32_t parser::called(const token& t) {
     if (const auto c = closure_named(t.text)) return closure_call(t, *c);
+    if (const auto rule = marker_named(t.text)) return marker(t, *rule);
     if (t.is("matches") || t.is("extract")) return pattern_call(t);
     const auto all = all_functions();
     const auto found = std::ranges::find(all, t.text, &function::name);
@@ -211,6 +212,18 @@ std::uint32_t parser::called(const token& t) {
     const auto given = arguments(t.text, &*found);
     check_count(*found, given.size(), t.offset);
     return add(op::call, t.offset, given, static_cast<std::uint32_t>(found - all.begin()), prepare(*found, given));
+}
+
+std::uint32_t parser::marker(const token& t, string_rule rule) {
+    enter(t.offset);
+    expect("(", in_quotes(t.text));
+    const string_rule outer_rule = std::exchange(rule_, rule);
+    const std::uint32_t inside = statements();
+    rule_ = outer_rule;
+    (void)takes(";");
+    expect(")", "the argument of " + in_quotes(t.text));
+    leave();
+    return inside;
 }
 
 std::uint32_t parser::prepare(const function& f, std::span<const std::uint32_t> given) {

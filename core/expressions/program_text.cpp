@@ -1,6 +1,8 @@
 #include "core/expressions/code.hpp"
 #include "core/expressions/functions.hpp"
 #include "core/expressions/json_text.hpp"
+#include "core/expressions/node_text.hpp"
+#include "core/expressions/string_rules.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -125,6 +127,10 @@ struct printer {
         return "`" + out + "`";
     }
     [[nodiscard]] std::string text(const node& n) const {
+        const std::string_view marker = marker_of(rule_of(n));
+        return marker.empty() ? unmarked(n) : std::string{marker} + "(" + unmarked(n) + ")";
+    }
+    [[nodiscard]] std::string unmarked(const node& n) const {
         switch (n.what) {
             case op::constant: return constant_text(c.constants[n.data]);
             case op::field: return field(c.fields[n.data]);
@@ -174,6 +180,8 @@ std::string path::text() const {
     }
     return out;
 }
+
+std::string node_text(const code& whole, const node& part) { return printer{whole}.text(part); }
 
 std::string program::text() const { return printer{*code_}.text(code_->nodes[code_->start]); }
 

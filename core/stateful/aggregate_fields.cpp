@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <utility>
 
 namespace mqb::core {
 
@@ -27,6 +28,42 @@ void append_double(std::string& to, double number, std::string_view whole = {}) 
             .ptr;
     to.append(text, static_cast<std::size_t>(end - text));
     if (is_whole) to += whole;
+}
+
+// A whole number has the same form as with append_double.
+void append_decimal(std::string& to, const expressions::decimal& number, std::string_view whole = {}) {
+    char buffer[expressions::decimal_text_size];
+    const std::string_view text{buffer, expressions::write_decimal(number, buffer)};
+    to += text;
+    if (text.size() - (number.is_negative ? 1 : 0) <= 15 && text.find_first_of(".e") == std::string_view::npos) to += whole;
+}
+
+double nearest_double(const expressions::decimal& number) {
+    char buffer[expressions::decimal_text_size];
+    return number_in(expressions::value::of(std::string_view{buffer, expressions::write_decimal(number, buffer)})).value_or(no_number);
+}
+
+std::optional<expressions::decimal> decimal_in(const expressions::value& v) {
+    const auto read = [](std::string_view text) -> std::optional<expressions::decimal> {
+        expressions::decimal number;
+        return expressions::read_decimal(text, number) == expressions::reading::number ? std::optional{number} : std::nullopt;
+    };
+    if (v.what != expressions::kind::raw_number && !v.is_text()) return {};
+    const std::string_view text = without_blanks(v.view());
+    if (const auto number = read(text)) return number;
+    // A string may leave out the digits on one side of the point, as in ".5".
+    const std::size_t point = text.find('.');
+    if (!v.is_text() || point == std::string_view::npos || !number_in(v)) return {};
+    return read(text.ends_with('.') ? std::string{text.substr(0, point)} : std::string{text}.insert(point, 1, '0'));
+}
+
+// As in the step `window`, a sum that does not fit otherwise loses its decimal places after the 18th.
+std::optional<expressions::decimal> fitted_sum(const expressions::decimal& first, const expressions::decimal& second) noexcept {
+    constexpr int exact_places = 18;
+    if (const auto total = expressions::sum(first, second)) return total;
+    const auto left = expressions::rounded(first, exact_places, expressions::rounding::half_away);
+    const auto right = expressions::rounded(second, exact_places, expressions::rounding::half_away);
+    return left && right ? expressions::sum(*left, *right) : std::nullopt;
 }
 
 // 0: it is none.
@@ -97,6 +134,7 @@ result<void> aggregate_fields::add(const std::string& name, std::string_view cal
     expressions::append_json(made.name, name);
     expressions::append_json(made.call, made.text);
     made.at = std::exchange(width_, width_ + made.width());
+    if (has_path && !has_weight && made.what <= function::mean) made.exact_at = exact_count_++;
     all_.push_back(std::move(made));
     return {};
 }
@@ -105,60 +143,82 @@ bool aggregate_fields::fades() const noexcept {
     return std::ranges::any_of(all_, [](const field& f) { return f.half_life_ms > 0; });
 }
 
-std::string aggregate_fields::read_inputs(const expressions::json_document& payload, std::span<double> to) const {
+std::string aggregate_fields::read_inputs(const expressions::json_document& payload, std::span<input> to) const {
     for (std::size_t i = 0; i < all_.size(); ++i) {
-        const auto number = all_[i].path ? number_in(all_[i].path->in(payload)) : 1;
-        if (!number) return "the field \"" + all_[i].path->text() + "\" is missing or is not a number";
-        to[i] = *number;
+        const field& f = all_[i];
+        to[i] = {};
+        if (!f.path) continue;
+        const expressions::value found = f.path->in(payload);
+        const auto number = number_in(found);
+        if (!number) return "the field \"" + f.path->text() + "\" is missing or is not a number";
+        const auto exact = f.exact_at ? decimal_in(found) : expressions::decimal{};
+        if (!exact) return "the field \"" + f.path->text() + "\" has more than 38 digits";
+        to[i] = {*number, *exact};
     }
     return {};
 }
 
 void aggregate_fields::field::fade(state& of, double factor) const noexcept {
-    of[at] *= factor;
-    if (width() > 1) of[at + 1] *= factor * factor, of[at + 2] *= factor, of[at + 3] *= factor;
+    double* const n = &of.numbers[at];
+    n[0] *= factor;
+    if (width() > 1) n[1] *= factor * factor, n[2] *= factor, n[3] *= factor;
+}
+
+// False: the sum has too many digits.
+bool aggregate_fields::field::update_exact(state& of, const expressions::decimal& number, bool is_late) const noexcept {
+    expressions::decimal& kept = of.exact[*exact_at];
+    if (what == function::sum || what == function::mean) {
+        const auto total = fitted_sum(kept, number);
+        if (total) kept = *total;
+        return total.has_value();
+    }
+    const bool is_first = std::isnan(std::exchange(of.numbers[at], 0));
+    const int direction = what == function::min ? -1 : 1;
+    if (is_first || (what == function::last ? !is_late : direction * expressions::compare(number, kept) > 0)) kept = number;
+    return true;
 }
 
 void aggregate_fields::advance(state& of, double time_ms) const {
     for (const field& f : all_)
-        if (f.half_life_ms > 0 && time_ms > of[0]) f.fade(of, std::exp2((of[0] - time_ms) / f.half_life_ms));
-    if (!(time_ms < of[0])) of[0] = time_ms;
+        if (f.half_life_ms > 0 && time_ms > of.time_ms()) f.fade(of, std::exp2((of.time_ms() - time_ms) / f.half_life_ms));
+    if (!(time_ms < of.time_ms())) of.time_ms() = time_ms;
 }
 
-bool aggregate_fields::update(state& of, std::span<const double> inputs, double time_ms) const {
-    const bool is_late = time_ms < of[0];
+bool aggregate_fields::update(state& of, std::span<const input> inputs, double time_ms) const {
+    const bool is_late = time_ms < of.time_ms();
     for (std::size_t i = 0; i < all_.size(); ++i) {
         const field& f = all_[i];
-        const double x = inputs[i], weight = is_late && f.half_life_ms > 0 ? std::exp2((time_ms - of[0]) / f.half_life_ms) : 1;
-        double* const n = &of[f.at];
-        switch (f.what) {
-            case function::count:
-            case function::sum: n[0] += weight * x; break;
-            case function::min: n[0] = std::fmin(n[0], x); break;
-            case function::max: n[0] = std::fmax(n[0], x); break;
-            case function::last: n[0] = is_late && !std::isnan(n[0]) ? n[0] : x; break;
-            case function::mean:
-            case function::stddev:
-            case function::variance: {  // West, "Updating mean and variance estimates", CACM 22(9), 1979
-                if (weight == 0) break;
-                f.fade(of, f.keeps);
-                const double distance = n[0] > 0 ? x - n[2] / n[0] : 0;
-                n[0] += weight, n[1] += weight * weight, n[2] += weight * x;
-                n[3] += std::max(weight * distance * (x - n[2] / n[0]), 0.0);
-            }
-        }
+        if (f.exact_at && !f.update_exact(of, inputs[i].exact, is_late)) return false;
+        const double x = inputs[i].approximate;
+        const double weight = is_late && f.half_life_ms > 0 ? std::exp2((time_ms - of.time_ms()) / f.half_life_ms) : 1;
+        double* const n = &of.numbers[f.at];
+        if (f.what < function::mean && !f.exact_at) n[0] += weight * x;
+        if (f.what < function::mean || weight == 0) continue;
+        // West, "Updating mean and variance estimates", CACM 22(9), 1979
+        f.fade(of, f.keeps);
+        const double distance = n[0] > 0 ? x - n[2] / n[0] : 0;
+        n[0] += weight, n[1] += weight * weight, n[2] += weight * x;
+        n[3] += std::max(weight * distance * (x - n[2] / n[0]), 0.0);
     }
-    return std::all_of(of.begin() + 1, of.end(), [](double one) { return std::isfinite(one); });
+    return std::all_of(of.numbers.begin() + 1, of.numbers.end(), [](double one) { return std::isfinite(one); });
 }
 
 void aggregate_fields::write_result(const state& of, std::string& to) const {
     to.clear();
     for (const field& f : all_) {
-        const double* const n = &of[f.at];
+        const double* const n = &of.numbers[f.at];
+        ((to += to.empty() ? '{' : ',') += f.name) += ':';
+        if (f.exact_at && f.what != function::mean && !std::isnan(n[0])) {
+            append_decimal(to, of.exact[*f.exact_at], ".0");
+            continue;
+        }
         double value = n[0];
         if (f.what == function::mean) value = n[0] > 0 ? n[2] / n[0] : no_number;
+        if (f.what == function::mean && f.exact_at && n[0] >= 1) {
+            const auto mean = expressions::quotient(of.exact[*f.exact_at], expressions::decimal::of(static_cast<std::int64_t>(n[0])));
+            if (mean) value = nearest_double(*mean);
+        }
         if (f.what > function::mean) value = n[0] * n[0] > n[1] * (1 + 1e-12) ? n[3] / (n[0] - n[1] / n[0]) : no_number;
-        ((to += to.empty() ? '{' : ',') += f.name) += ':';
         append_double(to, f.what == function::stddev ? std::sqrt(value) : value,
                       f.what == function::count && f.half_life_ms == 0 ? "" : ".0");
     }
@@ -169,24 +229,34 @@ void aggregate_fields::write_state(const state& of, std::string& to) const {
     to.clear();
     for (const field& f : all_) {
         ((to += to.empty() ? '{' : ',') += f.call) += ':';
-        for (std::size_t i = 0; i < f.width(); ++i) append_double(to += i == 0 ? '[' : ',', of[f.at + i]);
+        for (std::size_t i = 0; i < f.width(); ++i) {
+            to += i == 0 ? '[' : ',';
+            if (f.exact_at && i == f.exact_part())
+                append_decimal(to, of.exact[*f.exact_at]);
+            else
+                append_double(to, of.numbers[f.at + i]);
+        }
         to += ']';
     }
-    if (!std::isnan(of[0])) append_double(to += ",\"time\":", of[0]);
+    if (!std::isnan(of.numbers[0])) append_double(to += ",\"time\":", of.numbers[0]);
     to += '}';
 }
 
 bool aggregate_fields::read_state(std::string_view json, expressions::json_document& reader, state& to) const {
     if (!json.empty() && (!reader.read(json).empty() || !reader.is_object(0))) return false;
-    to.assign(width_, 0);
-    to[0] = json.empty() ? no_number : number_in(reader.member_of(0, "time")).value_or(no_number);
+    to.numbers.assign(width_, 0);
+    to.exact.assign(exact_count_, {});
+    to.time_ms() = json.empty() ? no_number : number_in(reader.member_of(0, "time")).value_or(no_number);
     for (const field& f : all_) {
-        if (f.what == function::min || f.what == function::max || f.what == function::last) to[f.at] = no_number;
+        if (f.what == function::min || f.what == function::max || f.what == function::last) to.numbers[f.at] = no_number;
         const std::uint32_t list = json.empty() ? 0 : reader.place_of_member(0, f.text);
         for (std::size_t i = 0; list != 0 && i < f.width(); ++i) {
-            const auto number = reader.is_list(list) ? number_in(reader.element_of(list, i)) : std::nullopt;
-            if (!number) return false;
-            to[f.at + i] = *number;
+            const expressions::value stored = reader.is_list(list) ? reader.element_of(list, i) : expressions::value{};
+            const auto number = number_in(stored);
+            const auto exact = decimal_in(stored);
+            if (!number || !exact) return false;
+            to.numbers[f.at + i] = *number;
+            if (f.exact_at && i == f.exact_part()) to.exact[*f.exact_at] = *exact;
         }
     }
     return true;

@@ -125,7 +125,7 @@ void aggregate_stage::fold(const message& m, std::span<share> shares) {
     for (std::size_t e = 0; e < shares.size(); ++e) {
         if (!is_open(shares[e])) continue;
         key_state& now = shares[e].state->value;
-        rules_.entries[e].expression ? void(now.json = next_[e].json) : now.numbers.swap(next_[e].numbers);
+        rules_.entries[e].expression ? void(now.json = next_[e].json) : std::swap(now.numbers, next_[e].numbers);
         now.is_changed = now.exists = true;
     }
 }
@@ -135,10 +135,10 @@ bool aggregate_stage::fold_fields(const message& m, const aggregate_entry& entry
     if (now.numbers.empty() && !entry.fields.read_state(now.json, document_, now.numbers))
         return now.numbers.clear(), one.result = "the stored state for this key is not in the format that \"fields\" uses", false;
     next.numbers = now.numbers;
-    one.is_late = one.time_ms < next.numbers[0];
+    one.is_late = one.time_ms < next.numbers.time_ms();
     // A clock that was set back makes no message late.
     if (one.is_late && (!rules_.time || text_of(m.metadata, "mqb.aggregate.overwrite") == "true"))
-        one.is_late = false, next.numbers[0] = one.time_ms;
+        one.is_late = false, next.numbers.time_ms() = one.time_ms;
     entry.fields.advance(next.numbers, one.time_ms);
     if (entry.emits_previous) now.exists ? entry.fields.write_result(next.numbers, one.result) : void(one.result = "null");
     if (!entry.fields.update(next.numbers, one.inputs, one.time_ms)) return one.result = "a result would overflow the numeric range", false;
@@ -179,7 +179,7 @@ errand aggregate_stage::save(store* to) {
         now.is_loaded = !now.is_open;
         if (to && was_changed) now.version = changes.version(i++);
         if (!was_changed && (to || !now.exists)) unused_.push_back(one);
-        states_.weigh(*one, now.json.capacity() + now.numbers.capacity() * sizeof(double));
+        states_.weigh(*one, now.json.capacity() + now.numbers.bytes());
     }
     std::erase_if(open_, [](const keyed_state* one) { return !one->value.is_open; });
     co_return answer;

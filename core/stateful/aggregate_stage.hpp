@@ -53,7 +53,7 @@ private:
     struct share {
         keyed_state* state = nullptr;  // null: it has failed
         std::string result;            // or why
-        std::vector<double> inputs;
+        std::vector<aggregate_fields::input> inputs;
         payload_path::gap gap;
         double time_ms = 0;
         bool is_late = false;

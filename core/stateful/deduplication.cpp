@@ -7,7 +7,7 @@ namespace mqb::core {
 std::string_view deduplication_factory::schema() const noexcept {
     return R"({
   "type": "object",
-  "x-mqb-traits": {"refuses_on_error": "never fails a message; remove the key", "keeps_payload": true, "lease_option": "key"},
+  "x-mqb-traits": {"keeps_payload": true, "lease_option": "key"},
   "x-mqb-surface": {
     "summary": "Drops messages whose key was already delivered.",
     "common": ["key", "ttl", "store"],
@@ -17,7 +17,7 @@ std::string_view deduplication_factory::schema() const noexcept {
   "properties": {
     "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "The store for the keys: a directory path or a store URL (see docs/stores.md)."},
     "ttl": {"type": "string", "x-mqb-duration": 1000, "minimum": 1000, "maximum": 4000000000000, "description": "How long a key is remembered after its message was delivered."},
-    "key": {"type": "string", "x-mqb-template": true, "description": "A template that gives the deduplication key. If it is unset, or a value that it uses is missing, the message id is the key."},
+    "key": {"type": "string", "x-mqb-template": true, "description": "A template that gives the deduplication key. A message that lacks one of its values fails. If it is unset, the message id is the key."},
     "replay_response": {"type": "boolean", "default": false, "description": "Replies to a duplicate request with the stored reply to the first one."}
   },
   "required": ["store", "ttl"],

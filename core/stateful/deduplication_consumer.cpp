@@ -3,6 +3,7 @@
 #include "core/reconnect/connection.hpp"
 #include "core/stateful/store_batch.hpp"
 #include "core/table_marker.hpp"
+#include "core/tombstone.hpp"
 
 #include <algorithm>
 
@@ -79,16 +80,21 @@ errand deduplication_consumer::fill(receive_call& c) {
     }
 }
 
-std::string deduplication_consumer::key_of(const message& m) {
+std::expected<std::string, std::string> deduplication_consumer::key_of(const message& m) {
     std::string key;
     // A repair sends rows again on purpose, and deletes those that do not arrive.
     if (rules_.key && !is_table_marker(m) && !has_key(m.metadata, "cdc.pass")) {
         const templates::rendering made = renderer_.append(key, *rules_.key, m);
         if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
-        if (made.is_whole() && !key.empty()) return shorten_key(key), std::move(key);
-        if (!std::exchange(has_warned_, true))
-            log_.warn("a message is deduplicated by its id because it has no key: " +
-                      (made.is_whole() ? "the key is empty" : templates::why_not(*rules_.key, made)) + "; further cases are not logged");
+        if (made.is_whole() && !key.empty()) {
+            shorten_key(key);
+            return key;
+        }
+        // A tombstone has no fields from which it could get a key.
+        if (!is_tombstone(m.payload, m.metadata))
+            return std::unexpected{
+                "deduplication: the message has no key: " + (made.is_whole() ? "the key is empty" : templates::why_not(*rules_.key, made)) +
+                "; correct the key, or give it a default, as in ${expr:order_id ?? $id}"};
     }
     key.assign(1, '\xff').append(reinterpret_cast<const char*>(m.id.data()), m.id.size());  // no text begins so
     return key;
@@ -96,14 +102,21 @@ std::string deduplication_consumer::key_of(const message& m) {
 
 void deduplication_consumer::admit(taken_ptr from) {
     next_ = std::make_unique<claimed_batch>();
+    settlements keyless;
     for (std::uint32_t i = 0; i < from->messages.count; ++i) {
-        const auto [at, is_first] = claims_.try_emplace(key_of(from->messages[i]));
+        auto key = key_of(from->messages[i]);
+        if (!key) {
+            keyless.add(from, i, disposition::reject, key.error());
+            continue;
+        }
+        const auto [at, is_first] = claims_.try_emplace(std::move(*key));
         if (is_first)
             at->second.index = i, next_->claims.push_back(&*at);
         else
             at->second.copies.push_back({from, i});
     }
     next_->from = std::move(from);
+    pass_on(std::move(keyless));
     if (!renewing_ || renewing_->has_ended()) renewing_.emplace(renew());
 }
 

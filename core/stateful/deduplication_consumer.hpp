@@ -8,6 +8,7 @@
 #include "core/templates/renderer.hpp"
 
 #include <deque>
+#include <expected>
 #include <unordered_map>
 
 namespace mqb::core {
@@ -45,7 +46,8 @@ private:
     bool has_messages() const override { return next_ || !promoted_.empty(); }
     void give_back() override;
 
-    [[nodiscard]] std::string key_of(const message& m);
+    // The error says why the message has no key.
+    [[nodiscard]] std::expected<std::string, std::string> key_of(const message& m);
     void admit(taken_ptr from);
     errand drop_by_former_keys();
     void drop_known(keyed_claim*& known, std::string stored, settlements& into);
@@ -64,7 +66,7 @@ private:
     std::deque<std::unique_ptr<claimed_batch>> promoted_;  // copies whose first has failed for good
     alarm_clock pause_{clock_}, renewal_{clock_};
     std::optional<errand> renewing_;
-    bool is_taking_ = false, has_given_back_ = false, has_warned_ = false;
+    bool is_taking_ = false, has_given_back_ = false;
 };
 
 }  // namespace mqb::core

@@ -26,6 +26,11 @@ std::optional<std::string> label_of(const message& m, std::string_view key) {
     return out;
 }
 
+std::string missing_label(std::string_view option, const std::string& key) {
+    return "weak_join: the message lacks the metadata \"" + key + "\", which " + std::string{option} +
+           " names; to use a field of the payload, set the key in a metadata step before this one";
+}
+
 }  // namespace
 
 join_consumer::join_consumer(consumer& inner, const instance_context& context, join_rules how)
@@ -87,12 +92,20 @@ void join_consumer::gather(const taken_ptr& from) {
     const std::uint64_t due = group_time() + rules_.timeout_ns;
     for (std::uint32_t i = 0; i < from->messages.count; ++i) {
         message m = from->messages.copy(i);
-        std::string key = label_of(m, rules_.group_by).value_or("default");
-        auto at = by_key_.find(key);
+        std::optional<std::string> key = label_of(m, rules_.group_by);
+        if (!key) {
+            below.add(from, i, disposition::reject, missing_label("group_by", rules_.group_by));
+            continue;
+        }
+        auto at = by_key_.find(*key);
         member one{{from, i}, {}, {}};
         if (!rules_.branch_by.empty()) {
             const auto branch = label_of(m, rules_.branch_by);
-            if (!branch || (at != by_key_.end() && std::ranges::count(at->second->members, *branch, &member::branch))) {
+            if (!branch) {
+                below.add(from, i, disposition::reject, missing_label("branch_by", rules_.branch_by));
+                continue;
+            }
+            if (at != by_key_.end() && std::ranges::count(at->second->members, *branch, &member::branch)) {
                 below.add(from, i, disposition::ack, "discarded");
                 with_.count("messages_lost", 1);
                 continue;
@@ -106,7 +119,7 @@ void join_consumer::gather(const taken_ptr& from) {
             below.add(from, i, disposition::ack);
         }
         if (at == by_key_.end()) {
-            open_.push_back({std::move(key), due});
+            open_.push_back({std::move(*key), due});
             at = by_key_.emplace(open_.back().key, std::prev(open_.end())).first;
             bytes_ += bytes_of_a_group;
         }
@@ -185,7 +198,6 @@ void join_consumer::join(group& one) {
     }
     payload += by_branch ? '}' : ']';
     std::vector<text_edit> marks{types_edit(joined_types(one))};
-    if (!label_of(made, rules_.group_by)) marks.push_back({rules_.group_by, one.key});
     if (by_branch) marks.insert(marks.end(), {{"join_branches", branches}, {"join_complete", is_complete(one) ? "true" : "false"}});
     const counted_block metadata = edited(made.metadata, marks);
     if (!metadata.get().is_null()) made.metadata = metadata.get();

@@ -2,6 +2,7 @@
 
 #include "core/expressions/indexed_name.hpp"
 #include "core/expressions/json_text.hpp"
+#include "core/expressions/notation.hpp"
 #include "core/templates/text_forms.hpp"
 
 #include <mqb/base/json_scanner.hpp>
@@ -16,7 +17,7 @@ std::optional<payload_path> payload_path::read(std::string_view text) {
     out.text_ = text;
     if (text == "$") return out;
     if (text.starts_with("$.")) text.remove_prefix(2);
-    if (text.find("${") != text.npos) return {};
+    if (expressions::notation_of(text) != expressions::notation::path) return {};
     for (std::size_t dot = 0; dot != text.npos; text.remove_prefix(dot + 1)) {
         dot = text.find('.');
         const auto [name, indexes] = expressions::split_indexes(text.substr(0, dot));

@@ -1,5 +1,6 @@
 #include "core/stateful/weak_join.hpp"
 
+#include "core/expressions/notation.hpp"
 #include "core/stateful/join_consumer.hpp"
 
 namespace mqb::core {
@@ -31,7 +32,7 @@ std::string_view weak_join_factory::schema() const noexcept {
   },
   "description": "Combines messages that share a metadata value and arrive within a time window into one message.",
   "properties": {
-    "group_by": {"type": "string", "minLength": 1, "description": "The metadata key to group by. Messages without it form the group `default`."},
+    "group_by": {"type": "string", "minLength": 1, "description": "The metadata key to group by. A message without it fails."},
     "expected_count": {"type": "integer", "minimum": 1, "maximum": 1000000, "description": "The number of messages, or of branches with `branch_by`, that completes a group."},
     "timeout": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "How long a group stays open after its first message."},
     "branch_by": {"type": "string", "minLength": 1, "description": "The metadata key that names the branch of a message. If set, the result is an object with one payload per branch instead of a list."},
@@ -46,8 +47,13 @@ std::string_view weak_join_factory::schema() const noexcept {
 
 std::vector<failure> weak_join_factory::mistakes(std::string_view config) const {
     const join_rules all = join_rules_of(config);
-    if (all.required.empty() || !all.branch_by.empty()) return {};
-    return {{status::bad_config, "requires branch_by, the metadata key that names the branch", {}, "/required"}};
+    std::vector<failure> out;
+    for (const auto& [pointer, key] : {std::pair{"/group_by", all.group_by}, std::pair{"/branch_by", all.branch_by}})
+        if (expressions::notation_of(key) != expressions::notation::path)
+            out.push_back({status::bad_config, "must be the name of a metadata key; compute its value in a metadata step", {}, pointer});
+    if (!all.required.empty() && all.branch_by.empty())
+        out.push_back({status::bad_config, "requires branch_by, the metadata key that names the branch", {}, "/required"});
+    return out;
 }
 
 result<promises> weak_join_factory::promise(std::string_view config, side which, promises inner) const {

@@ -1,6 +1,7 @@
 #include "core/structural/switch_choice.hpp"
 
 #include "core/expressions/metadata_value.hpp"
+#include "core/expressions/notation.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
 #include "core/middlewares/expression_warnings.hpp"
 
@@ -51,6 +52,8 @@ std::optional<switch_choice> switch_choice::read(std::string_view config, const 
     };
     switch_choice out;
     out.key_ = text_in(from.if_contains("metadata_key"));
+    if (expressions::notation_of(out.key_) != expressions::notation::path)
+        mistakes.push_back({status::bad_config, "must be the name of a metadata key; for a condition, use \"when\"", {}, "/metadata_key"});
     const json::value* const cases = from.if_contains("cases");
     const json::value* const when = from.if_contains("when");
     const bool has_cases = cases && cases->is_object() && !cases->get_object().empty();

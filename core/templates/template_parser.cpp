@@ -1,5 +1,6 @@
 #include "core/templates/template_parser.hpp"
 
+#include "core/expressions/notation.hpp"
 #include "core/load_snapshot.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/text_forms.hpp"
@@ -82,6 +83,8 @@ void template_parser::token(std::size_t from, std::size_t end) {
         payload(selector, part);
     } else if (space == "metadata") {
         if (selector.empty()) fail({}, "${metadata:…} needs a key");
+        if (expressions::notation_of(selector) != expressions::notation::path)
+            fail(selector, R"(${metadata:…} takes a key, not an expression; write ${expr:…}, in which meta["KEY"] reads a key)");
         part.from = token_source::metadata;
         part.text = selector;
     } else if (space == "message") {
@@ -129,6 +132,9 @@ bool template_parser::environment(std::string_view name, template_part& part) {
 
 // path := name ("." name)*      empty: the whole payload
 void template_parser::payload(std::string_view path, template_part& part) const {
+    if (path == "$" || path.starts_with("$.")) fail(path, "a path in ${payload:…} begins with a name; remove the \"$\" and its dot");
+    if (expressions::notation_of(path) != expressions::notation::path)
+        fail(path, R"(${payload:…} takes a path, not an expression; write ${expr:…}, in which $root["NAME"] reads a field of any name)");
     part.from = token_source::payload_field;
     for (std::string_view rest = path; !path.empty();) {
         const std::size_t dot = rest.find('.');

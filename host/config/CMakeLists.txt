@@ -10,6 +10,7 @@ function(mqb_embed_config_text name file)
 endfunction()
 
 add_library(mqb_config STATIC
+    change_flow.cpp
     content_warnings.cpp
     cycles.cpp
     declared_ids.cpp
@@ -37,6 +38,7 @@ add_library(mqb_config STATIC
     load_checks.cpp
     metric_names.cpp
     mq_bridge/advice.cpp
+    mq_bridge/expressions.cpp
     mq_bridge/marks.cpp
     mq_bridge/table.cpp
     mq_bridge/translator.cpp
@@ -80,6 +82,8 @@ add_library(mqb_config STATIC
     syntax_hints.cpp
     test_schema.cpp
     text_decoding.cpp
+    text_expressions.cpp
+    text_fields.cpp
     tracing.cpp
     tree_builder.cpp
     type_warnings.cpp

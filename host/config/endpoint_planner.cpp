@@ -14,6 +14,7 @@
 #include "host/config/step_keys.hpp"
 #include "host/config/steps.hpp"
 #include "host/config/store_shape.hpp"
+#include "host/config/text_expressions.hpp"
 #include "host/config/text_place.hpp"
 
 #include <algorithm>
@@ -119,7 +120,9 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     endpoint_shape output_shape = route.output;
     assign_route_steps(route.options.steps, types_.middlewares, input_shape, output_shape, to_);
     answered input = plan(std::move(input_shape), core::consumer_side, {}, 0);
+    if (!route.options.handler) text_ = input.text;
     answered output = plan(std::move(output_shape), core::publisher_side, {}, 0);
+    text_ = {};
     if (route.options.handler) plan_handler(*route.options.handler, output);
     out_.lacks_output = output.is_omitted && !route.options.handler;
     if (route.options.handler) input.steps.push_back({"handler", {}, nullptr, {}});
@@ -210,6 +213,13 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         if (auto forwarded = take_forwarding(shape.what, type->schema(), to_)) out_.forwarded.push_back(std::move(*forwarded));
     resolver_.resolve(shape, which, nesting_);
     const typed_config& what = shape.what;
+    const text_fields entering = std::exchange(text_, {});
+    if (which == core::publisher_side && !wanted_) {
+        const text_fields sent = adapt_steps_to_text(shape, entering, types_, to_);
+        adapt_to_text(shape.what, sent, to_);
+        if (what.type == "switch" || what.type == "fanout") text_ = sent;  // other nested outputs may get a response instead
+    }
+    out_.components.insert_or_assign(path, what);
     out.definition.type = what.type;
     out.is_omitted = shape.is_omitted;
     out.steps.assign(shape.middlewares.rbegin(), shape.middlewares.rend());
@@ -222,6 +232,8 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
         note_uses(what, which);
         if (!wanted_) tell_all(what, factory->mistakes(out.definition.config, which), may_ask(what, before));
         inside nested = plan_nested(what, which, open, depth);
+        if (which == core::consumer_side && !wanted_)
+            out.text = adapt_steps_to_text(shape, nested.text.is_behind_text() ? nested.text : text_fields{what}, types_, to_);
         if (may_ask(what, before))
             add_link(what, path + '.' + what.type, factory->promise_over(out.definition.config, which, nested), out.chain);
         if (!out.chain.empty() && (ordered_sides_ & which) != 0)
@@ -240,7 +252,9 @@ endpoint_planner::answered endpoint_planner::plan(endpoint_shape shape, core::si
             out.responses = std::move(nested.responses);
     }
     const auto uses = static_cast<std::ptrdiff_t>(uses_.size());
+    text_ = {};
     plan_middlewares(shape, which, open, depth, out);
+    text_ = entering;
     out.middlewares_write_alone =
         std::any_of(uses_.begin() + uses, uses_.end(), [](const exclusive_use& use) { return use.which == core::publisher_side; });
     return out;
@@ -257,6 +271,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         core::middleware_definition& made = into.definition.middlewares[i];
         made.type = what.type;
         made.path = inside_route(what.place);
+        out_.components.insert_or_assign(made.path, what);
         plan_step_keys(what, made, step_names_, to_);
         const auto factory =
             find(types_.middlewares, what, types_.broken_middlewares, types_.missing_middlewares, "middleware", &type_names::middlewares);
@@ -323,6 +338,7 @@ endpoint_planner::inside endpoint_planner::plan_nested(const typed_config& paren
         const nesting outer = std::exchange(nesting_, nesting_of(n, parent, nesting_));
         answered one = plan(std::move(shape), which, open, depth + 1);
         nesting_ = outer;
+        if (!out.text.is_behind_text()) out.text = one.text;
         if (!wanted_) warn_of_missing_fields(one.steps, types_.middlewares, to_);
         out.definitions.push_back({n.where, std::move(one.definition)});
         if (of == owner::asks && !one.chain.empty() && !one.chain.back().has.has(core::promises::responds))

@@ -10,6 +10,7 @@
 #include "host/config/option_warnings.hpp"
 #include "host/config/route_file.hpp"
 #include "host/config/surface/resolver.hpp"
+#include "host/config/text_fields.hpp"
 
 #include <map>
 #include <optional>
@@ -80,6 +81,7 @@ private:
         chain_promises chain;
         std::vector<response_place> responses;  // in it, for its caller
         std::vector<typed_config> steps;        // its middlewares, in the order in which a message passes them
+        text_fields text;                       // of the messages that leave an input
         bool is_omitted = false;
         bool middlewares_write_alone = false;  // some of them, to what only one may
         bool one_for_all_workers = false;      // some of its own middlewares wants that
@@ -97,6 +99,7 @@ private:
         std::vector<core::nested_definition> definitions;
         std::vector<core::promises> has;        // of each
         std::vector<response_place> responses;  // of all
+        text_fields text;                       // of the first input that has only text
     };
     // Whose configuration it is, and what a middleware does with the endpoints in it.
     enum class owner { endpoint, puts_aside, asks };
@@ -151,6 +154,7 @@ private:
     std::size_t count_ = 0;
     nesting nesting_;                    // of the endpoint that is planned
     std::map<std::string, int> stores_;  // how many there are for each purpose
+    text_fields text_;                   // of the messages that enter the output that is planned
     planned_ends out_;
 };
 

@@ -48,7 +48,8 @@ void decoder::convert(std::string_view payload, std::string& json) {
     record_ = payload;
     has_short_table_ = false;
     moved_field_ = nullptr;
-    if (std::exchange(is_first_, false)) report_first_record();
+    if (std::exchange(is_first_, false) && !layout_.root().source_warning.empty()) warn(layout_.root().source_warning);
+    if (!settings_.encoding && !has_seen_ebcdic_) check_default_encoding();
     if (settings_.pad_short_records && payload.size() < layout_.root().size) {
         padded_ = payload;
         padded_.resize(layout_.root().size, codec_.space());
@@ -65,11 +66,11 @@ void decoder::convert(std::string_view payload, std::string& json) {
     check_remainder();
 }
 
-void decoder::report_first_record() const {
-    if (!layout_.root().source_warning.empty()) warn(layout_.root().source_warning);
-    if (settings_.encoding || !codec_.is_ebcdic() || payload_.find_first_not_of(codec_.space()) == std::string_view::npos) return;
-    if (std::ranges::all_of(payload_, [](char byte) { return byte >= ' ' && byte <= '~'; }))
-        warn("the first record looks like ASCII, but is read as EBCDIC; set `encoding`");
+// Letters and digits of EBCDIC are all outside ASCII. After one record with such a byte, a record without one is no sign of ASCII.
+void decoder::check_default_encoding() {
+    if (!codec_.is_ebcdic() || payload_.find_first_not_of(codec_.space()) == std::string_view::npos) return;
+    has_seen_ebcdic_ = !std::ranges::all_of(payload_, [](char byte) { return byte >= ' ' && byte <= '~'; });
+    if (!has_seen_ebcdic_ && is_all_text_) throw sdk::rejected("the record looks like ASCII, but the default is EBCDIC; set `encoding`");
 }
 
 // A record of exactly the right length shows that its writer counted bytes.

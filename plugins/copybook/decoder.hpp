@@ -23,7 +23,7 @@ private:
     bool has_blank_remainder() const;
     void check_table_storage();
     void check_remainder() const;
-    void report_first_record() const;
+    void check_default_encoding();
     void report_multibyte_text();
 
     record_settings settings_;
@@ -39,6 +39,7 @@ private:
     bool has_short_table_ = false;       // so far in this record
     const item* moved_field_ = nullptr;  // the first one after such a table
     bool is_first_ = true;
+    bool has_seen_ebcdic_ = false;
     bool has_reported_tables_ = false;
     bool has_reported_multibyte_ = false;
 };

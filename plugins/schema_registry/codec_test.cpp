@@ -107,8 +107,8 @@ TEST_CASE("Protobuf keeps absent and unknown fields, but not those of an edited 
         message Part { optional int32 p = 1; })";
     const std::string record = "\0\n\1x\x1a\2\x78\1\x20\1\x78\2"s;
     CHECK(protobuf_again(schema, record) == record);
-    CHECK(protobuf_again(schema, record, R"({"a": 1, "id": "x", "n": 7, "parts": [{"p": 0}]})") == record);
-    CHECK(protobuf_again(schema, record, R"({"id":"y","n":7,"parts":[{"p":0}],"b":2})") == "\0\n\1y\x1a\2\x78\1\x28\2"s);
+    CHECK(protobuf_again(schema, record, R"({"a": 1, "id": "x", "parts": [{}]})") == record);
+    CHECK(protobuf_again(schema, record, R"({"id":"y","parts":[{}],"b":2})") == "\0\n\1y\x1a\2\x78\1\x28\2"s);
     CHECK(protobuf_again(schema, record, R"({"n":8,"parts":[{"p":1}]})") == "\0\x10\x08\x1a\2\x08\1"s);
 }
 

@@ -10,7 +10,7 @@ namespace mqb::windowing {
 
 enum class policy { fail, drop };
 enum class id_basis : std::uint8_t { ids, payloads, result };
-enum class drain_policy { close, keep };
+enum class drain_policy { automatic, close, keep };
 
 struct config {
     std::int64_t size_ms = 0;
@@ -32,7 +32,7 @@ struct config {
     policy on_error = policy::fail;
     policy on_rejected = policy::fail;
     std::optional<id_basis> result_id;
-    drain_policy on_drain = drain_policy::close;
+    drain_policy on_drain = drain_policy::automatic;
     std::uint64_t max_bytes = 0;
     sdk::name_field id;
     std::uint32_t max_ids = 0;
@@ -111,11 +111,13 @@ struct config {
                 .doc("What happens to a result that a later step or the output rejects. `fail` keeps it in the store and fails the route, "
                      "and `drop` discards and counts it."),
             option("on_drain", &config::on_drain)
-                .by_default("close")
+                .by_default("auto")
+                .value("auto", drain_policy::automatic)
                 .value("close", drain_policy::close)
                 .value("keep", drain_policy::keep)
                 .doc("What happens to the open windows when the input ends or is drained. `close` sends their results, and `keep` leaves "
-                     "them in the store for the next run."),
+                     "them in the store for the next run. `auto` keeps a stored window that has not ended by the host's clock, and closes "
+                     "the others."),
             option("max_bytes", &config::max_bytes)
                 .size()
                 .by_default("64 MiB")

@@ -239,10 +239,12 @@ void consumer::close_at_end(const sdk::receive_call& call) {
     close_complete_windows();
     if (config_.on_drain == drain_policy::keep) return;
     while (const auto start = table_.first_open()) {
-        // Closing a window of the future would make the events of the next run late.
+        // Closing such a window would make the events of the next run late.
         if (journal_ && *start > wall())
-            return host().warn(sdk::join("window: the windows from ", format_time(*start),
-                                         " on have not begun yet, and stay in the store; for repeated drains, set on_drain: keep"));
+            return host().info("window: the windows from ", format_time(*start), " on have not begun yet, so they stay open");
+        if (journal_ && config_.on_drain == drain_policy::automatic && *start + layout_.size + layout_.lateness > wall())
+            return host().info("window: the window from ", format_time(*start),
+                               " has not ended yet, so a later run sends its results; to send them at a drain, set on_drain: close");
         table_.close_until(*start + layout_.size);
     }
 }

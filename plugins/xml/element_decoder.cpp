@@ -21,7 +21,7 @@ void element_decoder::append(std::string& json, pugi::xml_node element, std::str
         report_missing_prefix("arrays", arrays_, element);
         report_missing_prefix("objects", objects_, element);
     }
-    report_lost_order(mapper_.reordered_element());
+    check_order(mapper_.reordered_element());
 }
 
 void element_decoder::release_memory() {
@@ -40,13 +40,10 @@ void element_decoder::report_missing_prefix(std::string_view option, const std::
     }
 }
 
-void element_decoder::report_lost_order(pugi::xml_node element) {
+void element_decoder::check_order(pugi::xml_node element) const {
     if (element.empty() || mixed_content_ == mixed_content_rule::group) return;
-    const std::string problem = sdk::join("the content of ", sdk::broker::quoted(element.path()),
-                                          " loses its order in a JSON object; set `mixed_content` to `keep`, or to `group` to accept that");
-    if (mixed_content_ == mixed_content_rule::fail) throw sdk::rejected(problem);
-    warn_(problem);
-    mixed_content_ = mixed_content_rule::group;
+    throw sdk::rejected("the content of ", sdk::broker::quoted(element.path()),
+                        " loses its order in a JSON object; set `mixed_content` to `keep`, or to `group` to accept that");
 }
 
 }  // namespace mqb::xml

@@ -24,12 +24,12 @@ public:
 
 private:
     void report_missing_prefix(std::string_view option, const std::vector<std::string>& paths, pugi::xml_node root) const;
-    void report_lost_order(pugi::xml_node element);
+    void check_order(pugi::xml_node element) const;
 
     const std::vector<std::string> arrays_;
     const std::vector<std::string> objects_;
     const std::function<void(const std::string&)> warn_;
-    mixed_content_rule mixed_content_;
+    const mixed_content_rule mixed_content_;
     bool is_first_ = true;
     parser parser_;
     json_mapper mapper_;

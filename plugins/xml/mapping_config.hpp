@@ -10,13 +10,13 @@
 namespace mqb::xml {
 
 enum class namespace_rule { keep, strip };
-enum class mixed_content_rule { warn, group, keep, fail };
+enum class mixed_content_rule { group, keep, fail };
 
 struct mapping_config {
     std::vector<std::string> arrays;
     std::vector<std::string> objects;
     namespace_rule namespaces = namespace_rule::keep;
-    mixed_content_rule mixed_content = mixed_content_rule::warn;
+    mixed_content_rule mixed_content = mixed_content_rule::fail;
     bool trim = false;
     bool ignore_doctype = false;
     std::optional<std::string> encoding;
@@ -38,13 +38,12 @@ struct mapping_config {
                 .value("strip", namespace_rule::strip)
                 .doc("Whether namespace prefixes and `xmlns` attributes appear in the JSON."),
             restricted(option("mixed_content", &mapping_config::mixed_content))
-                .by_default("warn")
-                .value("warn", mixed_content_rule::warn)
+                .by_default("fail")
                 .value("group", mixed_content_rule::group)
                 .value("keep", mixed_content_rule::keep)
                 .value("fail", mixed_content_rule::fail)
                 .doc("What happens to an element whose content has an order that a JSON object cannot hold, such as text between child "
-                     "elements. `group` groups the content by name, and `warn` also logs the first case. `keep` lists it in order under "
+                     "elements. `group` groups the content by name, and `keep` lists it in order under "
                      "`#content`. `fail` rejects the message."),
             restricted(option("trim", &mapping_config::trim)).by_default(false).doc("Removes the whitespace around each element's text."),
             restricted(option("ignore_doctype", &mapping_config::ignore_doctype))

@@ -60,6 +60,7 @@ foreach(entry IN ITEMS
         state_docs:all
         step_exceptions
         steps:all
+        string_values:split
         switch
         templates
         timeout

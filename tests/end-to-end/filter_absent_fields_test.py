@@ -15,7 +15,7 @@ class AbsentFields(Case):
     def test_one_warning_names_the_field_and_strict_fails(self):
         for condition, pattern in (
             ("totl > 100", "field `totl` .*did you mean `total`"),
-            ("this.total > 100", "field `this.total` .*without `this.`"),
+            ("root.total > 100", "field `root.total` .*without `root.`"),
             ("total > 1 and card.cv == '1'", "did you mean `card.cvv`"),
             ("meta.regoin == 'eu'", "metadata key `regoin` .*did you mean `region`"),
             ("total == Ada", "field `Ada` .*put strings in quotes"),

@@ -124,9 +124,9 @@ class Diagnostics(StepsCase):
 
     def test_this_is_not_the_message(self):
         for step in ({"filter": "this.total > 100"}, transform("{a: this.total}")):
-            (line,) = self.diagnostics(route(input=SOURCE | {"steps": [step]})).splitlines()
-            self.assertIn('"this" reads a field of that name', line)
-        self.assertIn('"this" reads', self.diagnostics(route(output={"file": {"path": "out/${expr:this.name}.txt"}})))
+            line, *_ = self.diagnostics(route(input=SOURCE | {"steps": [step]}), 2).splitlines()
+            self.assertIn('"this" is not defined; write $root', line)
+        self.assertIn('"this" is not', self.diagnostics(route(output={"file": {"path": "out/${expr:this.name}.txt"}}), 2))
         self.assertEqual(self.diagnostics(route(steps=[{"filter": "$root.this.total > 100"}])), "")
 
     def test_fields_that_messages_may_have_do_not_warn(self):

@@ -173,7 +173,7 @@ class Templates(Case):
                 self.drain(['{"at":"2026-03-01T10:00:00.123456Z"}'] * 2, **options)
                 self.assertEqual(self.log.count("cut a time to milliseconds"), 1, self.log)
         aggregate = {"key": "${payload:k}", "expression": "this.a", "into": "b", "consistency": "single_writer"}
-        self.assertIn("write $root", self.check({"aggregate": aggregate}, code=0))
+        self.assertIn("write $root", self.check({"aggregate": aggregate}))
 
     def test_check_warns_of_a_mistyped_token(self):
         for prefix, meant in (("metdata", "metadata"), ("exp", "expr"), ("paylod", "payload")):

@@ -20,6 +20,12 @@ routes:
       queue: {}
       steps: [aggregate: {consistency: single_writer, max_keys: 2, on_error: drop, key: "${payload:k}", into: s, fields: {dc: decayed_count(1m)}}]
     output: {sink: {}}
+  exact:
+    batch_size: 1
+    input:
+      queue: {}
+      steps: [aggregate: {store: sums, max_keys: 1, key: "${payload:k}", into: s, fields: {sum: sum(v), last: last(v), max: max(v), mean: mean(v)}}]
+    output: {sink: {}}
   at_input:
     input:
       queue: {}
@@ -64,6 +70,16 @@ tests:
     expect:
       sent: {output: [&first {payload_has: {s: {dc: 1}}}, *first, payload_has: {s: {dc: 1.5}}, *first, payload_has: {s: {dc: 2.5}}, *first]}
       settled: [delivered, delivered, delivered, delivered, delivered, delivered, discarded]
+  - name: sums and kept values are exact, also after a state was read from the store
+    route: exact
+    input: [payload: {k: a, v: 0.1}, payload: {k: b, v: 9007199254740993}, payload: {k: a, v: 0.2}, payload: {k: b, v: 9007199254740992}]
+    expect:
+      sent:
+        output:
+          - {}
+          - payload: '{"k":"b","v":9007199254740993,"s":{"last":9007199254740993,"max":9007199254740993,"mean":9007199254740992,"sum":9007199254740993}}'
+          - payload: '{"k":"a","v":0.2,"s":{"last":0.2,"max":0.2,"mean":0.15,"sum":0.3}}'
+          - payload: '{"k":"b","v":9007199254740992,"s":{"last":9007199254740992,"max":9007199254740993,"mean":9007199254740992,"sum":18014398509481985}}'
   - &once
     name: a message that fails changes no state, and one that is sent again is counted once
     route: at_input

@@ -14,6 +14,12 @@ routes:
   by_key:
     input: {queue: {}, steps: [deduplication: {store: keys, ttl: 1m, key: "${payload:k}", replay_response: true}]}
     output: {sink: {}}
+  by_key_or_id:
+    input: {queue: {}, steps: [deduplication: {store: keys, ttl: 1m, key: "${expr:k ?? $id}"}]}
+    output: {sink: {}}
+  passing:
+    input: {queue: {}, steps: [{deduplication: {store: keys, ttl: 1m, key: "${expr:`${k}-${n}`}"}, on_error: pass}]}
+    output: {sink: {}}
 
 tests:
   - name: C099 each id fails twice and is accepted once
@@ -49,8 +55,18 @@ tests:
     input: [{id: a}, {id: a, at: 89999ms}, {id: a, at: 90s}]
     mocks: {output: [{delay: 30s, times: 1}]}
     expect: {settled: [delivered, duplicate, delivered]}
-  - name: without its key a message is known by its id
+  - name: a message without its key fails, unless it is a tombstone
     route: by_key
+    input: [payload: {key: 1}, payload: {k: ""}, payload: {k: 1}, payload: null]
+    expect:
+      settled: [dead_lettered, dead_lettered, delivered, delivered]
+      dead_letters: [error: has no key, error: the key is empty]
+  - name: on_error applies to a message that lacks a part of its key
+    route: passing
+    input: [payload: {k: 1}, payload: {k: 1}, payload: {k: 1, n: 1}, payload: {k: 1, n: 1}]
+    expect: {settled: [delivered, delivered, delivered, duplicate]}
+  - name: a key can fall back to the id
+    route: by_key_or_id
     input: [payload: {k: 1}, payload: {k: 1}, {id: a, payload: {}}, {id: b, payload: {}}, {id: a, payload: {}}]
     expect: {settled: [delivered, duplicate, delivered, delivered, duplicate]}
   - name: a request that comes again gets the same reply, under its own correlation id

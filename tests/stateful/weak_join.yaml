@@ -16,19 +16,23 @@ tests:
     route: count
     input:
       - {payload: {v: 1}, metadata: {g: a, n: 1}}
-      - {payload: null, at: 100ms}
+      - {payload: null, metadata: {g: b}, at: 100ms}
       - {payload: text, metadata: {g: a, n: 2}, at: 999ms}
       - {payload: 3, metadata: {g: a}}
     expect:
       sent:
         output:
           - {payload: '[{"v":1},"text"]', metadata: {g: a, n: 1}, at_ms: 999}
-          - {payload: "[null]", metadata: {g: default}, at_ms: 1100}
+          - {payload: "[null]", metadata: {g: b}, at_ms: 1100}
           - {payload: "[3]", at_ms: 1999}
+  - name: messages without the key are not joined
+    route: count
+    input: [payload: {g: Ada}, payload: {g: Bob}]
+    expect: {sent: {output: []}, dead_letters: [error: 'lacks the metadata "g"', error: in a metadata step]}
   - name: members are not acknowledged before the output has the join
     route: count
     until: 500ms
-    input: &two [{payload: 1, metadata: {b: x}}, {payload: 2, metadata: {b: y}, at: 10ms}]
+    input: &two [{payload: 1, metadata: {g: a, b: x}}, {payload: 2, metadata: {g: a, b: y}, at: 10ms}]
     mocks: {output: [delay: 600ms]}
     expect: {settled: [unsettled, unsettled]}
   - name: a join that fails is sent again
@@ -46,17 +50,18 @@ tests:
     input: *two
     mocks: {output: [reply: {payload: thanks}]}
     expect: {replies: [payload: thanks, payload: thanks]}
-  - name: the first of each branch counts, and what is left over is discarded
+  - name: the first of each branch counts, what is left over is discarded, and a message without a branch fails
     route: branches
-    input: [{payload: 1, metadata: {b: y}}, {payload: 2, metadata: {b: y}}, {payload: 3}, {payload: 4, metadata: {b: z}},
-            {payload: 5, metadata: {b: x}}, {payload: 6, metadata: {b: x}}]
+    input: [{payload: 1, metadata: {g: a, b: y}}, {payload: 2, metadata: {g: a, b: y}}, {payload: 3, metadata: {g: a}},
+            {payload: 4, metadata: {g: a, b: z}},
+            {payload: 5, metadata: {g: a, b: x}}, {payload: 6, metadata: {g: a, b: x}}]
     expect:
       sent: {output: [{payload: {x: 5, y: 1, z: 4}, metadata: {join_branches: "x,y,z", join_complete: "true"}}]}
-      settled: [delivered, discarded, discarded, delivered, delivered, discarded]
+      settled: [delivered, discarded, dead_lettered, delivered, delivered, discarded]
   - name: on_receive acknowledges at once
     route: early
     until: 1ms
-    input: &one [{payload: 1, metadata: {b: x}}]
+    input: &one [{payload: 1, metadata: {g: a, b: x}}]
     expect: {sent: {output: []}, settled: [delivered]}
   - name: on_receive still tries a join again
     route: early
@@ -65,7 +70,7 @@ tests:
     expect: {sent: {output: [{payload: {x: 1}, metadata: {join_complete: "false"}, at_ms: 1300}]}}
   - name: a join that fails does not meet later messages of its key
     route: branches
-    input: [&x {payload: 1, metadata: {b: x}}, &y {payload: 2, metadata: {b: y}}, {<<: *x, payload: 3, at: 50ms}, {<<: *y, payload: 4, at: 900ms}]
+    input: [&x {payload: 1, metadata: {g: a, b: x}}, &y {payload: 2, metadata: {g: a, b: y}}, {<<: *x, payload: 3, at: 50ms}, {<<: *y, payload: 4, at: 900ms}]
     mocks: *twice
     expect: {sent: {output: [payload: {x: 1, y: 2}, payload: {x: 3, y: 4}]}}
   - name: max_deliveries counts the tries of a join

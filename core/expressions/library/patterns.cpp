@@ -83,7 +83,7 @@ prepared_data prepare_replacement(const call_site& site) {
     plan->regex = compile_regex(site);
     std::string_view rest = site.literal_text(2).value_or("");
     if (plan->regex->NumberOfCapturingGroups() > 0) {
-        if (rest.find("\\1") != npos) site.warn(2, "\\1 is inserted as text; write $1 for the first group");
+        if (rest.find("\\1") != npos) site.fail(2, "\\1 would be inserted as text; write $1 for the first group");
         if (!site.literal(2)) site.warn(2, "a computed replacement cannot refer to groups; use \"replaceWith\", or write them as (?:…)");
     }
     while (!rest.empty()) {

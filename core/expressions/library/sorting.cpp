@@ -1,5 +1,6 @@
 // Functions that sort and group arrays or treat them as sets. All rest on one total order of values, which extends that of jq.
 #include "core/expressions/library/collections.hpp"
+#include "core/expressions/string_rules.hpp"
 
 #include <numeric>
 
@@ -52,6 +53,10 @@ int compare_keys(const call& c, const value& left, const value& right) {
             if (const int order = compare_keys(c, left.items.data[i], right.items.data[i])) return order;
         return compare_sizes(left.items.size, right.items.size);
     }
+    if (left.is_text()) {
+        c.by.spend(c.at, std::min(left.text.size, right.text.size) / 64);
+        return order_strings(left.view(), right.view(), string_rule::as_text);
+    }
     if (!left.is_object()) return c.by.order(c.at, left, right);
     const auto left_fields = left.members_view();
     const auto right_fields = right.members_view();
@@ -73,6 +78,15 @@ std::span<value> closure_keys(const call& c, std::span<const value> items) {
     builder<value> result{c, items.size()};
     for (std::size_t i = 0; i < items.size(); ++i) result.push(sort_key(c, c.by.apply(node_at(c, 1), {items[i], index_value(i)})));
     return result.items();
+}
+
+// Replaces timestamps with their instants, unless another string is among the keys: no total order has both rules.
+std::span<value> with_instants(const call& c, std::span<value> keys) {
+    const auto is_other_string = [](const value& key) { return key.is_text() && !instant_of(key.view()); };
+    if (rule_of(c.at) == string_rule::as_text || std::ranges::any_of(keys, is_other_string)) return keys;
+    for (value& key : keys)
+        if (const auto instant = key.is_text() ? instant_of(key.view()) : std::nullopt) key = value::of(*instant);
+    return keys;
 }
 
 // Stable in both directions.
@@ -127,12 +141,12 @@ bool is_descending_at(const call& c, std::size_t i) {
 
 value sort_elements(const call& c) {
     const auto items = array_at(c, 0);
-    return elements_at(c, items, sorted_positions(c, own_keys(c, items), is_descending_at(c, 1)));
+    return elements_at(c, items, sorted_positions(c, with_instants(c, own_keys(c, items)), is_descending_at(c, 1)));
 }
 
 value sort_by(const call& c) {
     const auto items = array_at(c, 0);
-    return elements_at(c, items, sorted_positions(c, closure_keys(c, items), is_descending_at(c, 2)));
+    return elements_at(c, items, sorted_positions(c, with_instants(c, closure_keys(c, items)), is_descending_at(c, 2)));
 }
 
 value group_by(const call& c) {
@@ -194,7 +208,7 @@ value array_difference(const call& c) { return filter_by_membership(c, false); }
 
 value extreme_by(const call& c, int sign) {
     const auto items = array_at(c, 0);
-    const auto keys = closure_keys(c, items);
+    const auto keys = with_instants(c, closure_keys(c, items));
     value best_key;
     value best_item;
     for (std::size_t i = 0; i < items.size(); ++i) {

@@ -24,13 +24,11 @@ value replace_literal(const call& c) {
 }
 
 // A pattern that is taken literally replaces nothing, which would leave data unmasked without a sign.
-prepared_data warn_of_pattern(const call_site& site) {
+prepared_data refuse_pattern(const call_site& site) {
     const std::string_view target = site.literal_text(1).value_or("");
-    for (const std::string_view sign : {"\\d", "\\s+", "\\w+", "\\D", "0-9]", "[a-z", "[A-Z", "[^", ".*", ".+"}) {
-        if (target.find(sign) == npos) continue;
-        site.warn(1, "\"replace\" searches for this text literally; use \"replacePattern\" for a regular expression");
-        break;
-    }
+    for (const std::string_view sign : {"\\d", "\\s+", "\\w+", "\\D", "0-9]", "[a-z", "[A-Z", "[^", ".*", ".+"})
+        if (target.contains(sign))
+            site.fail(1, "\"replace\" would search for this text literally; use \"replacePattern\", with escapes if that is meant");
     return nullptr;
 }
 
@@ -209,7 +207,7 @@ value from_code_points(const call& c) {
 }
 
 constexpr function string_table[] = {
-    {"replace", 3, 4, false, true, &replace_literal, &warn_of_pattern},
+    {"replace", 3, 4, false, true, &replace_literal, &refuse_pattern},
     {"replaceMany", 2, 2, false, true, &replace_many},
     {"join", 1, 2, false, true, &join_items},
     {"padStart", 2, 3, false, true, [](const call& c) { return pad_text(c, true); }},

@@ -72,7 +72,7 @@ std::optional<field_suggestion> respelled(expressions::path path, std::size_t st
 }
 
 // What other tools call the whole payload.
-bool is_foreign_root(std::string_view name) { return name == "this" || name == "root" || name == "payload" || name == "body"; }
+bool is_foreign_root(std::string_view name) { return name == "root" || name == "payload" || name == "body"; }
 
 }  // namespace
 
@@ -99,7 +99,7 @@ std::optional<field_suggestion> suggest_field(const expressions::json_document& 
     if (progress.steps == 0 && path.steps.size() > 1 && is_foreign_root(*name)) {
         expressions::path rest = path;
         rest.steps.erase(rest.steps.begin());
-        if (*name == "this" || has_field(payload, rest)) return field_suggestion{std::move(rest), field_suggestion::cause::prefix};
+        if (has_field(payload, rest)) return field_suggestion{std::move(rest), field_suggestion::cause::prefix};
     }
     return respelled(path, progress.steps, member_names(payload, progress.place));
 }

@@ -467,7 +467,7 @@ std::string_view transform_factory::schema() const noexcept {
   },
   "description": "Rewrites the payload and the metadata of each message. The payload passes the mapping, then the expression, then the schema. Without any of them it is not changed. A plain string is taken as the expression.",
   "properties": {
-    "mapping": {"type": "object", "default": {}, "description": "Maps each field of the new payload to a source path, such as `$.a.b`, `items[0]` or `$` for the whole payload. Dots in a field name create nested objects. Unmapped fields are removed.",
+    "mapping": {"type": "object", "default": {}, "description": "Maps each field of the new payload to a source path, such as `$.a.b`, `items[0]` or `$` for the whole payload. Dots in a field name create nested objects. Unmapped fields are removed. A message that has none of the source fields fails.",
       "additionalProperties": {
         "type": ["string", "object"],
         "properties": {

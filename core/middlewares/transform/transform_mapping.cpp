@@ -1,10 +1,12 @@
 #include "core/middlewares/transform/transform_mapping.hpp"
 
 #include "core/expressions/json_text.hpp"
+#include "core/expressions/notation.hpp"
 #include "core/middlewares/transform/transform_failure.hpp"
 
 #include <algorithm>
 #include <charconv>
+#include <format>
 #include <optional>
 #include <utility>
 
@@ -32,9 +34,22 @@ std::optional<std::vector<std::string>> names_of(std::string_view key) {
     }
 }
 
+// Empty if the text is a path.
+std::string wrong_notation(std::string_view key, const std::string& text) {
+    const expressions::notation written = text.starts_with("$[\"") ? expressions::notation::path : expressions::notation_of(text);
+    if (written == expressions::notation::path) return {};
+    if (written == expressions::notation::text_template) return '"' + text + "\" is a template, not a path; name the field without ${…}";
+    std::string formula = text;
+    for (std::size_t at = formula.find("$."); at != std::string::npos; at = formula.find("$.", at)) formula.erase(at, 2);
+    return std::format(R"("{0}" is an expression, not a path; replace mapping with expression: '{{{1}: {2}, …}}', )"
+                       R"(or write $["{0}"] for a field of that name)",
+                       text, key, formula);
+}
+
 }  // namespace
 
-// path := "$" | ["$."] name ("." name | "[" digits "]")* | "$" ("[" digits "]")+ …
+// path    := "$" | ["$."] name ("." name | bracket)* | "$" bracket ("." name | bracket)*
+// bracket := "[" digits "]" | '["' any name '"]'
 result<transform_mapping::field> transform_mapping::read_field(const json_view& what) {
     field out;
     const auto path = what.is_object() ? what.find("path") : std::optional<json_view>{what};
@@ -57,6 +72,11 @@ result<transform_mapping::field> transform_mapping::read_field(const json_view& 
             if (name.empty()) return broken("a name is missing");
             out.steps.emplace_back(std::string{name});
             rest.remove_prefix(name.size());
+        } else if (rest.starts_with("[\"")) {
+            const std::size_t end = rest.find("\"]", 2);
+            if (end == std::string_view::npos) return broken("a name in brackets has no closing \"]");
+            out.steps.emplace_back(std::string{rest.substr(2, end - 2)});
+            rest.remove_prefix(end + 2);
         } else {
             rest.remove_prefix(1);
             std::uint64_t index = 0;
@@ -82,6 +102,9 @@ result<transform_mapping> transform_mapping::read(const json_view& fields) {
     transform_mapping out;
     branch top;
     for (const auto& [key, what] : fields.members()) {
+        const auto path = what.is_object() ? what.find("path") : std::optional<json_view>{what};
+        if (const std::string fault = path && path->is_text() ? wrong_notation(key, path->text()) : ""; !fault.empty())
+            return mapping_error("mapping: \"" + key + "\": " + fault);
         auto made = read_field(what);
         if (!made) return mapping_error("mapping: \"" + key + "\": " + made.error().text);
         const auto names = names_of(key);
@@ -98,6 +121,7 @@ result<transform_mapping> transform_mapping::read(const json_view& fields) {
         out.fields_.push_back(std::move(*made));
     }
     out.prepare(top, out.top_);
+    out.has_all_defaults_ = std::ranges::none_of(out.fields_, [](const field& f) { return f.standard.empty(); });
     return out;
 }
 
@@ -129,7 +153,11 @@ void transform_mapping::prepare(const branch& from, node& to) const {
 }
 
 void transform_mapping::write(const json_document& from, expressions::arena& memory, text_pieces& to) const {
-    if (!write(top_, from, memory, to)) to.append("{}");
+    write(top_, from, memory, to);
+    if (has_all_defaults_ || std::ranges::any_of(fields_, [&](const field& f) { return place_of(f, from).has_value(); })) return;
+    throw transform_failure("$", "missing_required",
+                            "the message has none of the mapping's source fields, such as \"" + fields_.front().path +
+                                "\"; correct the paths, or give each field a default");
 }
 
 // False: nothing of it is there, and nothing was written.
@@ -149,16 +177,20 @@ bool transform_mapping::write(const node& n, const json_document& from, expressi
     return true;
 }
 
-bool transform_mapping::write(const field& f, const json_document& from, expressions::arena& memory, text_pieces& to) const {
+std::optional<std::uint32_t> transform_mapping::place_of(const field& f, const json_document& from) {
     std::uint32_t place = 0;
     for (const step& s : f.steps) {
         if (const auto* name = std::get_if<std::string>(&s))
             place = from.is_object(place) ? from.place_of_member(place, *name) : 0;
         else
             place = from.is_list(place) ? from.place_of_element(place, std::get<std::uint64_t>(s)) : 0;
-        if (place == 0) break;
+        if (place == 0) return std::nullopt;
     }
-    if (place != 0 || f.steps.empty()) return to.append(from.json(place, memory)), true;
+    return place;
+}
+
+bool transform_mapping::write(const field& f, const json_document& from, expressions::arena& memory, text_pieces& to) const {
+    if (const auto place = place_of(f, from)) return to.append(from.json(*place, memory)), true;
     if (!f.standard.empty()) return to.append(f.standard), true;
     if (f.is_required) throw transform_failure(f.path, "missing_required", "the required field is missing");
     return false;

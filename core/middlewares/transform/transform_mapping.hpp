@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -62,10 +63,12 @@ private:
                                              const std::vector<expressions::path>& sources) const;
     void prepare(const branch& from, node& to) const;
     bool write(const node& n, const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
+    [[nodiscard]] static std::optional<std::uint32_t> place_of(const field& f, const expressions::json_document& from);
     bool write(const field& f, const expressions::json_document& from, expressions::arena& memory, text_pieces& to) const;
 
     std::vector<field> fields_;  // complete before a node points into it
     node top_;
+    bool has_all_defaults_ = false;
 };
 
 }  // namespace mqb::core

@@ -20,11 +20,21 @@ namespace {
 using component_map = std::map<std::string, component, std::less<>>;
 
 constexpr std::uint32_t both_sides = core::consumer_side | core::publisher_side;
-constexpr std::pair<std::string_view, conversion> conversion_keys[] = {
-    {"keep", conversion::rename},     {"rename", conversion::rename},   {"credentials", conversion::credential},
-    {"seconds", conversion::seconds}, {"negate", conversion::negate},   {"milliseconds", conversion::milliseconds},
-    {"choose", conversion::choose},   {"drop", conversion::drop},       {"blocks", conversion::block},
-    {"inputs", conversion::inputs},   {"outputs", conversion::outputs}, {"output_maps", conversion::output_map}};
+constexpr std::pair<std::string_view, conversion> conversion_keys[] = {{"keep", conversion::rename},
+                                                                       {"rename", conversion::rename},
+                                                                       {"credentials", conversion::credential},
+                                                                       {"seconds", conversion::seconds},
+                                                                       {"negate", conversion::negate},
+                                                                       {"milliseconds", conversion::milliseconds},
+                                                                       {"choose", conversion::choose},
+                                                                       {"drop", conversion::drop},
+                                                                       {"blocks", conversion::block},
+                                                                       {"inputs", conversion::inputs},
+                                                                       {"outputs", conversion::outputs},
+                                                                       {"output_maps", conversion::output_map},
+                                                                       {"conditions", conversion::condition},
+                                                                       {"expressions", conversion::expression},
+                                                                       {"message_keys", conversion::message_key}};
 
 const boost::json::object& table_root() {
     static const boost::json::value root = boost::json::parse(mq_bridge_table_json);
@@ -74,6 +84,7 @@ component read_component(const boost::json::object& section) {
     add_section(section, both_sides, result);
     if (section.contains("holds")) result.held_side = string_at(section, "holds") == "inputs" ? core::consumer_side : core::publisher_side;
     result.shorthand = string_at(section, "shorthand");
+    result.group_key = string_at(section, "group_key");
     result.position = string_at(section, "position");
     result.is_without_effect = section.contains("without_effect");
     return result;

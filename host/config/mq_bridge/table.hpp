@@ -12,7 +12,22 @@
 
 namespace mqb::config::mq_bridge {
 
-enum class conversion { rename, credential, milliseconds, seconds, negate, choose, drop, block, inputs, outputs, output_map };
+enum class conversion {
+    rename,
+    credential,
+    milliseconds,
+    seconds,
+    negate,
+    choose,
+    drop,
+    block,
+    inputs,
+    outputs,
+    output_map,
+    condition,
+    expression,
+    message_key
+};
 
 struct option {
     std::string name;
@@ -34,6 +49,7 @@ struct component {
     std::uint32_t held_side = 0;  // of the endpoints that stand in place of its options; 0: it has options
     std::string shorthand;
     std::string position;
+    std::string group_key;
     bool needs_store = false;  // it saves its position only in a `checkpoint_store`
     bool is_without_effect = false;
 

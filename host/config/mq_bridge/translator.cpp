@@ -2,6 +2,7 @@
 
 #include "core/sha256_sum.hpp"
 #include "host/config/duration.hpp"
+#include "host/config/mq_bridge/expressions.hpp"
 #include "host/config/mq_bridge/table.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
@@ -243,6 +244,9 @@ private:
             if (known && known->is_without_effect) continue;
             const auto step = std::make_shared<node>(item);
             step->entries.front() = typed(item.entries.front(), find_middleware, side, item_path(path, i));
+            const bool has_groups = known && !known->group_key.empty() && side == core::consumer_side;
+            if (const entry* const key = has_groups ? step->entries.front().value->find(known->group_key) : nullptr)
+                steps->items.push_back(default_group_step(*key->value));
             steps->items.push_back(step);
         }
         if (steps->items.empty()) return std::nullopt;
@@ -262,6 +266,8 @@ private:
         if (!known) return written;
         if (written.value->what == shape::scalar && !known->shorthand.empty())
             written.value = single_entry_map(known->shorthand, written.value->at, written.value);
+        if (const option* const only = known->find("expression"); only && written.value->what == shape::scalar)
+            written.value = converted(written.value, *only, side, path);
         if (known->held_side != 0)
             written.value = endpoints(written.value, static_cast<core::side>(known->held_side), path);
         else if (written.value->what == shape::map || written.value->what == shape::null)
@@ -353,6 +359,9 @@ private:
             case conversion::inputs: return endpoints(value, core::consumer_side, path);
             case conversion::outputs: return endpoints(value, core::publisher_side, path);
             case conversion::output_map: return output_map(value, path);
+            case conversion::condition: return with_text_rules(value, core::expressions::purpose::filter);
+            case conversion::expression: return with_text_rules(value, core::expressions::purpose::transform);
+            case conversion::message_key: return with_id_as_fallback(value);
             default: return value;
         }
     }

@@ -13,6 +13,9 @@ inline constexpr std::string_view shared_rules = R"json({
   "request_reply": [
     {"side": "output", "when": "request_reply == true", "fact": "sends_requests"}
   ],
+  "csv": [
+    {"when": "format in ['csv', 'tsv', 'xml']", "fact": "text_fields"}
+  ],
   "plain_headers": [
     {"option": "plain_headers", "value": true,
      "when": "not some(place.within, # in ['dlq.endpoint', 'dead_letters.endpoint'])"}

@@ -51,7 +51,9 @@ public:
 
     [[nodiscard]] optional_expression expression(std::string_view key, purpose use = purpose::transform) const {
         if (!find(key)) return std::nullopt;
-        const auto compiled = core::expressions::compile(with_terms(text(key)), use, core::expressions::digest_check::at_evaluation);
+        // An option may have several types, so a rule compares them without failing.
+        const std::string source = "asText(" + with_terms(text(key)) + "\n)";
+        const auto compiled = core::expressions::compile(source, use, core::expressions::digest_check::at_evaluation);
         if (!compiled) refuse_surface(text(key) + ": " + compiled.error().text);
         return *compiled;
     }

@@ -3,8 +3,10 @@
 #include "core/route/component_description.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
+#include "host/config/mq_bridge/expressions.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/surface/option_forms.hpp"
+#include "host/config/surface/option_tree.hpp"
 #include "host/config/surface/shown_options.hpp"
 #include "host/config/variables.hpp"
 #include "host/server/plans/memory_budget.hpp"
@@ -175,7 +177,11 @@ private:
         auto ends = translate_ends(options_, schemas(), variables_, plan_.found, plan_.secrets);
         plan_.warnings = catalogue_.warnings();
         if (!ends) return;
-        if (options_.filter) ends->source = with_filter(*ends->source, *options_.filter, step_place::first, plan_.found);
+        if (options_.filter) {
+            const node_ptr condition =
+                config::mq_bridge::with_text_rules(config::scalar_node(*options_.filter, {}), core::expressions::purpose::filter);
+            ends->source = with_filter(*ends->source, condition->text, step_place::first, plan_.found);
+        }
         plan_route(ends->source, ends->target, options_.drain || options_.wait);
     }
 

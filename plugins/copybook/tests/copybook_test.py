@@ -214,13 +214,15 @@ class Records(Copybook):
             self.encode([line] * 2, layout=PART, on_unknown_field="ignore")
             self.assertEqual(self.log.count(warning), 1, self.log)
         for record, options, warning in (
-            (b"abcd", {"layout": "01 A PIC X(4)."}, "looks like ASCII"),
             ("Müllab  ".encode(), {"layout": "05 A PIC X(4). 05 B PIC X(4).", "encoding": "utf-8"}, "widths are bytes"),
             (b"\x12\x3f", {"layout": "       01 A".ljust(64) + "PIC 99V99\n           COMP-3."}, "cut at column 72"),
         ):
             self.decode([record] * 2, **options)
             self.assertEqual(self.log.count(warning), 1, self.log)
         self.decode([with_rdw([b"AA", b"BB"])], ["block descriptor words"], layout="01 A PIC XX.")
+
+    def test_ascii_is_not_read_as_the_default_ebcdic(self):
+        self.assertEqual(self.decode([b"abcd"] * 2, ["looks like ASCII"] * 2, layout="01 A PIC X(4)."), [])
 
     def test_a_declared_name_keeps_its_key(self):
         self.assert_both_ways({ebcdic("123"): '{"A":1,"A_3":2,"A_2":3}'}, layout="05 A PIC 9. 05 A PIC 9. 05 A_2 PIC 9.")

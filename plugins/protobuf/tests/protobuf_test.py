@@ -47,6 +47,14 @@ class Protobuf(conversion.Case):
             self.assertEqual(json.loads(self.convert([record], side, to="json", **schema)[0]), ORDER)
             self.assert_converts([(json.dumps(ORDER), record), ('{"id":0}', b"")], side=side, to="protobuf", **schema)
 
+    def test_an_unset_field_with_presence_is_omitted_in_every_syntax(self):
+        for header, label in (('syntax = "proto2";', "optional"), ('syntax = "proto3";', "optional"), ('edition = "2023";', "")):
+            with self.subTest(header):
+                self.write("p.proto", f"{header} message M {{ {label} string name = 1; {label} uint64 alias = 2; repeated bool on = 3; }}")
+                rows = [(b"\x10\x01", '{"alias":1,"on":[]}'), (b"\x0a\x00\x10\x00", '{"name":"","alias":0,"on":[]}')]
+                self.assertEqual([json.loads(text) for text in self.convert([row[0] for row in rows], to="json", schema_file="p.proto")],
+                                 [json.loads(row[1]) for row in rows])
+
     def test_an_unknown_enum_number_returns_from_a_string_column(self):
         self.write("state.proto", 'syntax = "proto3"; enum State { NEW = 0; } message Row { State state = 1; }')
         self.assert_converts([('{"state":"7"}', b"\x08\7")], to="protobuf", schema_file="state.proto", record_name="Row")

@@ -86,6 +86,12 @@ class Results(StepCase):
         self.assertIn("have not begun yet", self.running.text)
         self.assertEqual(self.run_steps(events(61), window()), results([61]))
 
+    def test_a_drain_keeps_a_stored_window_that_has_not_ended(self):
+        options = {"size": "36500d", "fields": {"n": "count"}}  # it ends in 2069, so no run of this test sees its end
+        self.assertEqual(self.run_steps(events(1, 2, 3), window(**options)), [])
+        self.assertIn("set on_drain: close", self.running.text)
+        self.assertEqual(self.run_steps(events(4, 5), window(on_drain="close", **options)), ['{"n":5}'])
+
     def test_a_chained_window_waits_for_the_last_result_of_a_quiet_source(self):
         options = {"idle_timeout": "2s", "store": None, "in_memory": True}
         first = window(size="1s", fields={"n": "count"}, start_field="at", **options)

@@ -35,6 +35,8 @@ void record_reader::read(sdk::format_batch& batch) {
     while (!batch.full() && !is_at_end_) {
         if (scanner_.offset() >= pause_offset && batch.pause()) return;
         const bool ends_record = record_depth_ > 0 ? scan_inside_record() : scan_outside_records();
+        if (!skipped_.empty() && scanner_.offset() > resume_position_) batch.reject(scanner_.marked_text(), scanner_.offset(), skipped_);
+        skipped_.clear();
         if (!ends_record) continue;
         open_elements_.pop_back();
         if (scanner_.offset() > resume_position_) deliver(batch);
@@ -104,13 +106,13 @@ bool record_reader::scan_inside_record() {
 
 void record_reader::check_root_attributes() {
     if (!has_data_attribute(scanner_.marked_text())) return;
-    format_.warn(sdk::join("the attributes of the root element ", sdk::broker::quoted(open_elements_.front()),
-                           " are skipped; set format_options.record to the records' name to accept that, or to /* for the whole document"));
+    skipped_ = sdk::join("the attributes of the root element ", sdk::broker::quoted(open_elements_.front()),
+                         " are in no record; set format_options.record to the records' name to skip them, or to /* for the whole document");
 }
 
 void record_reader::check_text() {
     if (open_elements_.empty()) throw error("there is text outside the root element");
-    if (!options_.record) format_.warn("text in the root element is skipped; set format_options.record to the records' name");
+    if (!options_.record) skipped_ = "text in the root element is in no record; set format_options.record to the records' name to skip it";
 }
 
 void record_reader::check_end(token last) {

@@ -43,6 +43,7 @@ private:
     std::string first_record_name_;
     std::set<std::string> other_paths_;  // a sample of the elements before the first record
     std::string json_;
+    std::string skipped_;  // why the last token is rejected, if it has data outside the records
     bool is_at_end_ = false;
     bool has_root_ = false;
     bool has_reported_names_ = false;

@@ -55,14 +55,14 @@ class Records(web.Case):
         self.assertEqual(len(self.read(feed)), 2)
         self.assertRegex(self.last.text, "both .channel. and .item.")
 
-    def test_the_default_path_reports_skipped_attributes(self):
-        for attributes, options, warnings in (("day='1'", {}, 1), ("day='1'", {"record": "r"}, 0), ("xmlns='a=b' xsi:type='t'", {}, 0)):
+    def test_the_default_path_makes_a_dead_letter_of_the_root_attributes(self):
+        for attributes, options, letters in (("day='1'", {}, 1), ("day='1'", {"record": "r"}, 0), ("xmlns='a=b' xsi:type='t'", {}, 0)):
             self.assertEqual(self.read(f"<l {attributes}><r/></l>", **options), [{}])
-            self.assertEqual(self.last.text.count("attributes of the root"), warnings)
+            self.assertEqual(self.last.ledgers()["r"]["dead_lettered"], letters)
 
     def test_a_route_stops_while_it_skips_data(self):
         self.write("r.yaml", "routes: {r: {input: {file: {path: sparse.xml}}, output: {file: {path: out.jsonl}}}}")
-        self.write("sparse.xml", "<l>text<r>")
+        self.write("sparse.xml", "<l>stray<r>")
         os.truncate(self.folder / "sparse.xml", 1 << 38)
         run = self.start("run", "r.yaml")
         run.wait_for("text in the root")

@@ -123,16 +123,15 @@ class Xml(conversion.Case):
         self.assert_converts([(result, document("UTF-16"))], to="xml", encoding="UTF-16")
         self.assert_converts([(result, document("IBM037")), ('{"a":"€"}', Rejected("U+20AC"))], to="xml", encoding="IBM037")
 
-    def test_indentation_is_dropped_and_a_lost_order_is_reported(self):
+    def test_indentation_is_dropped_and_a_lost_order_fails(self):
         rows = [
             ("<a>\r\n <b> </b>\r\n <c>1\r\n<!-- --> 2</c>\r\n</a>\r\n", '{"a":{"b":" ","c":"1\\n 2"}}'),
             ('<a xml:space="preserve"><b> <c/></b></a>', '{"a":{"@xml:space":"preserve","b":{"#text":" ","c":""}}}'),
             ("<a><p><b/>x</p></a>", Rejected('"/a/p" loses its order')),
             ("<a><b/><c/><b/></a>", Rejected('"/a" loses its order')),
         ]
-        self.assert_converts(rows, to="json", mixed_content="fail")
-        self.assert_converts([("<a><b/><c/><b/></a>", '{"a":{"b":["",""],"c":""}}')] * 2, to="json")
-        self.assertEqual(self.log.count("loses its order"), 1, self.log)
+        self.assert_converts(rows, to="json")
+        self.assert_converts([("<a><b/><c/><b/></a>", '{"a":{"b":["",""],"c":""}}')], to="json", mixed_content="group")
 
     def test_paths_select_arrays_after_namespaces_are_stripped(self):
         rows = [

@@ -4,7 +4,7 @@
 namespace mqb::protobuf_json {
 
 struct json_style {
-    bool default_values = false;  // of scalars, lists and maps outside a oneof
+    bool default_values = false;  // of the fields without presence
     bool proto_names = false;
     bool int64_numbers = false;
 

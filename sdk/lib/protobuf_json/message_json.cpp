@@ -188,13 +188,11 @@ private:
         write_single(field, value);
     }
 
+    // libprotobuf 3.21 also writes the default of an unset proto2 field, which a reader cannot tell from a value that was sent.
     void write_unset_member(const FieldDescriptor& field) {
-        if (field.containing_oneof() || field.type() == FieldDescriptor::TYPE_MESSAGE) return;
+        if (field.has_presence()) return;
         begin_member(key_of(field));
-        if (field.type() == FieldDescriptor::TYPE_GROUP)
-            json_ += "null";
-        else
-            append_default(json_, field, style_);
+        append_default(json_, field, style_);
     }
 
     // The fields are in the order of their declarations, and the late ones in the order of the message.

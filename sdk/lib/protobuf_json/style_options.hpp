@@ -13,7 +13,8 @@ constexpr auto style_options(json_style defaults, auto restricted) {
     using sdk::option;
     return sdk::options(restricted(option("default_values", &json_style::default_values))
                             .by_default(defaults.default_values)
-                            .doc("Includes decoded Protobuf fields that have their default value, such as 0, `false` or an empty list."),
+                            .doc("Includes decoded Protobuf fields that have their default value, such as 0, `false` or an empty list. "
+                                 "An unset field that has presence, as in proto2, is always omitted."),
                         restricted(option("proto_names", &json_style::proto_names))
                             .by_default(defaults.proto_names)
                             .doc("Names decoded Protobuf fields as the `.proto` file does, instead of in lowerCamelCase."),
