@@ -6,6 +6,7 @@ add_library(mqb_host STATIC
     check.cpp
     check_connect.cpp
     check_coordinator.cpp
+    check_partner.cpp
     command_line.cpp
     command_table.cpp
     mistyped.cpp

@@ -4,6 +4,7 @@
 #include "core/route/stamp_roles.hpp"
 #include "host/cli/built_tools.hpp"
 #include "host/cli/check_coordinator.hpp"
+#include "host/cli/check_partner.hpp"
 #include "host/config/stamp_scopes.hpp"
 #include "host/server/admin/client.hpp"
 #include "host/server/exit_code.hpp"
@@ -120,8 +121,8 @@ public:
         d.dead_letters.endpoint.reset();
         d.input = which == core::consumer_side ? std::move(what) : placeholder(core::consumer_side);
         d.output = which == core::publisher_side ? std::move(what) : placeholder(core::publisher_side);
-        if (which == core::publisher_side) keep_partner(of, d);
         if (of.requires_exactly_once) keep_role(of, d, which);
+        if (which == core::publisher_side) keep_partner(of, d);
         // One connection tells what there is to tell.
         d.concurrency = 1;
         plan_.push_back(std::move(made));
@@ -166,13 +167,14 @@ private:
     }
 
     // The input's own trial may not have begun, or may have ended, when the output looks for it.
-    void keep_partner(const core::route_definition& route, core::route_definition& trial) const {
+    void keep_partner(const core::route_definition& route, core::route_definition& trial) {
         visit_endpoints(trial.output, [&](const core::endpoint_definition& output) {
             if (!is_paired(output)) return;
             visit_endpoints(route.input, [&](const core::endpoint_definition& input) {
                 if (input.type != output.type || !is_paired(input)) return;
-                trial.input = input;
-                trial.input.middlewares.clear();
+                core::CustomEndpointFactory& endpoints = types_.endpoints;
+                trial.input.type = "partner of " + input.path + " in " + route.name;
+                endpoints.add(trial.input.type, holding_partner(endpoints.find("static"), endpoints.find(input.type), input.config));
             });
         });
     }
@@ -213,7 +215,7 @@ private:
         nested = {"static", R"({"body":""})", nested.path, {}, {}};
     }
 
-    const config::known_types& types_;
+    config::known_types types_;  // with those of keep_partner
     std::set<std::string> host_addresses_, host_files_;
     std::vector<connect_result> results_;
     std::vector<std::size_t> result_of_plan_;  // for each entry of plan_, its index in results_

@@ -59,7 +59,7 @@ if(COMMAND mqb_add_test)
                 stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp stamps/state_cursor_test.cpp)
 endif()
 
-mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite3::SQLite3
+mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws mqb::support SQLite3::SQLite3
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp group_lag.cpp
             connection_error.cpp consumer_direct.cpp permissions.cpp topic_selection.cpp
             plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
@@ -69,7 +69,7 @@ mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws SQLite3::SQ
             login/diagnosis.cpp login/msk_iam.cpp login/token_provider.cpp login/token_renewer.cpp record_stamper.cpp
             stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
             stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp offset_marks.cpp rewind_plan.cpp
-            partition_ends.cpp fetch_limits.cpp replaced_topics.cpp
+            partition_ends.cpp fetch_limits.cpp replaced_topics.cpp retention.cpp source_retention.cpp
             writers/ordered_pipeline.cpp writers/ordered_writer.cpp writers/partition_gate.cpp writers/plain_writer.cpp
             writers/stamped_writer.cpp writers/topic_producer.cpp writers/transactional_writer.cpp)
 

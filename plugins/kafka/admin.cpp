@@ -44,26 +44,17 @@ void create(const client& of, const std::string& topic, const topic_layout& layo
             fail_creation(topic, error, rd_kafka_topic_result_error_string(result));
 }
 
-struct setting_lookup {
-    std::string value;  // empty: the cluster does not tell
-    bool is_denied = false;
-};
-
-setting_lookup topic_setting(const client& of, const std::string& topic, std::string_view name, int timeout_ms) {
-    rd_kafka_ConfigResource_t* wanted = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
-    const queue answers = of.new_queue();
-    rd_kafka_DescribeConfigs(of.get(), &wanted, 1, nullptr, answers.get());
-    rd_kafka_ConfigResource_destroy(wanted);
-    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
-    if (!answer || rd_kafka_event_error(answer.get())) return {};
+topic_description description_of(const rd_kafka_ConfigResource_t* resource) {
+    topic_description result;
+    result.is_denied = rd_kafka_ConfigResource_error(resource) == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
     std::size_t count = 0;
-    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
-    if (count == 0) return {};
-    if (rd_kafka_ConfigResource_error(resources[0]) == RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED) return {"", true};
-    const auto* const* entries = rd_kafka_ConfigResource_configs(resources[0], &count);
-    for (const auto* entry : std::span(entries, count))
-        if (rd_kafka_ConfigEntry_name(entry) == name && rd_kafka_ConfigEntry_value(entry)) return {rd_kafka_ConfigEntry_value(entry)};
-    return {};
+    const auto* const* entries = rd_kafka_ConfigResource_configs(resource, &count);
+    for (const auto* entry : std::span(entries, count)) {
+        const char* const name = rd_kafka_ConfigEntry_name(entry);
+        if (const char* const value = rd_kafka_ConfigEntry_value(entry)) result.settings[name] = value;
+        if (rd_kafka_ConfigEntry_source(entry) == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG) result.overridden.insert(name);
+    }
+    return result;
 }
 
 using owned_metadata = broker::owned<const rd_kafka_metadata_t, rd_kafka_metadata_destroy>;
@@ -77,6 +68,32 @@ owned_metadata fetch_topic_metadata(const client& of, const std::string& topic, 
 }
 
 }  // namespace
+
+std::string_view setting_of(const setting_values& settings, const std::string& name) {
+    const auto entry = settings.find(name);
+    return entry != settings.end() ? std::string_view(entry->second) : std::string_view();
+}
+
+std::vector<topic_description> describe_topics(const client& of, const std::vector<std::string>& topics, int timeout_ms) {
+    if (topics.empty()) return {};
+    std::vector<rd_kafka_ConfigResource_t*> wanted(topics.size());
+    std::ranges::transform(topics, wanted.begin(),
+                           [](const std::string& topic) { return rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()); });
+    const queue answers = of.new_queue();
+    rd_kafka_DescribeConfigs(of.get(), wanted.data(), wanted.size(), nullptr, answers.get());
+    rd_kafka_ConfigResource_destroy_array(wanted.data(), wanted.size());
+    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
+    std::vector<topic_description> descriptions(topics.size());
+    if (!answer || rd_kafka_event_error(answer.get())) return descriptions;
+    std::size_t count = 0;
+    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
+    std::ranges::transform(std::span(resources, std::min(count, topics.size())), descriptions.begin(), description_of);
+    return descriptions;
+}
+
+topic_description describe_topic(const client& of, const std::string& topic, int timeout_ms) {
+    return describe_topics(of, {topic}, timeout_ms).front();
+}
 
 int count_partitions(const client& of, const std::string& topic, int timeout_ms) {
     const owned_metadata found = fetch_topic_metadata(of, topic, timeout_ms);
@@ -104,8 +121,8 @@ required_topic require_topic(const client& of, const std::string& topic, const c
 std::string write_obstacle(const client& of, const std::string& topic, bool needs_replicas, int timeout_ms) {
     const owned_metadata found = fetch_topic_metadata(of, topic, timeout_ms);
     if (found->topic_cnt == 0) return {};
-    const std::string setting = needs_replicas ? topic_setting(of, topic, "min.insync.replicas", timeout_ms).value : "";
-    const int minimum = broker::number_in<int>(setting).value_or(0);
+    const setting_values settings = needs_replicas ? describe_topic(of, topic, timeout_ms).settings : setting_values();
+    const int minimum = broker::number_in<int>(setting_of(settings, "min.insync.replicas")).value_or(0);
     for (const auto& partition : std::span(found->topics->partitions, static_cast<std::size_t>(found->topics->partition_cnt))) {
         const std::string place = sdk::join("topic \"", topic, "\": partition ", partition.id);
         if (partition.leader < 0) return place + " has no leader";
@@ -115,21 +132,8 @@ std::string write_obstacle(const client& of, const std::string& topic, bool need
     return {};
 }
 
-topic_size_limit size_limit(const client& of, const std::string& topic, int timeout_ms) {
-    const setting_lookup setting = topic_setting(of, topic, "max.message.bytes", timeout_ms);
-    return {broker::number_in<int>(setting.value), setting.is_denied};
-}
-
 std::string cleanup_policy(const client& of, const std::string& topic, int timeout_ms) {
-    return topic_setting(of, topic, "cleanup.policy", timeout_ms).value;
-}
-
-std::optional<std::int64_t> retention_ms(const client& of, const std::string& topic, int timeout_ms) {
-    constexpr std::chrono::milliseconds default_retention = std::chrono::days(7);
-    if (cleanup_policy(of, topic, timeout_ms) == "compact") return std::nullopt;
-    const std::string setting = topic_setting(of, topic, "retention.ms", timeout_ms).value;
-    if (setting.starts_with('-')) return std::nullopt;
-    return broker::number_in<std::int64_t>(setting).value_or(default_retention.count());
+    return std::string(setting_of(describe_topic(of, topic, timeout_ms).settings, "cleanup.policy"));
 }
 
 bool is_compacted(const client& of, const std::string& topic, int timeout_ms) {

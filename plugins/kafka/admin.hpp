@@ -3,7 +3,22 @@
 
 #include "client.hpp"
 
+#include <set>
+
 namespace mqb::kafka {
+
+using setting_values = std::map<std::string, std::string>;
+// Empty if it is missing.
+std::string_view setting_of(const setting_values& settings, const std::string& name);
+
+struct topic_description {
+    setting_values settings;           // empty: the cluster does not tell
+    std::set<std::string> overridden;  // those that are set on the topic itself
+    bool is_denied = false;            // the user lacks DescribeConfigs
+};
+// One for each topic, in any order.
+std::vector<topic_description> describe_topics(const client& of, const std::vector<std::string>& topics, int timeout_ms);
+topic_description describe_topic(const client& of, const std::string& topic, int timeout_ms);
 
 // 0: there is no such topic. Throws: bad_config where it may not be seen, else retry_later.
 int count_partitions(const client& of, const std::string& topic, int timeout_ms);
@@ -16,7 +31,7 @@ struct required_topic {
 struct topic_layout {
     int partitions = 1;
     int replicas = -1;
-    std::map<std::string, std::string> settings = {};
+    setting_values settings = {};
 };
 // The brokers refuse the layout, whatever the topic's name.
 struct invalid_layout : sdk::failure {
@@ -27,15 +42,8 @@ required_topic require_topic(const client& of, const std::string& topic, const c
 std::string cleanup_policy(const client& of, const std::string& topic, int timeout_ms);
 // False also if the cluster does not tell.
 bool is_compacted(const client& of, const std::string& topic, int timeout_ms);
-// The age at which the topic deletes a record, or none if it never does. Kafka's default stands in if the cluster does not tell.
-std::optional<std::int64_t> retention_ms(const client& of, const std::string& topic, int timeout_ms);
 // Why a partition of the topic accepts no record, or empty. `needs_replicas` is for acks=all. Throws if the cluster does not respond.
 std::string write_obstacle(const client& of, const std::string& topic, bool needs_replicas, int timeout_ms);
-struct topic_size_limit {
-    std::optional<int> bytes;  // max.message.bytes; none: the cluster does not tell
-    bool is_denied = false;    // because the user lacks DescribeConfigs
-};
-topic_size_limit size_limit(const client& of, const std::string& topic, int timeout_ms);
 
 // A copy of the list with the group's offsets, which are negative where it has none.
 partition_list committed_offsets(const client& of, const rd_kafka_topic_partition_list_t& partitions, int timeout_ms);

@@ -202,8 +202,8 @@ struct config : broker::settings, broker::header_settings {
                    option("topic_settings", &config::topic_settings)
                        .publisher_only()
                        .warns(creation_warnings)
-                       .doc("The settings of a topic that the output creates, such as `retention.ms` and `cleanup.policy`. An existing "
-                            "topic is not changed."),
+                       .doc("The settings of a topic that the output creates, such as `retention.ms` and `cleanup.policy`. Without "
+                            "`retention.ms`, it takes the retention of the topics that the route reads. An existing topic is not changed."),
                    broker::max_destinations_option(&config::max_destinations),
                    option("mirror", &config::mirror)
                        .doc("Copies whole topics to another cluster, with their partitions and settings. Set it on both the input and the "

@@ -5,6 +5,7 @@
 #include "group_lag.hpp"
 #include "login/diagnosis.hpp"
 #include "permissions.hpp"
+#include "support/connect_check.hpp"
 #include "writers/decisions.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
@@ -15,6 +16,7 @@ namespace mqb::kafka {
 consumer::consumer(const sdk::context& made, config with)
     : broker::log_consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics()), drains_(made.drains()),
       names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()), byte_budget_(made.byte_budget()),
+      registration_(made, config_), reports_retention_(made.requires_at_least_once() && !config_.mirror),
       gaps_(made, config_.group.value_or("")) {
     warn_of_login_risks(host(), config_, RD_KAFKA_CONSUMER);
     if (!is_library_patched())
@@ -33,7 +35,7 @@ consumer::consumer(const sdk::context& made, config with)
     if (transaction_ && config_.commit_interval_ms)
         host().warning("commit_interval has no effect, because transactions commit the offsets; set transaction_interval");
     for (const std::string& topic : topics_)
-        if (drains_ && !mirror_ && topic.starts_with('^'))
+        if (drains_ && !mirror_ && !support::is_connect_check(made) && topic.starts_with('^'))
             throw sdk::bad_config("topic: a pattern cannot be drained; list the topics by name");
 }
 
@@ -68,6 +70,11 @@ void consumer::open() {
     if (mirror_) mirror_->open(*client_);
     if (!config_.group) selection_.emplace(*client_, topics_);
     require_topics();
+    if (std::exchange(reports_retention_, false)) {
+        for (const std::string& topic : topics_)
+            if (!topic.starts_with('^'))
+                report_retention(host(), topic, describe_topic(*client_, topic, config_.connect_timeout_ms).settings);
+    }
     if (transaction_) transaction_->open(*client_, *bell_);
 }
 

@@ -12,6 +12,7 @@
 #include "record_stamper.hpp"
 #include "replaced_topics.hpp"
 #include "rewind_plan.hpp"
+#include "source_retention.hpp"
 #include "topic_selection.hpp"
 #include "transaction_cycle.hpp"
 
@@ -108,6 +109,8 @@ private:
     const std::vector<std::string> topics_;
     const bool drains_, names_source_;
     const std::uint64_t byte_budget_;
+    const route_input registration_;
+    bool reports_retention_;  // once
     std::optional<broker::doorbell> bell_;
     std::optional<client> client_, replies_;
     queue records_, commits_;

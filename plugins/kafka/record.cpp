@@ -1,6 +1,5 @@
 #include "record.hpp"
 
-#include "admin.hpp"
 #include "mirror/origin.hpp"
 
 #include <mqb/sdk/broker/association.hpp>
@@ -11,7 +10,9 @@ namespace {
 
 namespace keys = broker::keys;
 
-constexpr std::string_view original_timestamp_key = "mq_bridge.dlq.original.timestamp";
+// The host records the time of a dead letter under the first key. The second keeps any other time that a record cannot have.
+constexpr std::string_view letter_timestamp_key = "mq_bridge.dlq.original.timestamp";
+constexpr std::string_view original_timestamp_key = "mq_bridge.original.timestamp";
 constexpr std::string_view fields[] = {keys::key, keys::timestamp};
 constexpr broker::dialect dialect{"kafka.", fields};
 // Beside a key that is no text, so that it is the same after a way through files and brokers that have nothing else (C007).
@@ -130,13 +131,15 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         return time && (ms = time->ms(), true);
     };
     bool is_associated = false;
-    bool is_dead_letter = false;
+    bool has_original_time = false;  // from an earlier route, which had the real one
+    std::optional<sdk::time_point> letter_time;
     bool has_only_fields = true;  // as a record without headers has
     for (const sdk::metadata_entry& entry : message.metadata()) {
         if (entry.type() < MQB_META_PRIVATE && field(entry)) continue;
         has_only_fields = false;
         is_associated |= entry.key() == broker::association::role_key;
-        is_dead_letter |= entry.key() == original_timestamp_key;
+        has_original_time |= entry.key() == original_timestamp_key;
+        if (entry.key() == letter_timestamp_key) letter_time = broker::time_of(entry);
     }
     if (is_associated && !address) reply_style = requested_style(message);
     const header_style style = reply_style.value_or(config_.reply_headers);
@@ -161,7 +164,15 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         ms.reset();  // another entry can mark the timestamp as a header
         broker::each_header(naming, dialect, message, left_out_, field, header);
     }
-    if (is_dead_letter && ms && is_expiring_replay(to, topic, message, *ms)) ms.reset();
+    const bool is_replay = letter_time && letter_time->ms() == ms;
+    const bool is_too_old = ms > 0 && !config_.mirror && expiry_.is_too_old(to, topic, *ms, is_replay);
+    const bool is_replaced = ms ? is_too_old || *ms == 0 : config_.mirror.has_value();
+    if (ms && is_replaced && !is_replay && !has_original_time) {
+        std::string time;
+        sdk::append_rfc3339(time, sdk::time_point::from_ms(*ms));
+        add(original_timestamp_key, time);
+    }
+    if (is_replaced) ms.reset();
     if (!origin_.empty()) add(mirror::origin_header, origin_);
     if (address && address->reply_to) add(header_name_of(keys::reply_to, style), *address->reply_to);
     if (address && address->correlation_id) add(header_name_of(keys::correlation_id, style), *address->correlation_id);
@@ -177,32 +188,18 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
         RD_KAFKA_VTYPE_HEADERS, headers.get(), RD_KAFKA_VTYPE_OPAQUE, reinterpret_cast<void*>(mark), RD_KAFKA_VTYPE_END);
     if (!error) (void)headers.release();  // the record has them
     if (!error && lacks_selected_key_) note_missing_key(message);
-    const bool is_replaced = ms ? *ms == 0 : config_.mirror.has_value();
-    if (!error && is_replaced) note_replaced_timestamp(topic);
+    if (!error && is_replaced) note_replaced_timestamp(topic, is_too_old);
     return error;
 }
 
-// A replayed dead letter keeps the time of its event while consumers have at least half of the topic's retention to read it.
-bool record_writer::is_expiring_replay(const client& to, const rd_kafka_topic_t* topic, sdk::message_view message, std::int64_t time_ms) {
-    if (config_.mirror) return false;
-    const auto original = message.metadata().get(original_timestamp_key);
-    const auto original_time = original ? broker::time_of(*original) : std::nullopt;
-    if (!original_time || original_time->ms() != time_ms) return false;
-    const std::string name = rd_kafka_topic_name(topic);
-    if (retentions_ms_.size() > config_.max_destinations) retentions_ms_.clear();
-    if (!retentions_ms_.contains(name)) retentions_ms_.emplace(name, retention_ms(to, name, config_.connect_timeout_ms));
-    const std::optional<std::int64_t> retention = retentions_ms_.at(name);
-    const auto now_ms = static_cast<std::int64_t>(host_.wall() / 1'000'000);
-    return retention && time_ms < now_ms - *retention / 2;
-}
-
 // librdkafka takes 0 as "now". It would write -1, but in a batch dated 1970, which a broker that trusts that date expires at once.
-void record_writer::note_replaced_timestamp(const rd_kafka_topic_t* topic) {
+void record_writer::note_replaced_timestamp(const rd_kafka_topic_t* topic, bool was_too_old) {
     host_.count("timestamps_replaced", 1);
     if (std::exchange(has_replaced_timestamp_, true)) return;
-    host_.warning("topic \"", rd_kafka_topic_name(topic),
-                  "\": a record gets the current time, because its timestamp is missing, 0 or out of range; further ones are only counted, "
-                  "as timestamps_replaced");
+    const std::string_view reason = was_too_old ? "the topic's retention.ms would soon delete it, and a header keeps its own time"
+                                                : "its timestamp is missing, 0 or out of range";
+    host_.warning("topic \"", rd_kafka_topic_name(topic), "\": a record gets the current time, because ", reason,
+                  "; further ones are only counted, as timestamps_replaced");
 }
 
 }  // namespace mqb::kafka

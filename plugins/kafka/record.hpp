@@ -2,10 +2,9 @@
 #pragma once
 
 #include "reply_headers.hpp"
+#include "retention.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
-
-#include <map>
 
 namespace mqb::kafka {
 
@@ -34,22 +33,22 @@ public:
     void set_origin(std::string_view origin) noexcept { origin_ = origin; }
     // The key that produce() writes, valid until the next call. Null data: the record has none.
     std::string_view key_of(sdk::message_view message);
+    expiry_guard& expiry() noexcept { return expiry_; }
 
 private:
     std::string_view key_of(sdk::message_view message, std::optional<sdk::metadata_entry> key, std::string_view form);
     std::string_view bytes_of_key(const sdk::metadata_entry& key, std::string_view form);
     std::string missing_key_reason(sdk::message_view message) const;
-    bool is_expiring_replay(const client& to, const rd_kafka_topic_t* topic, sdk::message_view message, std::int64_t time_ms);
     void note_missing_key(sdk::message_view message);
-    void note_replaced_timestamp(const rd_kafka_topic_t* topic);
+    void note_replaced_timestamp(const rd_kafka_topic_t* topic, bool was_too_old);
 
     const sdk::host_ref host_;
     const config& config_;
     std::string_view origin_;
     std::string key_, value_;  // text forms
     broker::omissions left_out_{host_};
-    std::map<std::string, std::optional<std::int64_t>> retentions_ms_;  // of the topics of a replay
-    bool lacks_selected_key_ = false;                                   // of the last key_of()
+    expiry_guard expiry_{config_};
+    bool lacks_selected_key_ = false;  // of the last key_of()
     bool has_reported_missing_key_ = false;
     bool has_replaced_timestamp_ = false;
 };

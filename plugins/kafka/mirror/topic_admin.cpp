@@ -28,17 +28,13 @@ void require_resource(std::span<const rd_kafka_ConfigResource_t*> results, std::
 }
 
 bool describes_topic(const rd_kafka_ConfigEntry_t* entry) {
-    if (!rd_kafka_ConfigEntry_value(entry) || rd_kafka_ConfigEntry_is_default(entry) == 1) return false;
-    if (rd_kafka_ConfigEntry_source(entry) == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG) return true;
+    if (!rd_kafka_ConfigEntry_value(entry)) return false;
     const std::string_view name = rd_kafka_ConfigEntry_name(entry);
+    // Even Kafka's default: the copies keep their times, so a shorter default of the target would delete them on arrival.
+    if (name == "retention.ms") return true;
+    if (rd_kafka_ConfigEntry_is_default(entry) == 1) return false;
+    if (rd_kafka_ConfigEntry_source(entry) == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG) return true;
     return name == "cleanup.policy" || name == "max.message.bytes" || name.starts_with("retention.");
-}
-
-// Kafka reports retention.ms as a default even where log.retention.hours has changed it.
-bool is_changed_retention(const rd_kafka_ConfigEntry_t* entry) {
-    constexpr std::string_view one_week = "604800000";
-    const char* const value = rd_kafka_ConfigEntry_value(entry);
-    return rd_kafka_ConfigEntry_name(entry) == std::string_view("retention.ms") && value && value != one_week;
 }
 
 }  // namespace
@@ -95,8 +91,7 @@ topic_settings topic_admin::settings_of(const std::string& topic) const {
     const auto** entries = rd_kafka_ConfigResource_configs(results[0], &size);
     topic_settings values;
     for (const auto* entry : std::span(entries, size))
-        if (describes_topic(entry) || is_changed_retention(entry))
-            values[rd_kafka_ConfigEntry_name(entry)] = rd_kafka_ConfigEntry_value(entry);
+        if (describes_topic(entry)) values[rd_kafka_ConfigEntry_name(entry)] = rd_kafka_ConfigEntry_value(entry);
     return values;
 }
 

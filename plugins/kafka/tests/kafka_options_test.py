@@ -1,6 +1,8 @@
 """The options of kafka, their defaults, and its record keys."""
 
 import contextlib
+import datetime
+import time
 
 import bridge
 import confluent_kafka
@@ -103,6 +105,99 @@ class Records(option_routes.Case):
         self.assertEqual(self.lines(), ["before", "after"])
         self.assertIn("has no saved position, so the input starts at earliest", first)
         self.assertIn("resumes at its saved position, which overrides start", last)
+
+
+class Retention(option_routes.Case):
+    DAY_MS = 86_400_000
+
+    @classmethod
+    def setUpClass(cls):
+        cls.server = cls.enterClassContext(servers.Kafka.shared())
+        cls.settings = {"bootstrap.servers": cls.server.url(), "log_level": 0}
+        cls.admin = admin.AdminClient(cls.settings)
+
+    def endpoint(self, suffix, **options):
+        return {"kafka": {"url": self.server.url(), "topic": self.name + suffix} | options}
+
+    def create(self, suffix, settings, ages_in_days=()):
+        """Returns the timestamps of the records."""
+        name = self.name + suffix
+        self.admin.create_topics([admin.NewTopic(name, 1, 1, config=settings)])[name].result(bridge.PATIENCE)
+        self.until(lambda: name in self.admin.list_topics(timeout=bridge.PATIENCE).topics)
+        times = [(int(time.time()) * 1000) - age * self.DAY_MS for age in ages_in_days]
+        producer = confluent_kafka.Producer(self.settings | {"enable.idempotence": True})
+        for timestamp in times:
+            producer.produce(name, "event", "key", partition=0, timestamp=timestamp)
+        self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+        return times
+
+    def setting(self, suffix, name="retention.ms"):
+        (result,) = self.admin.describe_configs([admin.ConfigResource("topic", self.name + suffix)]).values()
+        return result.result(bridge.PATIENCE)[name].value
+
+    def records(self, suffix, count):
+        name = self.name + suffix
+        partitions = self.admin.list_topics(name, timeout=bridge.PATIENCE).topics[name].partitions
+        settings = self.settings | {"group.id": "unused", "enable.auto.commit": False, "fetch.wait.max.ms": 10}
+        with contextlib.closing(confluent_kafka.Consumer(settings)) as consumer:
+            consumer.assign([confluent_kafka.TopicPartition(name, number, 0) for number in partitions])
+            return [(record.timestamp()[1], record.headers()) for record in consumer.consume(count, bridge.PATIENCE)]
+
+    def test_a_created_topic_takes_the_retention_of_its_source_and_keeps_old_times(self):
+        times = self.create("", {"retention.ms": "-1"}, [30, 1])
+        self.drain_file(self.write_route(self.endpoint(""), self.endpoint("-copy")))
+        self.assertEqual((self.setting("-copy"), self.records("-copy", 2)), ("-1", [(timestamp, None) for timestamp in times]))
+
+    def test_a_check_creates_the_topic_with_the_longest_retention_of_the_sources(self):
+        self.create("-day", {"retention.ms": str(self.DAY_MS)})
+        self.create("-year", {"retention.ms": str(365 * self.DAY_MS)})
+        self.create("-compacted", {"cleanup.policy": "compact"})
+        step = {"steps": [{"dlq": {"endpoint": self.endpoint("-letters")}}]}
+        routes = {
+            "both": {"input": self.endpoint("", topic=f"^{self.name}-(day|year)$"), "output": self.endpoint("-both")},
+            "table": {"input": self.endpoint("-compacted"), "output": self.endpoint("-table")},
+            "own": {"input": self.endpoint("-year"), "output": self.endpoint("-own", topic_settings={"retention.ms": 1000})},
+            "short": {"input": self.endpoint("-day"), "output": self.endpoint("-short") | step},
+        }
+        done = self.bridge("check", "--connect", self.write_routes(routes))
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        days = {"-both": 365, "-short": 1, "-letters": 7}
+        expected = {suffix: str(count * self.DAY_MS) for suffix, count in days.items()} | {"-table": "-1", "-own": "1000"}
+        self.assertEqual({suffix: self.setting(suffix) for suffix in expected}, expected)
+        self.assertEqual(self.setting("-table", "cleanup.policy"), "delete")
+
+    def test_a_time_that_would_expire_on_arrival_is_replaced_and_kept_in_a_header(self):
+        old, recent = self.create("", {"retention.ms": "-1"}, [30, 5])
+        self.create("-week", {})
+        running = self.drain_file(self.write_route(self.endpoint(""), self.endpoint("-week")))
+        (now, headers), kept = self.records("-week", 2)
+        self.assertGreater(now, recent + 4 * self.DAY_MS)
+        ((name, original),) = headers
+        self.assertEqual((name, datetime.datetime.fromisoformat(original.decode()).timestamp() * 1000), ("mq_bridge.original.timestamp", old))
+        self.assertEqual((kept, running.ledgers()[self.name]["counts"]), ((recent, None), {"timestamps_replaced": 1}))
+        self.assertEqual(self.setting("-week"), str(7 * self.DAY_MS))
+
+    def test_at_least_once_reports_the_limits_of_an_existing_topic(self):
+        self.create("", {"retention.ms": "60000", "retention.bytes": "1000000"})
+        for source, target in ((self.endpoint(""), option_routes.LINES), (self.source_of(), self.endpoint(""))):
+            done = self.bridge("check", "--connect", self.write_route(source, target, require=["at_least_once"]))
+            self.assertRegex(done.stdout + done.stderr, "(?s)retention.bytes=1000000.*retention.ms=60000")
+
+    def test_a_check_and_a_peek_leave_a_static_member_and_its_transactions_alone(self):
+        self.create("", {}, [0])
+        source = self.endpoint("", consumer_options={"group.instance.id": "one"}, transactional_id=self.name)
+        path = self.write_route(source, self.endpoint("-copy"), require=["exactly_once"])
+        running = self.run_file(path)
+        self.assertTrue(running.wait_for("partitions assigned"))
+        self.assertEqual(self.bridge("check", "--connect", path).returncode, 0)
+        self.assertEqual(self.bridge("peek", f"kafka://{self.server.url()}?topic={self.name}&group={self.name}").stdout, "event\n")
+        producer = confluent_kafka.Producer(self.settings)
+        producer.produce(self.name, "later")
+        self.assertEqual(producer.flush(bridge.PATIENCE), 0)
+        self.assertEqual(len(self.records("-copy", 2)), 2)
+        self.stop(running)
+        self.assertEqual(running.text.count("partitions assigned"), 1, running.text)
+        self.assertNotIn("transactions_aborted", running.ledgers()[self.name].get("counts", {}))
 
 
 if __name__ == "__main__":

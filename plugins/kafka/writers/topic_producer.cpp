@@ -18,7 +18,8 @@ bool waits_for_all(const config& settings) { return acks_of(settings) == "all" |
 
 topic_producer::topic_producer(const sdk::context& made, config& settings, open_sends& sends)
     : host_(made.host()), config_(settings), sends_(sends),
-      fixed_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics()[0]), distance_(made) {
+      fixed_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics()[0]), source_retention_(made),
+      reports_retention_(made.requires_at_least_once()), distance_(made) {
     if (config_.mirror) mirror_.emplace(made, config_);
 }
 
@@ -33,17 +34,20 @@ void topic_producer::open(writer& user, const broker::doorbell& bell) {
 }
 
 void topic_producer::open_fixed_topic() {
-    fixed_topic_.partitions = ensure_topic(fixed_name_, layout_);
+    fixed_topic_.partitions = ensure_target(fixed_name_);
     if (broker::number_in<int>(config_.partition) >= fixed_topic_.partitions)
         throw sdk::bad_config("partition: the topic \"", fixed_name_, "\" has only ", fixed_topic_.partitions, " partitions");
-    // A client that knows the limit refuses what is too large, and makes no batch that is.
-    const topic_size_limit limit = kafka::size_limit(*client_, fixed_name_, config_.connect_timeout_ms);
-    if (limit.is_denied && !std::exchange(has_reported_unknown_limit_, true))
+    const topic_description target = describe_topic(*client_, fixed_name_, config_.connect_timeout_ms);
+    records_.expiry().note(fixed_name_, target.settings);
+    if (std::exchange(reports_retention_, false)) report_retention(host_, fixed_name_, target.settings);
+    if (target.is_denied && !std::exchange(has_reported_unknown_limit_, true))
         host_.info("the user lacks the optional DescribeConfigs on the topic \"", fixed_name_,
-                   "\", so the output cannot read max.message.bytes, and the brokers decide whether a record is too large");
-    if (std::exchange(size_limit_, limit.bytes) == limit.bytes) return;
+                   "\", so the output cannot read max.message.bytes or retention.ms");
+    // A client that knows the limit refuses what is too large, and makes no batch that is.
+    const std::optional<int> limit = broker::number_in<int>(setting_of(target.settings, "max.message.bytes"));
+    if (std::exchange(size_limit_, limit) == limit) return;
     create_client();
-    ensure_topic(fixed_name_, layout_);  // as in replace()
+    ensure_target(fixed_name_);  // as in replace()
 }
 
 void topic_producer::close() noexcept {
@@ -90,7 +94,7 @@ void topic_producer::replace() try {
     broker::reread_secrets(config_);
     create_client();
     // Otherwise librdkafka looks the topic up only at its next scan, which takes up to a second.
-    if (has_fixed_topic()) fixed_topic_.partitions = ensure_topic(fixed_name_, layout_);
+    if (has_fixed_topic()) fixed_topic_.partitions = ensure_target(fixed_name_);
 } catch (const sdk::failure& failed) { throw sdk::disconnected(failed.what()); }
 
 int topic_producer::ensure_topic(const std::string& name, const topic_layout& layout) {
@@ -98,6 +102,25 @@ int topic_producer::ensure_topic(const std::string& name, const topic_layout& la
     if (result.was_created) host_.info("created the topic \"", name, "\" with ", result.partitions, " partitions");
     if (result.was_created) sends_.report_created(sdk::join("the topic '", name, "'"));
     return result.partitions;
+}
+
+// A topic for the route's messages.
+int topic_producer::ensure_target(const std::string& name) {
+    if (const int count = count_partitions(*client_, name, config_.connect_timeout_ms)) return count;
+    topic_layout layout = layout_;
+    const bool inherits = config_.create && !layout.settings.contains("retention.ms");
+    const setting_values inherited = inherits ? source_retention_.settings() : setting_values();
+    layout.settings.insert_range(inherited);
+    try {
+        const int count = ensure_topic(name, layout);
+        records_.expiry().note(name, layout.settings);
+        reports_retention_ = false;
+        return count;
+    } catch (const sdk::failure& failed) {
+        if (inherited.empty() || !std::string_view(failed.what()).contains("retention")) throw;
+        throw invalid_layout(failed.answer, sdk::join(failed.what(), "; the input's topic has retention.ms=", inherited.at("retention.ms"),
+                                                      ", so set another one in topic_settings"));
+    }
 }
 
 topic_producer::placement topic_producer::place(broker::ticket number, sdk::message_view message) {
@@ -156,7 +179,7 @@ topic_producer::topic topic_producer::open_topic(const std::string& name, sdk::m
     ++lookups_;
     const bool is_reply = broker::association::is_for_requester(message);
     const bool creates = config_.create && !is_reply;
-    const int count = creates ? ensure_topic(name, layout_) : count_partitions(*client_, name, config_.connect_timeout_ms);
+    const int count = creates ? ensure_target(name) : count_partitions(*client_, name, config_.connect_timeout_ms);
     if (count == 0 && is_reply) topic_names_.reject("does not exist, and a reply creates no topic");
     if (count == 0 && broker::association::is_request(message))
         throw sdk::rejected(broker::association::no_target, "the topic ", broker::quoted(name), " does not exist, and create is false");

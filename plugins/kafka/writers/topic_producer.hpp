@@ -5,6 +5,7 @@
 #include "../mirror/output.hpp"
 #include "../record.hpp"
 #include "../record_sizes.hpp"
+#include "../source_retention.hpp"
 #include "drop_watch.hpp"
 #include "writer.hpp"
 
@@ -82,6 +83,7 @@ private:
     void create_client();
     void forget_topics() noexcept;
     void open_fixed_topic();
+    int ensure_target(const std::string& name);
     placement place_mirrored(broker::ticket number, sdk::message_view message);
     bool has_used_up_turn();
     topic* templated_topic(sdk::message_view message);
@@ -96,6 +98,8 @@ private:
     open_sends& sends_;
     const std::string fixed_name_;
     const topic_layout layout_{config_.partitions, config_.replication_factor.value_or(-1), config_.topic_settings};
+    source_retention source_retention_;
+    bool reports_retention_;  // of an existing fixed topic, once
     sdk::distance_report distance_;
     broker::destination topic_names_{host_, "topic", config_.topic};
     broker::destination partition_numbers_{host_, "partition", config_.partition};
