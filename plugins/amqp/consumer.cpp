@@ -44,7 +44,7 @@ void consumer::open() {
     }
     has_known_arguments_ = config_.broadcasts() ? config_.create : topology_.prepare_queue(queue_);
     if (!config_.create) topology_.require_queue(queue_);
-    if (binds) topology_.bind(queue_);
+    if (binds) bind_queue();
     if (!config_.persistent && !config_.broadcasts())
         topology_.guarantee().weakened("persistent is false, so a broker restart loses messages");
     if (!is_stream_) is_stream_ = has_known_arguments_ || config_.broadcasts() ? config_.queue_type == "stream" : topology_.inspect(queue_);
@@ -52,6 +52,14 @@ void consumer::open() {
     for (const std::string& description : topology_.take_created()) report_created(description);
     opened_at_ = broker::clock::now();
     has_logged_wait_ = false;
+}
+
+// A check must not change where messages go while a route runs. A new binding would stay on that route's queue. A temporary queue would
+// take a share of a hash exchange, and the messages that their senders should get back.
+void consumer::bind_queue() {
+    if (is_connect_check_ && config_.broadcasts()) return topology_.bind(queue_, binding_mode::test_only);
+    if (is_connect_check_ && can_count_ && connection_.consumers_of(queue_) != 0) return;
+    topology_.bind(queue_, binding_mode::create);
 }
 
 // The broker requeues the messages of a dead connection in their old places, but only when it has missed up to three heartbeats.

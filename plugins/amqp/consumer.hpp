@@ -6,6 +6,7 @@
 #include "replier.hpp"
 #include "stream_reader.hpp"
 #include "subscription.hpp"
+#include "support/connect_check.hpp"
 #include "topology.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -18,7 +19,8 @@ public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<std::uint64_t>(made), config_(with.in_route(made)), topology_(connection_, config_, made),
           stream_(made, config_, connection_), history_(made, config_), bindings_(made, config_), subscription_(made, config_, connection_),
-          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)) {}
+          delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)),
+          is_connect_check_(support::is_connect_check(made)) {}
     sdk::status control(sdk::control_call& call);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
@@ -48,6 +50,7 @@ private:
 
     static constexpr std::chrono::seconds competitor_interval{2};
 
+    void bind_queue();
     bool may_start_consuming();
     void note_competitors(bool are_present);
     void start_consuming();
@@ -74,7 +77,7 @@ private:
     queue_history history_;
     binding_history bindings_;
     subscription subscription_;
-    const bool delivers_pending_first_;
+    const bool delivers_pending_first_, is_connect_check_;
     broker::pace competitors_counted_;
     broker::clock::time_point opened_at_, last_full_at_;
     bool has_logged_wait_ = false, has_warned_of_competitor_ = false;

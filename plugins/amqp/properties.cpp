@@ -1,5 +1,7 @@
 #include "properties.hpp"
 
+#include "support/expired_message.hpp"
+
 namespace mqb::amqp {
 
 namespace {
@@ -71,6 +73,7 @@ basic& property_writer::of(sdk::message_view message, const broker::addressing* 
     made_._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
     made_.delivery_mode = config_.persistent ? AMQP_DELIVERY_PERSISTENT : AMQP_DELIVERY_NONPERSISTENT;
     headers_.clear();
+    passed_expiry_ms_.reset();
     texts_.clear();
     recycle_amqp_pool(&pool_);
     const auto kept = message.metadata().get(original_key);
@@ -86,6 +89,10 @@ basic& property_writer::of(sdk::message_view message, const broker::addressing* 
         config_, dialect, message, left_out_,
         [&](const sdk::metadata_entry& entry) { return (address && address->replaces(entry.key())) || set_property(entry); },
         [&](std::string_view name, const sdk::metadata_entry& entry) { add_header(name, entry); });
+    if (passed_expiry_ms_ && (made_._flags & AMQP_BASIC_EXPIRATION_FLAG) == 0) {
+        if (!address) support::refuse_expired(message, *passed_expiry_ms_);
+        set_text(expiration_key, "0");
+    }
     if (address && address->reply_to) set_text(keys::reply_to, *address->reply_to);
     if (address && address->correlation_id) set_text(keys::correlation_id, *address->correlation_id);
     if (broker::is_tombstone(message)) headers_.push_back({bytes_of(keys::tombstone), {AMQP_FIELD_KIND_UTF8, {.bytes = bytes_of("true")}}});
@@ -123,7 +130,8 @@ bool property_writer::set_property(const sdk::metadata_entry& entry) {
     }
     if (key == keys::expiry) {
         const auto time = broker::time_of(entry);
-        const std::int64_t left = time ? std::max<std::int64_t>(time->ms() - now_ms(host_), 0) : INT64_MAX;
+        const std::int64_t left = time ? time->ms() - now_ms(host_) : INT64_MAX;
+        if (left <= 0) return passed_expiry_ms_ = time->ms(), true;  // the sender's own expiration may still apply
         return left <= UINT32_MAX && set_text(expiration_key, texts_.emplace_back(std::to_string(left)));
     }
     const std::string_view value = broker::bytes_form(entry, texts_.emplace_back());

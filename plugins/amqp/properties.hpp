@@ -33,6 +33,7 @@ private:
     amqp_basic_properties_t made_{};
     std::vector<amqp_table_entry_t> headers_;
     std::deque<std::string> texts_;
+    std::optional<std::int64_t> passed_expiry_ms_;
     amqp_pool_t pool_{};
     amqp_table_t original_{};  // the headers as an input of AMQP has got them
 };

@@ -1,32 +1,42 @@
 #include "queue_limits.hpp"
 
+#include "support/rabbitmq_limits.hpp"
+
 namespace mqb::amqp {
 
-void warn_of_queue_limits(sdk::host_ref host, const config& options, std::string_view queue) {
-    const arguments& declared = options.queue_arguments;
-    const auto warn_if_set = [&](const std::string& name, std::string_view effect) {
-        const auto argument = declared.find(name);
-        if (argument == declared.end()) return;
-        const auto number = argument->second.as_integer<std::int64_t>();
-        if (number && *number < 0) return;  // no limit
-        const std::string limit = number ? std::to_string(*number) : argument->second.text;
-        host.warn(sdk::join("the queue \"", queue, "\" has ", name, ": ", limit, ", so ", effect));
-    };
-    if (options.queue_type == "stream") {
-        for (const char* name : {"x-max-length-bytes", "x-max-age"})
-            warn_if_set(name, "it drops its oldest messages at that limit, read or not");
-        return;
+namespace {
+
+// What is in single quotes at the first quote after `label`.
+std::optional<std::string_view> quoted_after(std::string_view text, std::string_view label) {
+    const std::size_t open = text.find('\'', text.find(label));
+    const std::size_t close = open == text.npos ? open : text.find('\'', open + 1);
+    if (close == text.npos) return std::nullopt;
+    return text.substr(open + 1, close - open - 1);
+}
+
+}  // namespace
+
+void warn_of_queue_limits(sdk::host_ref host, std::string_view queue, const arguments& declared) {
+    support::queue_argument_texts texts;
+    for (const auto& [name, value] : declared) {
+        const auto number = value.as_integer<std::int64_t>();
+        texts[name] = number ? std::to_string(*number) : value.text;
     }
-    warn_if_set("x-expires", "it is deleted with its messages after that many milliseconds without a consumer");
-    if (declared.contains("x-dead-letter-exchange")) return;
-    warn_if_set("x-message-ttl",
-                "it silently drops messages that wait for that many milliseconds; set x-dead-letter-exchange to keep them");
-    warn_if_set("x-delivery-limit", "it silently drops a message that is redelivered more often; set x-dead-letter-exchange to keep it");
-    const auto overflow = declared.find("x-overflow");
-    if (overflow != declared.end() && overflow->second.text.starts_with("reject-publish")) return;
-    for (const char* name : {"x-max-length", "x-max-length-bytes"})
-        warn_if_set(name,
-                    "it silently drops its oldest messages when it is full; set x-overflow: reject-publish to refuse new ones instead");
+    support::warn_of_queue_limits(host, queue, texts);
+}
+
+// As in: inequivalent arg 'x-max-length' for queue 'q' in vhost '/': received none but current is the value '50' of type 'signedint'
+bool adopt_difference(std::string_view refusal, arguments& declared) {
+    const auto name = quoted_after(refusal, "inequivalent arg ");
+    const auto value = quoted_after(refusal, " but current is ");
+    if (!name || !value || !name->starts_with("x-")) return false;
+    const bool is_scalar = *value == "true" || *value == "false" || broker::number_in<std::int64_t>(*value);
+    std::string json;
+    if (is_scalar && !refusal.ends_with("'longstr'"))
+        json = *value;
+    else
+        sdk::append_json_text(json, *value);
+    return declared.emplace(*name, sdk::parse_json(json)).second;
 }
 
 }  // namespace mqb::amqp

@@ -150,7 +150,7 @@ bool topology::prepare_queue(std::string_view name) try {
                 sdk::join("; the queue ", broker::quoted(name), " does not exist, and creating it needs the configure permission"));
     require(refused, "; create: false uses the existing queue without declaring it");
     if (state == queue_state::absent) note_created("queue", name);
-    if (!std::exchange(has_named_limits_, true)) warn_of_queue_limits(host_, config_, name);
+    if (!std::exchange(has_named_limits_, true)) warn_of_queue_limits(host_, name, all);
     return true;
 } catch (const sdk::failure& failed) {
     // RabbitMQ 4.3 closes the connection for a transient queue. The next one declares a durable queue for the transient messages.
@@ -184,12 +184,18 @@ void topology::warn_of_literal_wildcards() {
                    ", the route cannot check that it is a topic exchange, as the binding ", broker::quoted(*key), " needs");
 }
 
-void topology::bind(std::string_view queue) {
+// RabbitMQ checks the same permissions for removing a binding, and accepts that for one that does not exist.
+void topology::bind(std::string_view queue, binding_mode mode) {
+    if (mode == binding_mode::test_only && !on_.is_rabbitmq()) return;
     const std::vector<std::string> everything{config_.exchange_type == "topic" || has_unknown_exchange_type_ ? "#" : ""};
     for (const std::string& key : config_.bindings.empty() ? everything : config_.bindings) {
         const auto refused = on_.attempt([&] {
-            amqp_queue_bind(on_.get(), side_channel, bytes_of(queue), amqp::bytes_of(config_.exchange), bytes_of(key),
-                            table(config_.binding_arguments).get());
+            table with(config_.binding_arguments);
+            const amqp_bytes_t exchange = amqp::bytes_of(config_.exchange);
+            if (mode == binding_mode::test_only)
+                amqp_queue_unbind(on_.get(), side_channel, bytes_of(queue), exchange, bytes_of(key), with.get());
+            else
+                amqp_queue_bind(on_.get(), side_channel, bytes_of(queue), exchange, bytes_of(key), with.get());
         });
         if (has_code(refused, AMQP_ACCESS_REFUSED))
             require(refused, "; a binding needs the write permission on the queue and the read permission on the exchange");
@@ -221,6 +227,14 @@ bool topology::accepts_stream_offset(std::string_view queue) {
     return !refused;
 }
 
+// Each refusal reveals one argument. A limit can be harmless because of another argument, so only a complete list is reported.
+void topology::report_limits(std::string_view queue) {
+    arguments found;
+    while (const auto difference = try_declaring(queue, true, found))
+        if (!adopt_difference(difference->text, found)) return;
+    warn_of_queue_limits(host_, queue, found);
+}
+
 // AMQP cannot query a queue's properties. A declaration that differs from them is refused with the first difference.
 bool topology::inspect(std::string_view queue) {
     const std::string name = "the queue " + broker::quoted(queue);
@@ -231,6 +245,7 @@ bool topology::inspect(std::string_view queue) {
     if (may_be_missing && !config_.mandatory && config_.create)
         host_.warn(sdk::join("the user may neither create nor look for ", name, ", and with mandatory: false, the broker discards ",
                              "every message if it does not exist; remove mandatory, or set create: false to accept that"));
+    if (requires_at_least_once_ && state == queue_state::present) report_limits(queue);
     if (config_.queue_type) return config_.queue_type == "stream";
     if (state == queue_state::absent || state == queue_state::unavailable) return false;
     const auto difference = try_declaring(queue, true, {});

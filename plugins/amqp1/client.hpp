@@ -14,7 +14,9 @@ public:
     client(sdk::host_ref host, config& options) : host_(host), config_(options), tokens_(options), connection_(options) {}
 
     void open(const container& identity);
-    void open() { open({.id = config_.client_id.value_or("mqbridge-" + broker::unique_name())}); }
+    void open() { config_.client_id ? open({.id = *config_.client_id}) : open_with_unique_id(); }
+    // For a check: a server may refuse a second connection with the client id of a running route, or end the first.
+    void open_with_unique_id() { open({.id = "mqbridge-" + broker::unique_name()}); }
     void close() noexcept;
     // Reads the socket and renews tokens.
     void serve();

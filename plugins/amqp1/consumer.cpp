@@ -1,5 +1,6 @@
 #include "consumer.hpp"
 
+#include "support/connect_check.hpp"
 #include "support/lag_probe.hpp"
 
 #include <mqb/sdk/route_settings.hpp>
@@ -38,6 +39,7 @@ void explain_rejection(pn_delivery_t* delivery, bool is_azure, std::string_view 
 
 consumer::consumer(const sdk::context& context, const config& options)
     : broker::consumer<receipt>(context), config_(options.in_route(context)), is_lag_probe_(support::is_lag_probe(context)),
+      is_connect_check_(support::is_connect_check(context)),
       delivers_pending_first_(context.requires_order() && promise(options).has(MQB_ORDERS_ON_REQUEST)), source_(context, config_, client_),
       window_(limits_for(options, context)), max_frames_(max_frames_for(context.byte_budget())),
       max_backlog_bytes_(std::min<std::size_t>(4 << 20, broker::read_ahead_share(context.byte_budget()) / 2)) {}
@@ -57,6 +59,11 @@ sdk::status consumer::control(sdk::control_call& call) {
 }
 
 void consumer::open() {
+    if (is_connect_check_) {
+        client_.open_with_unique_id();
+        if (const auto created = source_.try_attaching()) report_created(*created);
+        return;
+    }
     client_.open();
     if (is_lag_probe_) return;
     if (const auto created = source_.open()) report_created(*created);
@@ -100,7 +107,7 @@ void consumer::close() noexcept {
 
 void consumer::serve() {
     client_.serve();
-    if (is_lag_probe_) {
+    if (is_lag_probe_ || is_connect_check_) {
         client_.transport().write();
         return;
     }

@@ -60,6 +60,7 @@ private:
 
     config config_;
     const bool is_lag_probe_;  // it attaches no link, which could become the only active consumer of the queue
+    const bool is_connect_check_;
     const bool delivers_pending_first_;
     broker::omissions omissions_{host()};
     message_reader reader_{host(), omissions_};

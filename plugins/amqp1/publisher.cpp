@@ -6,7 +6,7 @@ namespace mqb::amqp1 {
 
 void publisher::open() {
     if (!config_.persistent) guarantee_.weakened("persistent is false, so a broker restart loses messages");
-    client_.open();
+    is_connect_check_ ? client_.open_with_unique_id() : client_.open();
     if (names_.is_templated())
         namespace_claim_ = client_.try_authorize_namespace();
     else
@@ -21,6 +21,7 @@ void publisher::open_destination() try {
         if (client_.ensure_queue(config_.queue)) report_created(description);
         const auto queue = rabbit->describe(rabbitmq::queue_address(config_.queue));
         if (queue && queue->exists && !queue->is_durable) guarantee_.weakened(description + " is transient or deleted automatically");
+        if (queue && std::exchange(reports_limits_, false)) support::warn_of_queue_limits(host(), config_.queue, queue->arguments);
     }
     senders_.get({.name = std::string(std::string_view(config_.destination())), .type = configured_type()});
 } catch (const target_failure& failure) {
@@ -54,7 +55,7 @@ void publisher::close() noexcept {
 void publisher::serve() {
     client_.serve();
     collect_outcomes();
-    if (responses_) read_responses();
+    if (responses_ && !is_connect_check_) read_responses();  // those in a reply_queue belong to the running route
     turn_.restart();
 }
 

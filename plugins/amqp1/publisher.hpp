@@ -4,6 +4,7 @@
 #include "message/reader.hpp"
 #include "message/writer.hpp"
 #include "sender_pool.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
@@ -14,7 +15,8 @@ namespace mqb::amqp1 {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& context, const config& options)
-        : broker::publisher(context, options), config_(options.in_route(context)), guarantee_(context) {}
+        : broker::publisher(context, options), config_(options.in_route(context)), guarantee_(context),
+          is_connect_check_(support::is_connect_check(context)), reports_limits_(context.requires_at_least_once()) {}
     ~publisher() override { stop(); }
 
 private:
@@ -41,6 +43,8 @@ private:
 
     config config_;
     broker::guarantee guarantee_;
+    const bool is_connect_check_;
+    bool reports_limits_;  // of the queue, once
     broker::omissions omissions_{host()};
     message_writer writer_{host(), config_, config_.message_id_header, omissions_};
     message_reader reader_{host(), omissions_};

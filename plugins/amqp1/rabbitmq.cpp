@@ -13,6 +13,19 @@ owned_message http_request(const char* method, const std::string& path) {
     return request;
 }
 
+support::queue_argument_texts arguments_in(pn_data_t* description) {
+    support::queue_argument_texts arguments;
+    if (!find_entry(description, "arguments") || pn_data_type(description) != PN_MAP) return arguments;
+    pn_data_enter(description);
+    while (pn_data_next(description)) {
+        const std::string name(text_at(description));
+        if (!pn_data_next(description)) break;
+        const std::optional<std::int64_t> number = number_at(description);
+        arguments[name] = number ? std::to_string(*number) : excerpt(text_at(description));
+    }
+    return arguments;
+}
+
 }  // namespace
 
 bool rabbitmq::is_server_of(const connection& transport) {
@@ -38,7 +51,8 @@ std::optional<queue_description> rabbitmq::describe(const std::string& address) 
                              .is_stream = text_entry(body, "type") == "stream",
                              .is_classic = text_entry(body, "type") == "classic",
                              .messages = number_entry(body, "message_count").value_or(0),
-                             .consumers = number_entry(body, "consumer_count").value_or(0)};
+                             .consumers = number_entry(body, "consumer_count").value_or(0),
+                             .arguments = arguments_in(body)};
 }
 
 void rabbitmq::declare_queue(const std::string& name, bool is_durable) {

@@ -1,6 +1,7 @@
 // The addresses and the management node of RabbitMQ 4, which creates nothing when a link attaches.
 #pragma once
 
+#include "support/rabbitmq_limits.hpp"
 #include "transport/management_node.hpp"
 
 namespace mqb::amqp1 {
@@ -8,6 +9,7 @@ namespace mqb::amqp1 {
 struct queue_description {
     bool exists = false, is_durable = false, is_stream = false, is_classic = false;
     std::int64_t messages = 0, consumers = 0;
+    support::queue_argument_texts arguments = {};
 };
 
 // It lives as long as one connection. Threads: that of the connection.

@@ -1,5 +1,7 @@
 #include "source.hpp"
 
+#include "support/connect_check.hpp"
+
 namespace mqb::amqp1 {
 
 namespace {
@@ -19,11 +21,18 @@ std::string describe_source(const config& options) {
     return sdk::join("the subscription ", broker::quoted(*options.subscription), owner);
 }
 
+// Artemis refuses a second reader of an unshared subscription, and a second connection beside an exclusive one.
+bool is_held_by_another_client(const sdk::failure& refusal) {
+    const std::string_view text = refusal.what();
+    return text.contains("AMQ229200") || text.starts_with(connection::id_in_use_error);
+}
+
 }  // namespace
 
 source::source(const sdk::context& context, const config& options, client& server)
     : host_(context.host()), config_(options), client_(server), description_(describe_source(options)),
-      exclusive_id_("mqbridge-" + fingerprint(description_ + definition_of(options))), guarantee_(context),
+      exclusive_id_("mqbridge-" + fingerprint(description_ + definition_of(options))),
+      is_connect_check_(support::is_connect_check(context)), reports_limits_(context.requires_at_least_once()), guarantee_(context),
       record_(context, sdk::join(description_, " at ", options.servers().front().address(),
                                  options.virtual_host ? "/" + *options.virtual_host : "")) {}
 
@@ -41,6 +50,27 @@ std::optional<std::string> source::open() {
     return was_missing_ ? std::optional(description_) : std::nullopt;
 }
 
+// The client id is a part of a subscription's name. A server may give the subscription to the second link with that name, and detach the
+// first. Artemis is known to refuse the second, so on others the check only attaches to the topic.
+std::optional<std::string> source::try_attaching() {
+    if (!config_.subscription || !config_.client_id || config_.is_azure() || client_.rabbit() != nullptr) return open();
+    if (!client_.is_artemis()) {
+        attach(client_.settings_for(config_.topic, destination_type::topic));
+        return std::nullopt;
+    }
+    try {
+        client_.close();
+        client_.open();
+        return open();
+    } catch (const sdk::failure& refusal) {
+        if (!is_held_by_another_client(refusal)) throw;
+    }
+    close();
+    client_.close();
+    client_.open_with_unique_id();
+    return std::nullopt;
+}
+
 bool source::has_changed_definition() { return was_read_ && record_.load() && record_.text("definition") != definition_of(config_); }
 
 // A subscription is a queue that is bound to the topic exchange.
@@ -49,11 +79,15 @@ link_settings source::prepare_on_rabbitmq(rabbitmq& rabbit) {
         throw sdk::bad_config(
             "topic: on RabbitMQ, an input takes a binding key of amq.topic; for another exchange, read a queue that is bound to it");
     std::string name = config_.subscription.value_or(config_.queue);
+    // In a check, a new binding would stay on the queue of a running route, and a temporary queue would swallow unroutable messages.
+    bool may_bind = !is_connect_check_ || config_.has_durable_source();
     if (!config_.has_durable_source()) {
         name = "mqbridge-" + broker::unique_name();
         rabbit.declare_queue(name, false);
     } else if (const auto queue = rabbit.describe(rabbitmq::queue_address(name))) {
         if (queue->is_stream) throw sdk::bad_config(description_, " is a stream; read it with the amqp endpoint, which saves its position");
+        if (is_connect_check_ && queue->consumers != 0) may_bind = false;
+        if (std::exchange(reports_limits_, false)) support::warn_of_queue_limits(host_, name, queue->arguments);
         if (!queue->exists) {
             note_missing();
             client_.ensure_queue(name);
@@ -63,7 +97,7 @@ link_settings source::prepare_on_rabbitmq(rabbitmq& rabbit) {
     }
     if (config_.subscription && has_changed_definition())
         host_.warn(description_ + " was read with another topic, whose binding still routes messages to it; remove that on the broker");
-    if (config_.topic.is_set()) rabbit.bind_to_topic(name, config_.topic);
+    if (config_.topic.is_set() && may_bind) rabbit.bind_to_topic(name, config_.topic);
     return {.address = rabbitmq::queue_address(name)};
 }
 

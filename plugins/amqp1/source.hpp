@@ -15,6 +15,8 @@ public:
 
     // Attaches without credit. Returns a description of what that has created, as far as the server tells.
     std::optional<std::string> open();
+    // Instead of open(), for a check that has connected with a unique id. It takes no subscription from a running route.
+    std::optional<std::string> try_attaching();
     void close() noexcept { link_.reset(); }
     receiver& input() { return *link_; }
     // Throws disconnected.
@@ -44,6 +46,8 @@ private:
     const config& config_;
     client& client_;
     const std::string description_, exclusive_id_;
+    const bool is_connect_check_;
+    bool reports_limits_;  // of the queue, once
     broker::guarantee guarantee_;
     broker::source_record record_;
     authorizer::claim claim_;

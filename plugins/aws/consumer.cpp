@@ -9,6 +9,7 @@ using namespace std::chrono_literals;
 
 consumer::consumer(const sdk::context& made, const config& with)
     : broker::consumer<std::uint64_t>(made), config_(with), identity_(made, with.destination()), stamper_(made, with.id_retention) {
+    reports_retention_ = made.requires_at_least_once();
     state_.drains = made.drains();
     config_.source_metadata = with.source_metadata || sdk::environment_asks_for_source();
     with.warn_of_service_risks(host(), "the service");
@@ -35,6 +36,17 @@ void consumer::open() {
     const json::value attributes = read_attribute("VisibilityTimeout");
     last_polled_ = broker::clock::now();
     visibility_ = std::chrono::seconds(std::max(broker::number_in<int>(text_in(attributes, "VisibilityTimeout")).value_or(30), 2));
+    if (std::exchange(reports_retention_, false)) report_retention();
+}
+
+// Every queue has this limit, so only one below the default of SQS is worth a warning.
+void consumer::report_retention() {
+    constexpr std::chrono::seconds usual_retention = std::chrono::days(4);
+    const json::value attributes = read_attribute("MessageRetentionPeriod");
+    const auto seconds = broker::number_in<std::int64_t>(text_in(attributes, "MessageRetentionPeriod"));
+    if (!seconds) return;
+    host().log(*seconds < usual_retention.count() ? MQB_LOG_WARNING : MQB_LOG_INFO, "the queue has a MessageRetentionPeriod of ", *seconds,
+               " s, after which SQS deletes a message, read or not");
 }
 
 // At a stop, what the route has not taken becomes visible at once.

@@ -42,6 +42,7 @@ private:
     };
 
     json::value read_attribute(const char* name);
+    void report_retention();
     void check_identity_after_pause();
     void start_polls(bool drains);
     void finish_poll(service::call& done);
@@ -62,6 +63,7 @@ private:
     std::size_t wanted_polls_ = 1;
     broker::clock::time_point next_poll_, last_polled_;
     bool is_empty_ = false, has_warned_ = false;
+    bool reports_retention_ = false;  // once
     std::deque<std::pair<std::uint64_t, json::value>> backlog_;
     std::map<std::uint64_t, held_message> held_;  // in the backlog or unsettled
     std::uint64_t received_ = 0;

@@ -1,5 +1,7 @@
 """RabbitMQ under retention, dead connections and full queues, with pika at the other end."""
 
+import json
+
 import pika
 
 import bridge
@@ -143,6 +145,38 @@ class Rabbit(broker_faults.Case):
             for log in (self.send(["x"], queue, require=["at_least_once"]).text, self.drain(queue, None).text):
                 named = [name for name, limit in limits.items() if f"has {name}: {limit}, so" in log]
                 self.assertEqual(named, list(limits)[:count], log)
+
+    def test_at_least_once_reports_the_limits_of_an_existing_queue(self):
+        limits = {"x-message-ttl": 500_000, "x-max-length": 50}
+        for remedy, count in (({}, 2), ({"x-overflow": "reject-publish"}, 1), ({"x-dead-letter-exchange": "5"}, 0)):
+            name = f"{self.name}-{count}"
+            self.channel.queue_declare(name, durable=True, arguments=limits | remedy)
+            for ends in ((self.append(["x"]), self.server.output(name)), (self.server.input(name), None)):
+                log = self.drain(*ends, require=["at_least_once"]).text
+                self.assertEqual([key for key, limit in limits.items() if f"has {key}: {limit}, so" in log], list(limits)[:count], log)
+
+    def test_an_expired_message_is_a_dead_letter_unless_it_has_its_own_expiration(self):
+        self.channel.queue_declare(self.name, durable=True)
+        past = {"expiry": "2001-01-01T00:00:00Z"}
+        rows = {"expired": past, "restored": {"amqp.expiration": "3600000"} | past}
+        self.append(json.dumps({"message_id": 1, "payload": payload, "metadata": metadata}) for payload, metadata in rows.items())
+        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name), code=3)
+        (letter,) = self.dead_letters(running)
+        self.assertIn("expired at 2001-01-01T00:00:00Z", letter["error"])
+        self.assertEqual(self.received(self.server.input(self.name)), ["restored"])
+
+    def test_a_check_adds_no_binding_to_the_queue_of_a_running_route(self):
+        source = self.server.input(self.name, exchange=self.name, exchange_type="topic", bindings=["old"])
+        running = self.resume(source)
+        self.until_state(running)
+        self.until(lambda: self.channel.queue_declare(self.name, passive=True).method.consumer_count == 1)
+        for change in ({"bindings": ["new"]}, {"bindings": ["old"], "resume": False, "queue": None}):
+            done = self.check({"amqp": source["amqp"] | change}, None, "--connect")
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        for key in ("new", "old"):
+            self.channel.basic_publish(self.name, key, key.encode())
+        self.until_delivered(running, "old")
+        self.assertEqual(self.lines(), ["old"])
 
     def test_check_connect_reports_what_it_creates(self):
         source = self.server.input(self.name, exchange=self.name, exchange_type="topic", bindings=["#"])

@@ -60,7 +60,7 @@ class Queues(option_routes.Case):
         replies = self.channel.queue_declare("", exclusive=True).method.queue
         self.publish("event")
         self.publish("request", reply_to=replies)
-        running = self.drain_file(self.write_route(self.endpoint(), {"http": {"url": f"{api.url}/events"}}))
+        running = self.drain_file(self.write_route(self.endpoint(), {"http": {"url": f"{api.url}/events", "ignore_response": False}}))
         ledger = running.ledgers()[self.name]
         self.assertEqual((ledger["delivered"], ledger["replied"], ledger.get("counts", {}).get("replies_dropped", 0)), (1, 1, 0))
         self.assertNotIn("warn", running.text.lower())

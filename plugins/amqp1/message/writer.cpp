@@ -4,6 +4,7 @@
 #include "outline.hpp"
 #include "property.hpp"
 #include "scalar.hpp"
+#include "support/expired_message.hpp"
 
 #include <mqb/sdk/broker/association.hpp>
 #include <mqb/sdk/broker/destination.hpp>
@@ -71,6 +72,9 @@ public:
         values_.use_types(fields_.types);
         const auto client = context.request ? requester::of_request(*context.request) : requester::of_reply(message);
         const bool is_request = choose_addressing(message, context, client);
+        const bool is_one_way = !context.addressing && !context.request;
+        if (is_one_way && !fields_.ttl && fields_.expiry_ms && *fields_.expiry_ms <= now_ms())
+            support::refuse_expired(message, *fields_.expiry_ms);
         choose_message_id(message, is_request);
         choose_body(message.text(), client && client->body ? client->body : fields_.ibm_mq_body);
         if (group_id_template_) fields_.group_id = render(*group_id_template_, message);
@@ -172,13 +176,15 @@ private:
         if (claims_object && fields_.body == body_type::object) fields_.content_type.reset();
     }
 
+    std::int64_t now_ms() const { return static_cast<std::int64_t>(host_.wall() / 1'000'000); }
+
     // RabbitMQ and Azure read only the ttl, and JMS clients read the absolute time, so a deadline is sent as both.
     std::optional<std::int64_t> time_to_live() const {
         if (fields_.ttl || !fields_.expiry_ms) return fields_.ttl;
-        const auto now_ms = static_cast<std::int64_t>(host_.wall() / 1'000'000);
-        if (*fields_.expiry_ms <= now_ms) return 1;  // 0 would mean no limit to some brokers
-        if (*fields_.expiry_ms - now_ms > UINT32_MAX) return std::nullopt;
-        return *fields_.expiry_ms - now_ms;
+        const std::int64_t now = now_ms();
+        if (*fields_.expiry_ms <= now) return 1;  // 0 would mean no limit to some brokers
+        if (*fields_.expiry_ms - now > UINT32_MAX) return std::nullopt;
+        return *fields_.expiry_ms - now;
     }
 
     void put_header() {

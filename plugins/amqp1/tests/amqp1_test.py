@@ -212,6 +212,32 @@ class Artemis(AnyBroker, Case):
                     self.assertEqual(self.received(self.topic(**options)), ["kept"])
                     self.assertRegex(result.stdout + result.stderr, f"{option}: .* use a new subscription")
 
+    def test_a_check_passes_beside_a_reader_with_its_client_id_and_leaves_it_connected(self):
+        for endpoint, group in ((self.topic(), {"group": self.name}), (self.server.input(self.name), {})):
+            with self.subTest(**group):
+                self.write("out", "")
+                source = {"amqp1": endpoint["amqp1"] | group | {"client_id": self.name}}
+                running = self.until_state(self.resume(source, require=["ordered"]))
+                self.send(["before"], endpoint)
+                self.until_delivered(running, "before")
+                result = self.check(source, self.server.output(self.name + "-out", client_id=self.name), "--connect")
+                self.send(["after"], endpoint)
+                self.until_delivered(running, "after")
+                self.stop(running)
+                self.assertEqual((result.returncode, self.lines()), (0, ["before", "after"]), result.stdout + result.stderr)
+
+    def test_a_check_takes_no_response_from_a_reply_queue(self):
+        replies = self.name + "-replies"
+        self.server.send(replies, messages(["response"]))
+        result = self.check({"static": "x"}, self.server.output(self.name, request_reply=True, reply_queue=replies), "--connect")
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+        self.assertEqual([(message.body, message.delivery_count) for message in self.server.drain(replies)], [("response", 0)])
+
+    def test_an_expired_message_is_a_dead_letter(self):
+        self.append([json.dumps({"message_id": 1, "payload": "x", "metadata": {"expiry": "2001-01-01T00:00:00Z"}})])
+        running = self.drain(file("in", format="envelope_text"), self.server.output(self.name), code=3)
+        self.assertIn("expired at 2001-01-01T00:00:00Z", self.dead_letters(running)[0]["error"])
+
     def test_binary_values_and_times_of_any_year_survive_a_file(self):
         times = [-(2**63), -62135596800000, -5, 951782400120, 2**63 - 1]
         properties = {f"time{index}": proton.timestamp(ms) for index, ms in enumerate(times)} | {"binary": b"ab"}

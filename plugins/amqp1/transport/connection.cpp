@@ -188,8 +188,8 @@ sdk::failure connection::close_failure() const {
     pn_condition_t* const condition = pn_connection_remote_condition(driver_.connection);
     const error_condition error = error_condition::of(condition);
     if (error.name == "amqp:invalid-field" && text_entry(pn_condition_info(condition), "invalid-field") == "container-id")
-        return sdk::disconnected("waiting for another connection with the client id \"", pn_connection_get_container(driver_.connection),
-                                 "\" to end at ", address_, config_.client_id ? "" : broker::pending_first_advice);
+        return sdk::disconnected(id_in_use_error, " \"", pn_connection_get_container(driver_.connection), "\" to end at ", address_,
+                                 config_.client_id ? "" : broker::pending_first_advice);
     const bool is_refusal = !is_open_ && (error.is_forbidden() || error.is_invalid() || error.is_missing());
     return {is_refusal ? sdk::status::bad_config : sdk::status::disconnected,
             sdk::join(address_, " closed the connection: ", error.text())};

@@ -28,6 +28,7 @@ class connection {
 public:
     static constexpr std::uint32_t max_frame_size = 8 << 10;
     static constexpr std::string_view exclusive_capability = "sole-connection-for-container";
+    static constexpr std::string_view id_in_use_error = "waiting for another connection with the client id";  // begins that failure
 
     explicit connection(const config& options) : config_(options) {}
     connection(const connection&) = delete;

@@ -68,15 +68,21 @@ inline bool find_entry(pn_data_t* map, std::string_view key) {
 inline std::string_view text_entry(pn_data_t* map, std::string_view key) { return find_entry(map, key) ? text_at(map) : ""; }
 inline bool flag_entry(pn_data_t* map, std::string_view key) { return find_entry(map, key) && pn_data_get_bool(map); }
 
-inline std::optional<std::int64_t> number_entry(pn_data_t* map, std::string_view key) {
-    if (!find_entry(map, key)) return {};
-    switch (pn_data_type(map)) {
-        case PN_INT: return pn_data_get_int(map);
-        case PN_UINT: return pn_data_get_uint(map);
-        case PN_LONG: return pn_data_get_long(map);
-        case PN_ULONG: return static_cast<std::int64_t>(pn_data_get_ulong(map));
+// The integer at the cursor.
+inline std::optional<std::int64_t> number_at(pn_data_t* data) {
+    switch (pn_data_type(data)) {
+        case PN_BYTE: return pn_data_get_byte(data);
+        case PN_SHORT: return pn_data_get_short(data);
+        case PN_INT: return pn_data_get_int(data);
+        case PN_UINT: return pn_data_get_uint(data);
+        case PN_LONG: return pn_data_get_long(data);
+        case PN_ULONG: return static_cast<std::int64_t>(pn_data_get_ulong(data));
         default: return {};
     }
+}
+
+inline std::optional<std::int64_t> number_entry(pn_data_t* map, std::string_view key) {
+    return find_entry(map, key) ? number_at(map) : std::nullopt;
 }
 
 // A server's text, as UTF-8 of a length that suits a log line.

@@ -32,6 +32,11 @@ class Emulated(durable.Queue, bridging.Destinations, Case):
         self.assertGreaterEqual(self.lag_while_stalled(source)["messages"], 10)
         self.assert_all(self.received(source), numbers(20))
 
+    def test_at_least_once_reports_a_short_retention(self):
+        url = self.server.create_queue(self.name, MessageRetentionPeriod="60")
+        running = self.drain({"aws": self.server.service_options() | {"queue_url": url}}, None, require=["at_least_once"])
+        self.assertIn("MessageRetentionPeriod of 60 s", running.text)
+
     def test_a_wrong_signature_and_a_missing_queue_fail_the_route(self):
         self.assert_fails(self.append(["x"]), self.server.output(self.name, secret_key="S3cr3t"), "SignatureDoesNotMatch")
         self.assert_fails(self.server.input(self.name, queue="none"), None, "DoesNotExist|NonExistentQueue")
