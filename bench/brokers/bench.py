@@ -72,6 +72,8 @@ class Bench:
         name = next(NAMES)
         for ends in (({"static": "x"}, self.server.output(name)), (self.server.input(name), None)):
             measure(BIN / "mqbridge", "check", "--connect", self.routes(*ends))
+        if self.server.type == "mqtt":  # only a run creates the session
+            measure(BIN / "mqbridge", "run", "--drain", "--state-dir", self.server.folder / "state", self.routes(*ends))
         return name
 
     def full(self, name=None):

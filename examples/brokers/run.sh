@@ -25,9 +25,13 @@ if [[ $1 == zeromq ]]; then
   "$program" run --drain send.yaml
 else
   "$brokers/start-${servers[$1]}.sh" broker "$PORT" ORDERS
-  echo "== check --connect creates the topic, stream, queue or session if it is missing"
+  echo "== check --connect creates the topic, stream or queue if it is missing"
   "$program" check --connect send.yaml
   "$program" check --connect receive.yaml
+  if [[ $1 == mqtt ]]; then
+    echo "== an MQTT broker keeps messages for a route from its first run on"
+    "$program" run --drain receive.yaml
+  fi
   for routes in send.yaml receive.yaml; do
     echo "== mqbridge run --drain $routes"
     "$program" run --drain "$routes"

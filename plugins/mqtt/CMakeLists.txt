@@ -27,7 +27,7 @@ set_target_properties(mqb_mqtt_websocket PROPERTIES POSITION_INDEPENDENT_CODE ON
 
 mqb_add_plugin(mqtt SURFACE surface.json LIBS mqb_mqtt_websocket PkgConfig::mqtt_client
     SOURCES capabilities.cpp client_id.cpp config.cpp consumer.cpp envelope.cpp filter_record.cpp message.cpp plugin.cpp publisher.cpp
-        session.cpp)
+        session.cpp trial.cpp)
 
 if(COMMAND mqb_add_test)
     mqb_add_test(mqtt_unit SINGLE_THREADED LABEL unit LIBS mqb::sdk SOURCES confirmation_wait_test.cpp)

@@ -33,6 +33,13 @@ void capabilities::check_filter(const std::string& filter, std::string_view addr
                               "\" would receive nothing; list the topics");
 }
 
+void capabilities::check_will(const config& options, std::string_view address) const {
+    if (!options.last_will) return;
+    if (options.last_will->qos > max_qos) throw sdk::bad_config(address, " does not support the will's QoS; lower last_will.qos");
+    if (options.last_will->retain && !has_retention)
+        throw sdk::bad_config(address, " does not support retained messages; remove last_will.retain");
+}
+
 void capabilities::check_publishing(const config& options, std::string_view address) const {
     if (options.qos > max_qos) throw sdk::bad_config(address, " does not support qos: ", options.qos, "; set qos: ", max_qos);
     if (options.retain != retention::never && !has_retention)

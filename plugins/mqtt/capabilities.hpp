@@ -19,8 +19,9 @@ struct capabilities {
 
     static capabilities of(const mosquitto_property* connack);
 
-    // Both throw bad_config for what the broker at `address` does not support.
+    // All throw bad_config for what the broker at `address` does not support.
     void check_filter(const std::string& filter, std::string_view address) const;
+    void check_will(const config& options, std::string_view address) const;
     void check_publishing(const config& options, std::string_view address) const;
 };
 

@@ -84,8 +84,8 @@ void config::check(std::uint32_t side) const {
     if (reply_topic && (!is_topic(*reply_topic) || *reply_topic == topic))
         throw sdk::bad_config("reply_topic: must differ from topic and have no wildcards");
     if (client_id && !is_text(*client_id)) throw sdk::bad_config("client_id: has control characters");
-    if (live_only && ignore_stored) throw sdk::bad_config("ignore_stored: has no effect with live_only; remove it");
-    if (!is_v5() && (request_reply || ignore_stored)) throw sdk::bad_config("request_reply and ignore_stored need protocol: v5");
+    if (live_only && ignore_stored.value_or(false)) throw sdk::bad_config("ignore_stored: has no effect with live_only; remove it");
+    if (!is_v5() && request_reply) throw sdk::bad_config("request_reply: needs protocol: v5");
     if (psk.has_value() != psk_identity.has_value()) throw sdk::bad_config("psk and psk_identity must be set together");
 }
 
@@ -105,7 +105,15 @@ std::uint16_t automatic_window(const config& options, const sdk::context& creati
 }  // namespace
 
 bool config::has_shared_subscription() const {
-    return std::ranges::any_of(topic.names(), [](const std::string& filter) { return filter.starts_with("$share/"); });
+    const auto is_shared = [](const std::string& filter) { return filter.starts_with("$share/") || filter.starts_with("$queue/"); };
+    return std::ranges::any_of(topic.names(), is_shared);
+}
+
+// The session of a replica that has been removed would collect its share of a shared subscription for ever.
+std::uint32_t config::session_expiry_seconds() const {
+    constexpr std::uint32_t one_hour = 3600;
+    if (session_expiry) return static_cast<std::uint32_t>(session_expiry->count());
+    return has_shared_subscription() ? one_hour : endless_session;
 }
 
 config config::in_route(const sdk::context& made) const {
@@ -121,6 +129,13 @@ config config::in_route(const sdk::context& made) const {
         const broker::encryption mode = broker::encryption_if(common().uses_tls(server) || psk);
         common().warn_of_exposure(made.host(), server.address(), mode, password || server.password);
     }
+    return out;
+}
+
+config config::without_traces() const {
+    config out = *this;
+    out.resume = false;
+    out.last_will.reset();
     return out;
 }
 

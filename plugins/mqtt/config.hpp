@@ -15,6 +15,7 @@ enum class version { v3, v5 };
 enum class retention { never, as_received, always };
 
 inline constexpr std::uint16_t min_default_window = 100;
+inline constexpr std::uint32_t endless_session = UINT32_MAX;  // as a session expiry
 
 struct tls_settings : broker::tls_settings {
     std::optional<std::string> alpn;
@@ -48,13 +49,13 @@ struct config : broker::settings, broker::header_settings {
     std::string url;
     sdk::name_field topic;
     std::optional<std::string> client_id, reply_topic, psk, psk_identity;
-    std::optional<bool> unique_client_id;
+    std::optional<bool> unique_client_id, ignore_stored;
     std::chrono::seconds keep_alive;
     std::optional<std::uint16_t> max_in_flight, queue_capacity;
     std::optional<std::chrono::seconds> session_expiry;
     std::uint32_t max_message_bytes;
     int qos;
-    bool resume, ignore_stored, live_only, envelope, overlap_requests;
+    bool resume, live_only, envelope, overlap_requests;
     bool clean_session;  // of an output, which accepts the option and always has a clean session
     version protocol;
     retention retain;
@@ -91,6 +92,9 @@ struct config : broker::settings, broker::header_settings {
                        .destination("/")
                        .uri_path()
                        .address("name /+#")
+                       .warns(R"([{"limit":true,"matches":"$share/*","sides":["consumer"],"with":{"protocol":"v5","resume":"true"},)"
+                              R"("without":["session_expiry"],"text":"a session with a shared subscription expires after an hour, )"
+                              R"(with its messages; for longer outages, set session_expiry"}])")
                        .doc("The topic. On an output, it can be a template. On an input, it is a filter or a list of filters, which can "
                             "use `+`, `#` and `$share/GROUP/…`, and a message's topic is in the metadata `mqb.src.topic`."),
                    option("client_id", &config::client_id)
@@ -137,7 +141,8 @@ struct config : broker::settings, broker::header_settings {
                            R"({"with":{"clean_session":"true"},"text":"has no effect with clean_session: true"},)"
                            R"({"with":{"protocol":"v3"},"text":"has no effect with protocol: v3"},)"
                            R"({"is":"0","sides":["consumer"],"loss":true,"text":"the broker discards the session when the connection ends"}])")
-                       .doc("How long an MQTT 5 broker keeps the session of a disconnected input. The default is `1h`."),
+                       .doc("How long an MQTT 5 broker keeps the session of a disconnected input. By default the session does not expire, "
+                            "except after `1h` with a shared subscription."),
                    option("overlap_requests", &config::overlap_requests)
                        .by_default(false)
                        .consumer_only()
@@ -156,10 +161,9 @@ struct config : broker::settings, broker::header_settings {
                        .doc("The maximum number of unacknowledged messages, if the broker allows that many. The default is 100, or more "
                             "with MQTT 5 and QoS 1."),
                    option("ignore_stored", &config::ignore_stored)
-                       .by_default(false)
                        .consumer_only()
-                       .doc("Receives the broker's retained messages only when the subscription is new, instead of at every connect. Needs "
-                            "MQTT 5."),
+                       .doc("Receives the broker's retained messages only when the subscription is new, instead of at every connect. It is "
+                            "on unless `qos` is 0."),
                    option("live_only", &config::live_only)
                        .by_default(false)
                        .consumer_only()
@@ -200,12 +204,14 @@ struct config : broker::settings, broker::header_settings {
     config in_route(const sdk::context& made) const;
     // With the credentials and the scheme of one server's URL.
     config for_server(const broker::url& server) const;
+    // For a further client beside the endpoint's own, which leaves nothing on the broker when it ends.
+    config without_traces() const;
 
     bool is_v5() const noexcept { return protocol == version::v5; }
     bool has_shared_subscription() const;
-    std::uint32_t session_expiry_seconds() const noexcept {
-        return session_expiry ? static_cast<std::uint32_t>(session_expiry->count()) : 3600;
-    }
+    std::uint32_t session_expiry_seconds() const;
+    // With QoS 0 the broker queues nothing, so only the retained messages show what has changed since the last connection.
+    bool skips_repeated_retained() const noexcept { return ignore_stored.value_or(qos != 0); }
     int keep_alive_seconds() const noexcept { return static_cast<int>(keep_alive.count()); }
     // Only an MQTT 5 broker announces its own limit; others may disconnect a client that exceeds it.
     bool has_automatic_window() const noexcept { return !max_in_flight && !queue_capacity && is_v5() && qos == 1; }

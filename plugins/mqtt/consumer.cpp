@@ -1,8 +1,22 @@
 #include "consumer.hpp"
 
+#include "trial.hpp"
+
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::mqtt {
+
+namespace {
+
+std::string hash_of_filters(const config& options) {
+    std::vector<std::string> filters = options.topic.names();
+    std::ranges::sort(filters);
+    std::string text;
+    for (const std::string& filter : filters) text += filter + '\n';
+    return broker::hex_of(sdk::id_from_text(text).data());
+}
+
+}  // namespace
 
 sdk::promises consumer::promise(const config& with) {
     sdk::promises all;
@@ -20,53 +34,76 @@ sdk::status consumer::control(sdk::control_call& call) {
 }
 
 void consumer::open() {
-    if (!had_session_ && promise(config_).has(MQB_KEEPS_POSITION)) had_session_ = record_.load();
     broker::reread_secrets(config_);
     const std::string& id = id_.claim();
+    if (is_check_) return failover_.connect(config_.servers(), [this](const broker::url& server) { try_filters(server); });
+    const bool keeps_session = promise(config_).has(MQB_KEEPS_POSITION);
+    if (keeps_session && !had_session_) load_record();
     failover_.connect(config_.servers(), [&](const broker::url& server) {
         if (config_.resume) removed_filters_ = filter_record_.open(id, server.address());
-        const subscriptions wanted{config_.topic.names(), removed_filters_, may_be_check_};
+        const subscriptions wanted{.filters = config_.topic.names(),
+                                   .removed = removed_filters_,
+                                   .former = filter_record_.former(),
+                                   .inspects_first = !had_session_,
+                                   .has_had_retained = has_had_retained_};
         session_.emplace(config_, server, id, wanted, left_out_, [this] { return is_stopping(); });
     });
-    if (promise(config_).has(MQB_KEEPS_POSITION)) check_session();
+    if (!session_->is_resumed()) has_had_retained_ = false;
+    if (keeps_session) check_session();
+    retained_.restart();
     quiet_.restart();
+}
+
+void consumer::load_record() {
+    had_session_ = record_.load();
+    has_had_retained_ = config_.skips_repeated_retained() && record_.text("retained") == hash_of_filters(config_);
+}
+
+void consumer::save_record() {
+    record_.save(has_had_retained_ ? sdk::join(R"({"has_session":true,"retained":")", hash_of_filters(config_), "\"}")
+                                   : std::string(R"({"has_session":true})"));
+}
+
+void consumer::try_filters(const broker::url& server) {
+    const auto stops = [this] { return is_stopping(); };
+    open_trial(session_, config_, server, id_.text(), left_out_, stops);
+    std::vector<std::string> filters;
+    for (const std::string& filter : config_.topic.names()) {
+        session_->announced().check_filter(filter, server.address());
+        filters.push_back(filter_set::for_trial(filter));
+    }
+    session_->probe_subscriptions(std::move(filters), stops);
 }
 
 void consumer::check_session() {
     const std::string address = session_->server().address();
-    const std::uint32_t expiry = session_->announced().session_expiry.value_or(config_.session_expiry_seconds());
-    if (config_.is_v5() && expiry == 0)
-        guarantee_.weakened(address + " discards the session when the connection ends");
-    else if (expiry < config_.session_expiry_seconds() && !std::exchange(has_warned_of_expiry_, true))
-        host().warn(sdk::join(address, " shortens session_expiry from ", config_.session_expiry_seconds(), " to ", expiry,
-                              " seconds, so a longer outage loses messages; raise the broker's limit, or set session_expiry: ", expiry,
-                              's'));
+    if (config_.is_v5()) check_expiry(address);
     if (std::exchange(had_session_, true) && !session_->is_resumed())
         broker::report_gap(host(), address + " does not have the session: messages that were queued in it or published meanwhile are lost");
     if (!session_->is_resumed()) report_created(sdk::join("the session \"", id_.text(), '"'));
-    record_.save(R"({"has_session":true})");
+    save_record();
 }
 
-// The broker's rules can depend on the client id, so only a refusal in the route's own session fails the check.
-void consumer::try_permissions() {
-    if (session_->is_subscribed() || grants_filters_in_trial()) return;
-    session_->probe_subscriptions(config_.topic.names(), [this] { return is_stopping(); });
+// Many brokers have a limit, so it is worth a warning only if the route has asked for more.
+void consumer::check_expiry(const std::string& address) {
+    const std::uint32_t wanted = config_.session_expiry_seconds();
+    const std::uint32_t granted = session_->announced().session_expiry.value_or(wanted);
+    if (granted == 0) return guarantee_.weakened(address + " discards the session when the connection ends");
+    if (granted >= wanted || std::exchange(has_reported_expiry_, true)) return;
+    const std::string text = sdk::join(address, " keeps the session for only ", granted, " seconds, so a longer outage loses messages; ",
+                                       "raise the broker's limit, or set session_expiry: ", granted, 's');
+    if (config_.session_expiry || requires_at_least_once_)
+        host().warn(text);
+    else
+        host().info(text);
 }
 
-// In a session of its own, which ends with the connection.
-bool consumer::grants_filters_in_trial() {
-    config clean = config_;
-    clean.resume = false;
-    clean.live_only = true;
-    clean.last_will.reset();
-    std::vector<std::string> filters;
-    for (const std::string& filter : config_.topic.names()) filters.push_back(filter_set::for_trial(filter));
-    try {
-        session trial(clean, session_->server(), id_.text() + "-check", subscriptions{}, left_out_, [this] { return is_stopping(); });
-        trial.probe_subscriptions(std::move(filters), [this] { return is_stopping(); });
-        trial.part(true);
-        return true;
-    } catch (const sdk::failure&) { return false; }
+void consumer::finish_retained() {
+    if (!awaits_retained()) return;
+    if (!session_->is_subscribed()) return retained_.restart();
+    if (!may_write() || !retained_.has_ended()) return;
+    has_had_retained_ = true;
+    if (had_session_) save_record();
 }
 
 void consumer::finish_unsubscribing() {
@@ -96,7 +133,6 @@ void consumer::serve() {
     if (is_given_back_ && is_asked() && unsettled_ == 0) close(), open();
     expects_receive_ = false;
     session_->confirmations.clear();
-    if (!session_->is_subscribed() && is_asked()) session_->subscribe({config_.topic.names()});
     if (!removed_filters_.empty() && !session_->is_in_round_trip()) finish_unsubscribing();
     try {
         while (replies_ && replies_->read()) {}
@@ -111,7 +147,7 @@ void consumer::serve() {
 }
 
 broker::clock::time_point consumer::next_idle_turn() noexcept {
-    if (!may_write() || !is_caught_up_) return {};
+    if (!may_write() || !is_caught_up_ || awaits_retained()) return {};
     return replies_ ? std::min(session_->next_ping(), replies_->next_ping()) : session_->next_ping();
 }
 
@@ -121,6 +157,7 @@ void consumer::flush() {
     window_check_.note_acknowledgement(session_->socket());
     session_->write_queued();
     unacknowledged_ = 0;
+    retained_.note_acknowledgement();
 }
 
 void consumer::check_window() {
@@ -131,20 +168,12 @@ void consumer::check_window() {
                               "), as Mosquitto 2.0.11 does: a crash may repeat many of them"));
 }
 
-void consumer::report_stray(std::string_view topic) {
-    host().count("messages_outside_filters", 1);
-    if (std::exchange(has_warned_of_stray_, true)) return;
-    host().warn(
-        sdk::join("delivers a message of the topic ", broker::quoted(topic), ", which is outside its filters: the session \"", id_.text(),
-                  "\" has queued it for an earlier filter. If new ones keep arriving, add that filter to topic for one run and remove it "
-                  "again, or give each input its own client_id. Further such messages are only counted"));
-}
-
 void consumer::add(const incoming& message, std::string_view payload, sdk::batch& to) {
     message.head.add_to(to, payload);
     if (config_.overlap_requests) overlap_.add_message(message.head.metadata().get(broker::keys::reply_to).has_value());
     if (message.needs_acknowledgement) check_window();
-    if (!message.stray_topic.empty()) report_stray(message.stray_topic);
+    if (message.is_retained) retained_.note_retained();
+    if (message.is_outside_filters) host().count("messages_outside_filters", 1);
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
@@ -162,6 +191,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     while (!queued.empty() && try_adding(queued.front(), queued.front().payload)) queued.pop_front();
     while (reads && queued.empty() && to.takes(call) && session_->read(receiver)) {}
     is_caught_up_ = to.size() == 0;
+    if (is_caught_up_) finish_retained();
     expects_receive_ = to.size() <= max_inline_messages;
     receipts.resize(to.size());
     unsettled_ += to.size();
@@ -173,6 +203,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
 
 // A broker does not tell how much it has: it is quiet, and answers something else.
 bool consumer::is_drained() {
+    if (awaits_retained() && may_write()) return false;
     if (has_asked_for_end_) return !session_->is_in_round_trip() && std::exchange(has_asked_for_end_, false);
     has_asked_for_end_ = may_write() && quiet_.is_due(3 * tick);
     if (has_asked_for_end_) session_->start_round_trip();
@@ -191,11 +222,9 @@ void consumer::reply(const receipt&, sdk::message_view question, sdk::message_vi
 
 session& consumer::reply_session() {
     if (replies_ || shares_session_) return replies_ ? *replies_ : *session_;
-    config clean = config_;
-    clean.resume = false;
-    clean.last_will.reset();
     try {
-        return replies_.emplace(clean, session_->server(), id_.claim() + "-replies", subscriptions{}, left_out_, [] { return false; });
+        return replies_.emplace(config_.without_traces(), session_->server(), id_.claim() + "-replies", subscriptions{}, left_out_,
+                                [] { return false; });
     } catch (const sdk::failure& refused) {
         if (refused.answer != sdk::status::bad_config) throw;
         shares_session_ = true;

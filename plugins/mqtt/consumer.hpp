@@ -3,7 +3,9 @@
 
 #include "client_id.hpp"
 #include "filter_record.hpp"
+#include "retained_watch.hpp"
 #include "session.hpp"
+#include "support/connect_check.hpp"
 #include "window_check.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -21,7 +23,8 @@ class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<receipt>(made), config_(with.in_route(made)), id_(made, config_), guarantee_(made),
-          shutdown_timeout_(made.shutdown_timeout()), may_be_check_(made.drains() && made.directory().empty()),
+          shutdown_timeout_(made.shutdown_timeout()), is_check_(support::is_connect_check(made)),
+          requires_at_least_once_(made.requires_at_least_once()),
           record_(made, sdk::join("the session \"", id_.text(), "\" on ", config_.servers().front().address())),
           filter_record_(made, config_.topic.names()), overlap_(made) {}
     ~consumer() override { stop(); }
@@ -32,7 +35,6 @@ private:
     void open() override;
     void close() noexcept override;
     void serve() override;
-    void try_permissions() override;
     broker::clock::time_point next_idle_turn() noexcept override;
     pollfd watched() override { return session_->watched(((is_asked() && may_take()) || expects_receive_) && may_read(), may_write()); }
     bool can_run_inline(broker::inline_call /*call*/) noexcept override {
@@ -50,12 +52,19 @@ private:
     bool may_read() const noexcept { return !may_write() || !session_->has_unwritten(); }
     bool may_take() const noexcept { return unsettled_ == 0 || !config_.overlap_requests || (!is_given_back_ && overlap_.allows_batch()); }
 
+    bool awaits_retained() const noexcept {
+        return !config_.is_v5() && config_.resume && config_.skips_repeated_retained() && !config_.live_only && !has_had_retained_;
+    }
+
+    void load_record();
+    void save_record();
+    void try_filters(const broker::url& server);
     void check_session();
-    bool grants_filters_in_trial();
+    void check_expiry(const std::string& address);
+    void finish_retained();
     void finish_unsubscribing();
     void add(const incoming& message, std::string_view payload, sdk::batch& to);
     void check_window();
-    void report_stray(std::string_view topic);
     session& reply_session();
     void await_replies();
 
@@ -63,8 +72,7 @@ private:
     client_id id_;
     broker::guarantee guarantee_;
     const std::chrono::milliseconds shutdown_timeout_;
-    // `check --connect` has no state directory, so no run could remove a filter that it adds. It never asks for a message.
-    const bool may_be_check_;
+    const bool is_check_, requires_at_least_once_;
     broker::failover failover_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;
@@ -72,7 +80,9 @@ private:
     std::optional<session> replies_;
     std::size_t unconfirmed_replies_ = 0;
     bool shares_session_ = false;  // the broker has refused that connection
-    bool had_session_ = false, has_warned_of_window_ = false, has_warned_of_stray_ = false;
+    bool had_session_ = false, has_warned_of_window_ = false;
+    bool has_had_retained_ = false;  // with MQTT 3.1.1: in this session, for the present filters
+    retained_watch retained_;
     std::uint32_t unsettled_ = 0, unacknowledged_ = 0;  // the latter: given since the last write
     window_check window_check_;
     bool is_given_back_ = false, has_asked_for_end_ = false;
@@ -82,7 +92,7 @@ private:
     broker::source_record record_;
     filter_record filter_record_;
     std::vector<std::string> removed_filters_;  // until the broker has confirmed their removal
-    bool has_warned_of_expiry_ = false;
+    bool has_reported_expiry_ = false;
     broker::request_overlap overlap_;
 };
 

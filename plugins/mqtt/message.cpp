@@ -1,5 +1,7 @@
 #include "message.hpp"
 
+#include "support/expired_message.hpp"
+
 #include <mqb/sdk/broker/endpoint.hpp>
 
 namespace mqb::mqtt {
@@ -18,6 +20,12 @@ std::string adopted(void* bytes, std::size_t size) {
     return bytes ? std::string(static_cast<const char*>(bytes), size) : std::string();
 }
 std::string adopted(char* text) { return adopted(text, text ? std::strlen(text) : 0); }
+
+// MQTT counts whole seconds, so a message that has just arrived with none left may still be alive.
+void check_expiry(const sdk::metadata_entry& expiry, sdk::message_view of, sdk::time_point now) {
+    const auto time = broker::time_of(expiry);
+    if (time && time->ms() < now.ms() - 1000) support::refuse_expired(of, time->ms());
+}
 
 // A broker closes the connection for a value that it does not take: false leaves it to a user property.
 bool add_property(property_list& to, const sdk::metadata_entry& entry, sdk::message_view of, sdk::time_point now) {
@@ -74,6 +82,7 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
     };
     const auto field = [&](const sdk::metadata_entry& entry) {
         const bool is_last = from.metadata().get(entry.key())->key().data() == entry.key().data();  // a property stands there once
+        if (is_last && !address && entry.key() == keys::expiry) check_expiry(entry, from, now);
         return !is_last || (address && address->replaces(entry.key())) || add_property(to, entry, from, now);
     };
     broker::each_header(settings, of_properties, from, left_out, field,

@@ -15,8 +15,7 @@ inline constexpr std::string_view retain_key = "mqtt.retain";
 struct incoming {
     broker::arrival head;
     std::string payload;
-    bool needs_acknowledgement = false;
-    std::string stray_topic;  // empty unless the topic matches none of the filters
+    bool needs_acknowledgement = false, is_retained = false, is_outside_filters = false;
 };
 
 struct property_list {

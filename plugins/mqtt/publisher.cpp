@@ -1,5 +1,8 @@
 #include "publisher.hpp"
 
+#include "support/unsent_bytes.hpp"
+#include "trial.hpp"
+
 #include <mqb/sdk/broker/association.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 
@@ -28,7 +31,12 @@ void publisher::open() {
     const std::string id = next_client_id();
     const auto filters = reply_topic_.empty() ? std::vector<std::string>{} : std::vector{reply_topic_};
     failover_.connect(config_.servers(), [&](const broker::url& server) {
-        session_.emplace(config_, server, id, subscriptions{filters}, left_out_, [this] { return is_stopping(); });
+        const auto stops = [this] { return is_stopping(); };
+        if (is_check_)
+            open_trial(session_, config_, server, id, left_out_, stops);
+        else
+            session_.emplace(config_, server, id, subscriptions{filters}, left_out_, stops);
+        if (is_check_) session_->probe_subscriptions(filters, stops);
         try {
             session_->announced().check_publishing(config_, server.address());
         } catch (const sdk::failure&) {
@@ -81,7 +89,7 @@ void publisher::flush() {
         classify_loss(loss);
         throw;
     }
-    if (!session_->confirmations.empty()) hurry();
+    if (!session_->confirmations.empty()) hurry(std::chrono::milliseconds(holds_confirmations() ? 2 : 0));
     if (std::exchange(awaits_write_, false) && !session_->has_unwritten()) hurry();
     if (config_.qos == 1 && !config_.request_reply) await_confirmations();
 }
@@ -122,7 +130,13 @@ void publisher::classify_loss(const sdk::failure& loss) {
     }
 }
 
+// With QoS 0 the library confirms what it has written. What still waits in the kernel for a slow broker could be discarded at the end.
+bool publisher::holds_confirmations() const noexcept {
+    return config_.qos == 0 && !config_.request_reply && support::unsent_tcp_bytes(session_->socket()).value_or(0) != 0;
+}
+
 void publisher::take_all() {
+    if (!session_->confirmations.empty() && holds_confirmations()) return;
     const auto now = broker::clock::now();
     for (const auto [packet, reason] : session_->confirmations) {
         const auto found = unconfirmed_.extract(packet);

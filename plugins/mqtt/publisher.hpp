@@ -1,9 +1,10 @@
-// publisher: publishes to topics. A message is done with its PUBACK or PUBCOMP; with QoS 0 when it is written.
+// publisher: publishes to topics. A message is done with its PUBACK or PUBCOMP; with QoS 0 when the kernel has sent it.
 #pragma once
 
 #include "client_id.hpp"
 #include "confirmation_wait.hpp"
 #include "session.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/publisher.hpp>
@@ -13,7 +14,8 @@ namespace mqb::mqtt {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with), config_(with.in_route(made)), id_(made, config_), window_(limits_of(config_, made)) {
+        : broker::publisher(made, with), config_(with.in_route(made)), id_(made, config_), window_(limits_of(config_, made)),
+          is_check_(support::is_connect_check(made)) {
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
@@ -39,6 +41,7 @@ private:
     bool retains(sdk::message_view message) const;
     void classify_loss(const sdk::failure& loss);
     void await_confirmations();
+    bool holds_confirmations() const noexcept;
     void take_all();
     std::string denial(sdk::message_view message);
     void take_confirmation(broker::ticket number, int reason);
@@ -49,6 +52,7 @@ private:
     const std::string reply_topic_ = config_.request_reply ? config_.reply_topic.value_or("mqbridge/replies/" + name()) : "";
     client_id id_;
     broker::adaptive_window window_;
+    const bool is_check_;
     confirmation_wait confirmation_wait_;
     broker::omissions left_out_{host()};
     std::optional<session> session_;

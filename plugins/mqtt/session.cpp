@@ -44,6 +44,10 @@ std::string_view remedy_for_refusal(int code, const config& options) noexcept {
     }
 }
 
+bool concerns_login(int code) noexcept {
+    return code == MQTT_RC_CLIENTID_NOT_VALID || code == MQTT_RC_BAD_USERNAME_OR_PASSWORD || code == MQTT_RC_NOT_AUTHORIZED;
+}
+
 sdk::failure refusal(const std::string& address, int code, const config& options) {
     const bool may_pass = code == MQTT_RC_SERVER_UNAVAILABLE || code == MQTT_RC_SERVER_BUSY || code == MQTT_RC_QUOTA_EXCEEDED ||
                           code == MQTT_RC_CONNECTION_RATE_EXCEEDED || code == MQTT_RC_UNSPECIFIED;
@@ -94,7 +98,7 @@ ending ending_of(int code) noexcept {
 
 int retain_handling(const config& options) {
     if (options.live_only) return MQTT_SUB_OPT_SEND_RETAIN_NEVER;
-    return options.ignore_stored ? MQTT_SUB_OPT_SEND_RETAIN_NEW : MQTT_SUB_OPT_SEND_RETAIN_ALWAYS;
+    return options.skips_repeated_retained() ? MQTT_SUB_OPT_SEND_RETAIN_NEW : MQTT_SUB_OPT_SEND_RETAIN_ALWAYS;
 }
 
 // Many small packets as few segments, for as long as it lives.
@@ -114,7 +118,7 @@ private:
 session::session(const config& with, const broker::url& server, const std::string& id, subscriptions wanted, broker::omissions& left_out,
                  const std::function<bool()>& is_stopping)
     : config_(with.for_server(server)), server_(server), address_(server.address()), id_(id), filters_(wanted.filters),
-      left_out_(left_out) {
+      former_filters_(wanted.former), has_had_retained_(wanted.has_had_retained), left_out_(left_out) {
     [[maybe_unused]] static const int once = mosquitto_lib_init();
     handle_.reset(mosquitto_new(id.c_str(), !with.resume, this));
     if (!handle_) throw sdk::retry_later("cannot create a client: ", std::generic_category().message(errno));
@@ -131,7 +135,11 @@ session::session(const config& with, const broker::url& server, const std::strin
     wait_until([&] { return is_connected_; }, is_stopping);
     try {
         for (const std::string& filter : wanted.filters) announced_.check_filter(filter, address_);
-        if (!is_resumed_ || !wanted.spares_resumed_session) subscribe(std::move(wanted));
+        if (is_resumed_ && wanted.inspects_first) {
+            start_round_trip();
+            wait_until([&] { return !is_in_round_trip() || !messages.empty(); }, is_stopping);
+        }
+        subscribe(std::move(wanted));
         wait_until([&] { return pending_subscriptions_.empty() || !messages.empty(); }, is_stopping);
     } catch (const sdk::failure& refused) {
         if (refused.answer == sdk::status::bad_config && config_.last_will && messages.empty()) part(true);  // withdraws the will
@@ -159,7 +167,6 @@ void session::connect() {
 
 // The new filters come first, so that a topic which also matched a removed one has a subscription at all times.
 void session::subscribe(subscriptions wanted) {
-    is_subscribed_ = true;
     const int qos = std::min(config_.qos, 1);  // of QoS 2 the library gives a message only when the broker has forgotten it
     const int how = is_v5_ ? MQTT_SUB_OPT_RETAIN_AS_PUBLISHED | retain_handling(config_) : 0;
     for (const std::vector<char*>& names : in_packets(wanted.filters)) {
@@ -208,6 +215,7 @@ void session::on(void* raw, const auto& work) noexcept {
 void session::set_callbacks() {
     mosquitto_connect_v5_callback_set(get(), [](mosquitto*, void* raw, int code, int flags, const mosquitto_property* said) {
         on(raw, [&](session& self) {
+            if (concerns_login(as_mqtt5_code(code))) throw refused_login(refusal(self.address_, as_mqtt5_code(code), self.config_));
             if (code != 0) throw refusal(self.address_, as_mqtt5_code(code), self.config_);
             self.announced_ = capabilities::of(said);
             self.is_resumed_ = (flags & 1) != 0;
@@ -318,9 +326,19 @@ sdk::failure session::connect_failure(int error, const std::string& reason) cons
     return sdk::retry_later(start, reason);
 }
 
+// A new session has only what this client has asked for, whatever the broker makes of the topics.
+void session::check_ownership(const char* topic) const {
+    if (!is_resumed_ || former_filters_.matches(topic)) return;
+    throw sdk::bad_config(
+        "the session \"", id_, "\" on ", address_, " has a message of the topic ", broker::quoted(topic),
+        ", to which this input has never subscribed, so another route seems to use the same client id. The message stays ",
+        "on the broker. Give this input its own client_id; or, if the session is its own, add a filter for that topic ",
+        "to `topic` for one run");
+}
+
 void session::take_message(const mosquitto_message& message, const mosquitto_property* properties) {
     // In 3.1.1 only a stored message has the flag. An MQTT 5 broker was asked to send none.
-    if (config_.live_only && !is_v5_ && message.retain) {
+    if (!is_v5_ && message.retain && (config_.live_only || (is_resumed_ && has_had_retained_))) {
         ++skipped_retained;
         return;
     }
@@ -332,7 +350,9 @@ void session::take_message(const mosquitto_message& message, const mosquitto_pro
     if (enclosed) payload = *enclosed;
     if (config_.plain_headers) broker::mark_headers(one.head);
     one.needs_acknowledgement = message.qos != 0;
-    if (!filters_.matches(message.topic)) one.stray_topic = message.topic;
+    one.is_outside_filters = !filters_.matches(message.topic);
+    if (one.is_outside_filters) check_ownership(message.topic);
+    one.is_retained = message.retain;
     if (message.retain) one.head.flag(retain_key, true);
     if (config_.source_metadata) one.head.any("mqb.src.mqtt_topic", message.topic).number("mqb.src.mqtt_qos", message.qos);
     if (config_.source_metadata) one.head.any(broker::keys::origin, message.topic);

@@ -19,6 +19,11 @@ struct protocol_error : sdk::failure {
     explicit protocol_error(const sdk::failure& why) : failure(why) {}
 };
 
+// The broker has refused the user or the client id. Mosquitto does not say which.
+struct refused_login : sdk::failure {
+    explicit refused_login(const sdk::failure& why) : failure(why) {}
+};
+
 // What the end of a connection says about the messages that were in flight.
 enum class ending {
     outage,            // nothing: it has not ended, or the reason concerns the broker or the network
@@ -29,7 +34,9 @@ enum class ending {
 struct subscriptions {
     std::vector<std::string> filters;
     std::vector<std::string> removed = {};  // from a resumed session; a round trip lasts until the broker has confirmed that
-    bool spares_resumed_session = false;    // the constructor subscribes only a new session
+    std::vector<std::string> former = {};   // no longer subscribed to, but a resumed session may still have their messages
+    bool inspects_first = false;            // a resumed session may be another route's, so its first message is awaited before subscribing
+    bool has_had_retained = false;          // MQTT 3.1.1 sends them again to a resumed session, which then skips them
 };
 
 // Threads: one at a time. Errors: bad_config for what the broker refuses, else disconnected.
@@ -50,6 +57,7 @@ public:
     int socket() const noexcept { return mosquitto_socket(get()); }
     pollfd watched(bool reads, bool writes) const noexcept;
     // Takes a packet or a few; false: nothing is there. While `messages` is empty, each message is first offered to `take`.
+    // Throws bad_config for another route's message, which stays in `messages` so that nothing acknowledges it.
     bool read(const receiver& take = {});
     // The socket counts as readable only when that many confirmations can have arrived, or the connection has ended.
     void wake_after(std::size_t confirmation_count) noexcept;
@@ -73,11 +81,9 @@ public:
     // Reads and writes until `holds()`, and fails after connect_timeout without data. Stops writing at the first message.
     void wait_until(const std::function<bool()>& holds, const std::function<bool()>& is_stopping);
 
-    // Queues the requests. read() throws if the broker refuses one.
-    void subscribe(subscriptions wanted);
     // Subscribes and waits for the broker's decision, for a check. Acknowledges no message, and leaves the session fit only for closing.
     void probe_subscriptions(std::vector<std::string> filters, const std::function<bool()>& is_stopping);
-    bool is_subscribed() const noexcept { return is_subscribed_; }
+    bool is_subscribed() const noexcept { return pending_subscriptions_.empty(); }
 
     // From the broker's CONNACK.
     bool is_resumed() const noexcept { return is_resumed_; }
@@ -101,11 +107,14 @@ private:
     void set_access();
     void set_will();
     void connect();
+    // Queues the requests. read() throws if the broker refuses one.
+    void subscribe(subscriptions wanted);
     void check_grants(int packet, std::span<const int> granted);
     sdk::failure connect_failure(int error, const std::string& reason) const;
     void clear_tls_errors() const noexcept;
     std::optional<confirmation> peek_size_refusal() const;
     void take_message(const mosquitto_message& message, const mosquitto_property* properties);
+    void check_ownership(const char* topic) const;
     std::size_t packet_size(std::size_t topic, int qos, std::size_t properties, std::size_t payload) const noexcept;
     void require(int error);
     static void on(void* self, const auto& work) noexcept;
@@ -113,7 +122,8 @@ private:
     const config config_;
     const broker::url server_;
     const std::string address_, id_;
-    const filter_set filters_;
+    const filter_set filters_, former_filters_;
+    const bool has_had_retained_;
     broker::omissions& left_out_;
     broker::owned<mosquitto, mosquitto_destroy> handle_;
     std::optional<websocket_relay> relay_;
@@ -127,7 +137,7 @@ private:
     int round_trips_ = 0;
     std::map<int, std::vector<std::string>> pending_subscriptions_;  // by packet
     bool is_v5_ = false;
-    bool is_connected_ = false, is_resumed_ = false, is_subscribed_ = false;
+    bool is_connected_ = false, is_resumed_ = false;
     bool has_published_ = false, watches_refusals_ = false;
     ending ending_ = ending::outage;
     capabilities announced_;

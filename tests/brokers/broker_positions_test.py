@@ -136,15 +136,15 @@ class Mqtt(NamedByRoute, routes.Case):
     def source(self, **options):
         return {"mqtt": {"url": self.server.url(), "topic": self.name} | options}
 
-    def test_a_message_outside_the_filters_is_delivered_and_reported(self):
+    def test_a_message_of_an_unrecorded_filter_stays_in_the_session(self):
         shared = self.source(topic=f"$share/g/{self.name}", client_id=self.name)
         self.drain(shared, file("out"))
         self.publish(["inside"])
         self.assertEqual(self.counts(self.drain(shared, file("out"))), {})
         self.publish(["outside"])
-        running = self.drain(self.source(topic="other", client_id=self.name), file("out"))
-        self.assertRegex(running.text, f"{self.name}.*outside its filters")
-        self.assertEqual((self.lines(), self.counts(running)), (["inside", "outside"], {"messages_outside_filters": 1}))
+        running = self.drain(self.source(topic="other", client_id=self.name), file("out"), code=1)
+        self.assertRegex(running.text, f"{self.name}.*never subscribed")
+        self.assertEqual((self.lines(), self.received(shared)), (["inside"], ["outside"]))
 
     def test_transfer_keeps_a_session_only_for_a_group(self):
         uri = f"{self.server.url()}/{self.name}"

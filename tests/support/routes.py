@@ -61,6 +61,8 @@ class Case(bridge.Case):
         for ends in (({"static": "x"}, server.output(name)), (server.input(name), None)):
             done = self.check(*ends, "--connect")
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        if server.type == "mqtt":  # only a run creates the session
+            self.drain(server.input(name), None)
         return server.input(name), server.output(name)
 
     def append(self, lines, name="in"):

@@ -13,7 +13,7 @@ import routes
 import servers
 from routes import file, route
 
-CONNACK, SUBACK = 0x20, 0x90
+CONNECT, CONNACK, SUBACK = 0x10, 0x20, 0x90
 
 
 class ChangedFilters(mqtt_case.Case):
@@ -84,11 +84,60 @@ class ChangedFilters(mqtt_case.Case):
         self.publish("1")
         self.assertEqual(self.drain_again(self.source("a/1")), (["1"], {}))
         self.publish("2")
-        self.assertEqual(self.drain_again(self.source("a/1")), (["2"], {"messages_outside_filters": 1}))
-        self.drain_again(self.source("a/1", "a/2"))
+        running = self.resume(self.source("a/1"), None, "--drain")
+        self.assertEqual((running.end(), "add a filter for that topic" in running.text), (1, True), running.text)
+        self.assertEqual(self.drain_again(self.source("a/1", "a/2")), (["2"], {}))
         self.drain_again(self.source("a/1"))
         self.publish("1", "2")
         self.assertEqual(self.drain_again(self.source("a/1")), (["1"], {}))
+
+    def test_an_input_leaves_the_session_of_another_route_with_its_name_alone(self) -> None:
+        plant, billing = (self.source(name, client_id=None) for name in ("a/plant", "a/billing"))
+        self.drain_again(plant)
+        self.publish("plant", "plant", "plant")
+        running = self.drain(billing, file("billing"), code=1)
+        self.assertRegex(running.text, f'session "mq-bridge-r" .* topic .{self.name}/plant.* its own client_id')
+        self.publish("billing")
+        self.assertEqual((self.lines("billing"), self.drain_again(plant)), ([], (["plant"] * 3, {})))
+
+    def test_the_backlog_of_a_removed_filter_outlasts_the_run_that_unsubscribes(self) -> None:
+        self.drain_again(self.source("a/1", "a/2"))
+        self.publish("2")
+        self.stall(self.source("a/1"), 1).close()
+        self.state_file("filters-*").write_text(f"{self.name}/1\n")  # as after the broker's confirmation
+        self.assertEqual(self.drain_again(self.source("a/1")), (["2"], {"messages_outside_filters": 1}))
+
+    def test_a_retained_message_is_delivered_once(self) -> None:
+        client, _ = self.paho_client()
+        client.publish(f"{self.name}/door", "open", 1, retain=True).wait_for_publish()
+        for protocol in ("v5", "v3"):
+            with self.subTest(protocol):
+                source = self.source("a/door", protocol=protocol, client_id=self.name + protocol)
+                self.stall(source, 1).close()
+                self.assertEqual(set(self.drain_again(source)[0]), {"open"})
+                self.assertEqual(self.drain_again(source)[0], [])
+
+    def test_a_check_takes_nothing_from_a_running_route(self) -> None:
+        _, wills = self.paho_client(f"{self.name}/status")
+        will = {"last_will": {"topic": f"{self.name}/status", "payload": "offline"}}
+        ends = self.source("a/1", **will), self.server.output(f"{self.name}/out", client_id=f"{self.name}-out", **will)
+        client, copies = self.paho_client(f"{self.name}/out")
+        running = self.until_state(self.resume(*ends))
+        done = self.check(*ends, "--connect")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        client.publish(f"{self.name}/1", "x", 1)
+        self.until(lambda: copies)
+        self.stop(running)
+        self.assertNotIn("taken over", running.text)
+        self.assertEqual(wills, [])
+
+    def test_a_message_that_has_expired_is_a_dead_letter(self) -> None:
+        _, copies = self.paho_client(self.name)
+        rows = [{"message_id": 1, "payload": year, "metadata": {"expiry": f"{year}-01-01T00:00:00Z"}} for year in ("2020", "2099")]
+        self.write("backup", "".join(json.dumps(row) + "\n" for row in rows))
+        running = self.drain(file("backup", format="envelope_text"), self.server.output(self.name), code=3)
+        self.assertIn("expired at 2020", str(self.dead_letters(running)))
+        self.until(lambda: [copy.payload for copy in copies] == [b"2099"])
 
     def test_damaged_lines_of_the_record_are_ignored(self) -> None:
         self.drain_again(self.source("a/1"))
@@ -133,13 +182,23 @@ class Capabilities(mqtt_case.Case):
                 self.assertIn(f'does not support {reason}, so "{topic}"', self.drain(source, None, code=1).text)
                 self.drain(self.server.input(self.name, url=self.url), None)
 
-    def test_a_shortened_session_expiry_gets_a_warning(self) -> None:
+    def test_a_session_does_not_expire_unless_its_subscription_is_shared(self) -> None:
+        packets: list[bytes] = []
+        self.link.rewrite = lambda data: packets.append(data) or data
+        for topic, seconds in (("a", 0xFFFFFFFF), ("$share/g/a", 3600)):
+            packets.clear()
+            source = self.server.input(f"{self.name}{seconds}", url=self.url, topic=topic)
+            self.drain(source, None)
+            self.assertEqual(packets[0][0], CONNECT)
+            self.assertIn(b"\x11" + seconds.to_bytes(4, "big"), packets[0])
+            self.assertEqual("expires after an hour" in self.check(source, None).stdout, seconds == 3600)
+
+    def test_a_shortened_session_expiry_gets_a_warning_if_the_route_asks_for_more(self) -> None:
         self.announce(b"\x11" + (60).to_bytes(4, "big"))
         source = self.server.input(self.name, url=self.url)
-        self.assertIn("shortens session_expiry from 3600 to 60 seconds", self.drain(source, None).text)
-        done = self.check(source, None, "--connect")
-        self.assertIn("shortens session_expiry", done.stdout + done.stderr)
-        self.assertNotIn("shortens", self.drain(self.server.input(self.name, url=self.url, session_expiry="1m"), None).text)
+        self.assertRegex(self.drain(source, None).text, "info.*keeps the session for only 60 seconds")
+        self.assertRegex(self.drain(source, None, require=["at_least_once"]).text, "warning.*keeps the session for only 60 seconds")
+        self.assertNotIn("for only", self.drain(self.server.input(self.name, url=self.url, session_expiry="1m"), None).text)
 
     def test_the_check_finds_a_qos_above_the_maximum(self) -> None:
         self.assert_cannot_connect({"static": "x"}, self.server.output(self.name, qos=2), "does not support qos: 2; set qos: 1")
@@ -148,7 +207,6 @@ class Capabilities(mqtt_case.Case):
         self.link.rewrite = lambda data: data[:-1] + b"\x87" if data[0] == SUBACK else data
         source = self.server.input(self.name, url=self.url, topic=["open", "closed"])
         self.assert_cannot_connect(source, None, 'refuses the subscription to "closed": Not authorized')
-        self.assert_cannot_connect(source, None, 'refuses the subscription to "closed": Not authorized')  # now the session exists
         self.assertIn('refuses the subscription to "closed"', self.drain(source, None, code=1).text)
 
 
@@ -174,11 +232,10 @@ class RefusedFilters(mqtt_case.Case):
         (server.folder / "extra.conf").write_text(f"plugin {libraries[0]}\nplugin_opt_config_file {server.folder}/rules.json\n")
         cls.server = cls.enterClassContext(server)
 
-    def assert_check_agrees_with_run(self, user: str, forbidden: str) -> None:
-        client_id = "bound" if user == "bound" else self.name
-        topic = f"open/{client_id}"
-        allowed = self.server.input(client_id, topic=topic, username=user, password="secret")
-        refused = self.server.input(client_id, topic=[topic, forbidden], username=user, password="secret")
+    def assert_check_agrees_with_run(self, forbidden: str) -> None:
+        topic = f"open/{self.name}"
+        allowed = self.server.input(self.name, topic=topic, username="any", password="secret")
+        refused = self.server.input(self.name, topic=[topic, forbidden], username="any", password="secret")
         self.drain_again(allowed)
         client, _ = self.paho_client()
         for payload in routes.numbers(50):
@@ -186,17 +243,19 @@ class RefusedFilters(mqtt_case.Case):
         self.assertEqual(self.check(allowed, None, "--connect", "--strict").returncode, 0)
         done = self.check(refused, None, "--connect")
         self.assertEqual(done.returncode, 1, done.stdout)
-        self.assertIn(f'refuses the subscription to "{forbidden}": Not authorized', done.stdout)
+        self.assertIn(f'refuses the subscription to "{forbidden}": Not authorized'.replace("/g/", "/g-check/"), done.stdout)
         self.assertEqual(self.drain_again(allowed), (routes.numbers(50), {}))
 
     def test_the_check_fails_behind_queued_messages_and_consumes_none(self) -> None:
-        self.assert_check_agrees_with_run("any", "closed")
+        self.assert_check_agrees_with_run("closed")
 
-    def test_the_same_for_a_user_with_only_one_client_id(self) -> None:
-        self.assert_check_agrees_with_run("bound", "closed")
+    def test_the_check_does_not_fall_back_to_the_only_client_id_of_a_user(self) -> None:
+        source = self.server.input("bound", topic="open/bound", username="bound", password="secret")
+        self.assert_cannot_connect(source, None, 'connects as "bound-check".*allow this one too')
+        self.drain_again(source)
 
     def test_the_same_for_a_filter_that_is_allowed_only_without_sharing(self) -> None:
-        self.assert_check_agrees_with_run("any", "$share/g/open/1")
+        self.assert_check_agrees_with_run("$share/g/open/1")
 
 
 @routes.only_current
@@ -209,7 +268,7 @@ class RabbitMq(mqtt_case.Case):
         options = {"url": f"mqtt://127.0.0.1:{port}", "topic": "site/#", "session_expiry": "7d"}
         self.assert_cannot_connect({"mqtt": options | {"topic": "$share/g/site/#"}}, None, "does not support shared subscriptions")
         running = self.until_state(self.host(r=route({"mqtt": options}, file("out"))))
-        self.assertTrue(running.wait_for("shortens session_expiry from 604800 to 86400 seconds"))
+        self.assertTrue(running.wait_for("keeps the session for only 86400 seconds"))
 
 
 if __name__ == "__main__":

@@ -119,10 +119,10 @@ class Mqtt(contract.Contract, routes.Case):
     def test_C040_what_is_retained_says_so_and_its_deletion_goes_on(self):
         second, client = self.enterContext(servers.Mosquitto()), self.client()
         client.publish(self.name, "v1", 1, retain=True).wait_for_publish()
-        once = self.server.input(self.name, client_id=self.name + "-once", ignore_stored=True)
+        once = self.server.input(self.name, client_id=self.name + "-once")
         target = {"fanout": [second.output(self.name, retain="as_received"), file("out")]}
         for _ in range(3):
-            self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name), "envelope_text")], [{"mqtt.retain": "true"}])
+            self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name, ignore_stored=False), "envelope_text")], [{"mqtt.retain": "true"}])
             self.drain(once, target)
         self.assertEqual((self.lines(), self.received(second.input(self.name, resume=False))), (["v1"], ["v1"]))
         with second.down():
