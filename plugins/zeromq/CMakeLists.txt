@@ -12,4 +12,5 @@ if(NOT TARGET mqb::support)
 endif()
 
 mqb_add_plugin(zeromq SURFACE surface.json LIBS mqb::support PkgConfig::zeromq_client
-    SOURCES config.cpp connection.cpp consumer.cpp framing.cpp plugin.cpp publisher.cpp shared_frame.cpp socket.cpp)
+    SOURCES config.cpp connection.cpp consumer.cpp framing.cpp peer_sockets.cpp plugin.cpp publisher.cpp send_queue.cpp
+        shared_frame.cpp socket.cpp)

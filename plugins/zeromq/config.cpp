@@ -1,5 +1,7 @@
 #include "config.hpp"
 
+#include "support/connect_check.hpp"
+
 #include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/failover.hpp>
 #include <mqb/sdk/source_metadata.hpp>
@@ -37,6 +39,12 @@ config config::at_side(std::uint32_t side) const {
     return out;
 }
 
+config config::in_route(const sdk::context& creation) const {
+    config out = at_side(creation.side());
+    out.is_check = support::is_connect_check(creation);
+    return out;
+}
+
 std::vector<std::string> config::addresses() const {
     std::vector<std::string> all = broker::split_servers(url);
     for (std::string& one : all) {
@@ -62,7 +70,7 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("socket_type: an output must be push, pub, req, dealer or router");
     if (ack && !is(reads ? pattern::router : pattern::dealer))
         throw sdk::bad_config("ack: needs socket_type: ", reads ? "router" : "dealer");
-    if (!reads && !is(pattern::pub) && (on_full == when_full::drop || wait_for_subscribers != 0))
+    if (!reads && !is(pattern::pub) && (on_full == when_full::drop || wait_for_subscribers.value_or(0) != 0))
         throw sdk::bad_config("on_full and wait_for_subscribers need socket_type: pub");
     if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");
     if (username && (username->empty() || password->empty())) throw sdk::bad_config("username and password cannot be empty");

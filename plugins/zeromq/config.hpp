@@ -36,9 +36,10 @@ struct config : broker::settings {
     framing format;
     when_full on_full;
     bool bind, ack;
-    int high_water_mark, wait_for_subscribers, linger_ms;
+    int high_water_mark;
+    std::optional<int> wait_for_subscribers, linger_ms;
     std::size_t max_message_bytes;
-    bool is_output = false;  // by at_side
+    bool is_output = false, is_check = false;  // by in_route
 
     static constexpr auto options() {
         using sdk::option;
@@ -109,16 +110,15 @@ struct config : broker::settings {
                        .doc("What a `pub` output does when a subscriber's queue reaches `high_water_mark`. With `drop`, all subscribers "
                             "miss the message."),
                    option("wait_for_subscribers", &config::wait_for_subscribers)
-                       .by_default(0)
                        .at_least(0)
                        .publisher_only()
                        .doc("Makes a `pub` output wait while its topic has fewer than this many subscriptions. With 0, it discards "
                             "messages while nobody subscribes."),
                    option("linger", &config::linger_ms)
                        .duration()
-                       .by_default(5000)
                        .at_least(0)
-                       .doc("How long a stop waits for the socket to send its queued messages."),
+                       .doc("How long a stop waits for the socket to send its queued messages; the default is `5s`. If you set it on an "
+                            "output, a message counts as delivered as soon as it is queued."),
                    option("max_message_bytes", &config::max_message_bytes)
                        .by_default(16 << 20)
                        .size()
@@ -139,6 +139,7 @@ struct config : broker::settings {
     void check(std::uint32_t side) const;  // throws bad_config
     // With the socket_type of that side.
     config at_side(std::uint32_t side) const;
+    config in_route(const sdk::context& creation) const;
 
     // As libzmq takes them.
     std::vector<std::string> addresses() const;

@@ -15,6 +15,8 @@ namespace {
 constexpr const char *monitor_address = "inproc://monitor", *zap_address = "inproc://zeromq.zap.01";
 constexpr const char* silent_peer = "the peer does not respond";
 constexpr int most_answers = 1 << 16;  // that wait for one peer: more than any window of questions
+constexpr int default_linger_ms = 5000, last_write_ms = 100;
+constexpr int new_connections = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_ACCEPTED;
 constexpr int failed_handshakes =
     ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
 
@@ -93,7 +95,7 @@ void connection::epoll::add(const socket& one) const {
 
 connection::connection(sdk::host_ref host, const config& with, secret_source& secrets)
     : host_(host), config_(with), secrets_(secrets), context_(zmq_ctx_new()) {
-    const int type = type_of(*with.socket_type);
+    const int type = is_probe() ? ZMQ_PUSH : type_of(*with.socket_type);
     all_.add(data_.emplace(context_.get(), type));
     data_->set(ZMQ_RCVHWM, with.high_water_mark);
     data_->set(ZMQ_SNDHWM, type == ZMQ_ROUTER && with.is_answered() ? most_answers : with.high_water_mark);
@@ -106,15 +108,16 @@ connection::connection(sdk::host_ref host, const config& with, secret_source& se
         data_->set(option, value);
     // Nothing is queued for a peer that is not there. An input would drop what it has of one that goes.
     data_->set(ZMQ_IMMEDIATE, int{with.is_output});
-    if (with.routing_id) data_->set(ZMQ_ROUTING_ID, *with.routing_id);
-    if (type == ZMQ_SUB)
+    if (with.routing_id && !with.is_check) data_->set(ZMQ_ROUTING_ID, *with.routing_id);
+    if (type == ZMQ_SUB && !with.is_check)
         for (const std::string& prefix : with.topic&& with.topic->is_set() ? with.topic->names() : std::vector<std::string>{""})
             data_->set(ZMQ_SUBSCRIBE, prefix);
     if (type == ZMQ_XPUB) data_->set(ZMQ_XPUB_NODROP, 1), data_->set(ZMQ_XPUB_VERBOSER, 1);
     if (type == ZMQ_ROUTER) data_->set(ZMQ_ROUTER_MANDATORY, 1), data_->set(ZMQ_ROUTER_HANDOVER, 1);
     secure();
     all_.add(monitor_.emplace(context_.get(), ZMQ_PAIR));
-    const int events = failed_handshakes | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED;
+    const int events =
+        new_connections | failed_handshakes | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED;
     if (zmq_socket_monitor(data_->get(), monitor_address, events) != 0 || zmq_connect(monitor_->get(), monitor_address) != 0)
         throw sdk::disconnected("cannot monitor the socket: ", zmq_strerror(errno));
     for (const std::string& address : with.addresses()) {
@@ -128,24 +131,34 @@ connection::connection(sdk::host_ref host, const config& with, secret_source& se
 }
 
 connection::~connection() {
-    const int linger = config_.bind || has_peer_ || config_.is_output ? config_.linger_ms : 0;
+    const bool may_have_queue = !config_.is_check && (config_.bind || has_peer_ || config_.is_output);
+    int linger = may_have_queue ? config_.linger_ms.value_or(default_linger_ms) : 0;
+    if (is_queue_abandoned_) linger = last_write_ms;
     zmq_setsockopt(data_->get(), ZMQ_LINGER, &linger, sizeof linger);
     zmq_socket_monitor(data_->get(), nullptr, 0);
     broker::pace waited;
     data_.reset(), monitor_.reset(), logins_.reset(), context_.reset();
-    if (linger != 0 && waited.is_due(std::chrono::milliseconds(linger - 1)))
+    if (linger != 0 && !is_queue_abandoned_ && waited.is_due(std::chrono::milliseconds(linger - 1)))
         host_.warning(config_.url, ": messages that were not sent within linger (", linger,
                       " ms) are lost; to wait longer for a slow peer, raise linger and the route's shutdown_timeout");
 }
 
+// A peer hands its messages to any socket of the matching type. So the check of an input connects with a type that the peer refuses,
+// which it does after the login. A SUB socket without subscriptions gets nothing anyway.
+bool connection::is_probe() const noexcept { return config_.is_check && !config_.bind && !config_.is_output && !config_.is(pattern::sub); }
+
+void connection::handle_logins() {
+    data_->set(ZMQ_ZAP_DOMAIN, "mqbridge");
+    all_.add(logins_.emplace(context_.get(), ZMQ_REP));
+    if (zmq_bind(logins_->get(), zap_address) != 0)
+        throw sdk::disconnected("cannot start the authentication handler: ", zmq_strerror(errno));
+}
+
 void connection::secure() {
+    if (config_.is_server() || (config_.is_check && config_.bind)) handle_logins();
     if (config_.curve) data_->set(ZMQ_CURVE_SECRETKEY, key_bytes(config_.curve->secret_key));
     if (config_.is_server()) {
         data_->set(config_.curve ? ZMQ_CURVE_SERVER : ZMQ_PLAIN_SERVER, 1);
-        data_->set(ZMQ_ZAP_DOMAIN, "mqbridge");
-        all_.add(logins_.emplace(context_.get(), ZMQ_REP));
-        if (zmq_bind(logins_->get(), zap_address) != 0)
-            throw sdk::disconnected("cannot start the authentication handler: ", zmq_strerror(errno));
     } else if (config_.curve) {
         char own[41] = {};
         zmq_curve_public(own, config_.curve->secret_key.c_str());
@@ -169,13 +182,18 @@ void connection::answer_login() {
 }
 
 bool connection::serve() {
-    while (logins_ && logins_->receive(event_)) answer_login();
+    if (logins_ && config_.is_check && config_.bind)
+        (void)logins_->number(ZMQ_EVENTS);  // a peer without an answer keeps its messages, and connects again when the route listens
+    else
+        while (logins_ && logins_->receive(event_)) answer_login();
     bool has_lost = false;
     while (monitor_->receive(event_)) {
         std::uint16_t event = 0;
         std::memcpy(&event, event_.all()[0].data(), sizeof event);
-        // Who has failed its handshake, such as a probe of the port, was no peer.
-        if (!(last_event_ & failed_handshakes) && event == ZMQ_EVENT_DISCONNECTED) has_lost = true;
+        int descriptor = 0;
+        std::memcpy(&descriptor, event_.all()[0].data() + sizeof event, sizeof descriptor);
+        if (note_of_sockets(event, descriptor)) has_lost = true;
+        if ((event & new_connections) != 0) continue;
         note(event, event_.all().back());
         last_event_ = event;
     }
@@ -196,6 +214,13 @@ void connection::note(int event, std::string_view address) {
     note_of_client(event, address);
 }
 
+// True: a peer has gone.
+bool connection::note_of_sockets(int event, int descriptor) {
+    if ((event & new_connections) != 0) sockets_.add(descriptor);
+    if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) sockets_.note_handshake();
+    return event == ZMQ_EVENT_DISCONNECTED && sockets_.remove(descriptor);
+}
+
 void connection::note_of_listener(int event) {
     if (event == ZMQ_EVENT_DISCONNECTED) host_.count("peers_gone", 1);
     if (!(event & failed_handshakes)) return;
@@ -207,6 +232,11 @@ void connection::note_of_listener(int event) {
 void connection::note_of_client(int event, std::string_view address) {
     if (event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH && !secrets_.were_accepted && !is_outdated_)
         throw sdk::bad_config(cannot_connect(address, handshake_problem(event)));
+    const bool is_turned_away = event == ZMQ_EVENT_DISCONNECTED || event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
+    if (is_probe() && (has_peer_ || (is_turned_away && obstacle_ != obstacle::handshake))) {
+        has_peer_ = is_retried_ = true;
+        return;
+    }
     has_peer_ = event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
     is_retried_ = has_peer_ || event == ZMQ_EVENT_CONNECT_RETRIED;
     lost_.restart();

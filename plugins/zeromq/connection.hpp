@@ -1,6 +1,7 @@
 // connection: the socket of an endpoint in a context of its own, with the monitor that tells of peers and the handler that lets them in.
 #pragma once
 
+#include "peer_sockets.hpp"
 #include "secret_source.hpp"
 #include "socket.hpp"
 
@@ -15,6 +16,10 @@ public:
     // Waits up to `linger` for what is not sent.
     ~connection();
 
+    // The queued messages are not confirmed, so the end need not wait for them.
+    void abandon_queue() noexcept { is_queue_abandoned_ = true; }
+
+    const peer_sockets& peers() const noexcept { return sockets_; }
     socket& data() noexcept { return *data_; }
     pollfd watched() const noexcept { return {all_.descriptor, POLLIN, 0}; }
     // ZMQ_POLLIN, ZMQ_POLLOUT. The last thing before each wait: the descriptor tells only of changes.
@@ -39,9 +44,12 @@ private:
     // A later kind is more specific, and replaces an earlier one in the report.
     enum class obstacle { none, lost, unreachable, closed_early, handshake };
 
+    bool is_probe() const noexcept;
     void secure();
+    void handle_logins();
     void answer_login();
     void note(int event, std::string_view address);
+    bool note_of_sockets(int event, int descriptor);
     void note_of_listener(int event);
     void note_of_client(int event, std::string_view address);
     void report(obstacle kind, std::string text);
@@ -59,6 +67,8 @@ private:
     obstacle obstacle_ = obstacle::none;
     std::string trouble_;                            // why one that connects has no peer
     std::multiset<std::string, std::less<>> peers_;  // the addresses of its completed handshakes
+    peer_sockets sockets_;
+    bool is_queue_abandoned_ = false;
     bool has_peer_ = false, is_retried_ = true, has_warned_ = false;
     broker::pace lost_;
 };

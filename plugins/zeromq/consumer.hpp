@@ -21,7 +21,7 @@ using receipt = std::shared_ptr<question>;  // null: nobody can be answered
 
 class consumer final : public broker::consumer<receipt> {
 public:
-    consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.at_side(made.side())) {}
+    consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 

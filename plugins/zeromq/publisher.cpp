@@ -9,7 +9,10 @@ sdk::promises publisher::promise(const config& with) {
 }
 
 void publisher::close() noexcept {
+    if (connection_ && !queue_.is_empty() && !has_confirmed_queued_) connection_->abandon_queue();
     connection_.reset();
+    queue_.clear();
+    has_confirmed_queued_ = false;
     unanswered_.clear();
     subscriptions_ = 0;
 }
@@ -19,10 +22,27 @@ pollfd publisher::watched() {
     const bool tells_of_room = !config_.is(pattern::pub) && !config_.is(pattern::router);
     if (connection_->is_ready(ZMQ_POLLIN | (waits_for_room_ && tells_of_room ? ZMQ_POLLOUT : 0))) hurry();
     if (waits_for_room_ && !tells_of_room) hurry(std::chrono::milliseconds(5));
+    // Neither libzmq nor the kernel signals that a message has left.
+    if (!queue_.is_empty()) hurry(std::chrono::milliseconds(has_moved_ ? 1 : 5));
     return connection_->watched();
 }
 
-void publisher::write(broker::ticket number, sdk::message_view message) {
+// Whether a message is confirmed only when it has left, so that the end discards none that counts as delivered. A running route does
+// not do that among several workers, where one that stalls would hold up the others.
+bool publisher::follows_messages() const noexcept {
+    if (config_.is_answered() || config_.linger_ms || config_.on_full == when_full::drop) return false;
+    return has_end_ || (has_durable_input_ && (config_.is(pattern::pub) || connection_->peers().count() <= 1));
+}
+
+bool publisher::awaits_subscribers() {
+    if (subscriptions_ >= config_.wait_for_subscribers.value_or(0)) return false;
+    if (!std::exchange(has_told_of_waiting_, true))
+        host().info("waiting for a subscriber; to discard the messages meanwhile, set wait_for_subscribers: 0");
+    return true;
+}
+
+// Returns the size of the frames.
+std::size_t publisher::write(broker::ticket number, sdk::message_view message) {
     writer_.clear();
     if (config_.is_answered()) writer_.add(correlation_of(number)), writer_.add("");
     if (has_topic_frame()) writer_.add(std::string(topics_.of(message)));
@@ -35,14 +55,31 @@ void publisher::write(broker::ticket number, sdk::message_view message) {
     std::size_t bytes = 0;
     for (const std::string_view frame : writer_.all()) bytes += frame.size();
     if (bytes > config_.max_message_bytes) throw sdk::rejected(bytes, " bytes exceed max_message_bytes (", config_.max_message_bytes, ')');
+    return bytes;
+}
+
+socket::outcome publisher::send_message(broker::ticket number, sdk::message_view message) {
+    const std::size_t bytes = write(number, message);
+    watched_frame* const last = follows_messages() ? &queue_.add(number, bytes) : nullptr;
+    const socket::outcome result = connection_->data().send(writer_.all(), message.raw().payload, last);
+    if (result != socket::outcome::sent) {
+        if (last != nullptr) queue_.remove_last();
+    } else if (last != nullptr) {
+        has_moved_ = true;
+    } else if (config_.is_answered()) {
+        unanswered_.push_back(number);
+    } else {
+        has_confirmed_queued_ = true;
+        confirmed(number);
+    }
+    return result;
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
-    if (subscriptions_ < config_.wait_for_subscribers) return false;
+    if (awaits_subscribers()) return false;
     if (config_.is(pattern::pub) && subscriptions_ == 0) return ++unheard_, confirmed(number, MQB_DISCARDED), true;
-    write(number, message);
-    switch (connection_->data().send(writer_.all(), message.raw().payload)) {
-        case socket::outcome::sent: config_.is_answered() ? unanswered_.push_back(number) : confirmed(number); break;
+    switch (send_message(number, message)) {
+        case socket::outcome::sent: break;
         case socket::outcome::unroutable: put_off(number, sdk::join("no connected peer matches the message's ", routing_id_key)); break;
         case socket::outcome::full:
             if (config_.on_full == when_full::wait) return waits_for_room_ = true, false;
@@ -54,13 +91,27 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
 
 void publisher::flush() {
     if (dropped_ != 0) host().count("dropped_at_high_water_mark", std::exchange(dropped_, 0));
+    if (unheard_ != 0 && !config_.wait_for_subscribers) host().count("messages_lost", unheard_);
     if (unheard_ != 0) host().count("sent_without_subscriber", std::exchange(unheard_, 0));
+}
+
+// libzmq drops the queue of a lost peer, and does not tell which messages were in it. Ending the connection returns them all to the route.
+void publisher::confirm_sent(bool has_lost_peer, bool has_queued) {
+    const peer_sockets& peers = connection_->peers();
+    const std::vector<broker::ticket> sent = queue_.take_sent(peers.unsent_bytes(), peers.count());
+    for (const broker::ticket number : sent) confirmed(number);
+    has_moved_ = !sent.empty();
+    const bool has_other_subscribers = config_.is(pattern::pub) && peers.count() != 0;
+    if (has_lost_peer && has_queued && !has_other_subscribers)
+        throw sdk::disconnected("a peer disconnected before it had taken its messages");
 }
 
 void publisher::serve() {
     constexpr int most_at_once = 4096;
     waits_for_room_ = false;
+    const bool has_queued = queue_.note_releases();  // before the loss of a peer can release its frames
     const bool has_lost_peer = connection_->serve();
+    if (!queue_.is_empty()) confirm_sent(has_lost_peer, has_queued);
     for (int i = 0; i < most_at_once && !config_.is(pattern::push) && connection_->data().receive(frames_, config_.max_message_bytes);
          ++i) {
         if (config_.is(pattern::pub) && frames_.all().size() == 1) take_subscription(frames_.all()[0]);

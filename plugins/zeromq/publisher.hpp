@@ -3,6 +3,7 @@
 
 #include "connection.hpp"
 #include "framing.hpp"
+#include "send_queue.hpp"
 
 #include <mqb/sdk/broker/publisher.hpp>
 
@@ -11,7 +12,8 @@ namespace mqb::zeromq {
 class publisher final : public broker::publisher {
 public:
     publisher(const sdk::context& made, const config& with)
-        : broker::publisher(made, with.at_side(made.side())), config_(with.at_side(made.side())) {
+        : broker::publisher(made, with.at_side(made.side())), config_(with.in_route(made)),
+          has_end_(made.drains() || made.input_promises(MQB_FINITE)), has_durable_input_(made.input_promises(MQB_KEEPS_POSITION)) {
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
@@ -31,13 +33,19 @@ private:
     void flush() override;
 
     bool has_topic_frame() const noexcept { return config_.is(pattern::pub) && (config_.topic || config_.format == framing::raw_framed); }
-    void write(broker::ticket number, sdk::message_view message);
+    bool follows_messages() const noexcept;
+    bool awaits_subscribers();
+    std::size_t write(broker::ticket number, sdk::message_view message);
+    socket::outcome send_message(broker::ticket number, sdk::message_view message);
+    void confirm_sent(bool has_lost_peer, bool has_queued);
     void take_subscription(std::string_view frame);
     void take_answer();
 
     config config_;
+    const bool has_end_, has_durable_input_;
     secret_source secrets_{config_};
     broker::destination topics_{host(), "topic", config_.topic.value_or("")};
+    send_queue queue_;
     std::optional<connection> connection_;
     frames frames_;
     frame_reader reader_{host()};
@@ -45,7 +53,9 @@ private:
     std::deque<broker::ticket> unanswered_;
     int subscriptions_ = 0;
     std::int64_t dropped_ = 0, unheard_ = 0;  // since the last flush
-    bool waits_for_room_ = false;
+    bool waits_for_room_ = false, has_told_of_waiting_ = false;
+    bool has_confirmed_queued_ = false;  // on this connection: a message that the socket may still hold
+    bool has_moved_ = false;             // in this turn: a message has entered or left `queue_`
 };
 
 }  // namespace mqb::zeromq

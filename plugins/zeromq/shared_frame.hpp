@@ -4,7 +4,10 @@
 #include <mqb/message.h>
 
 #include <zmq.h>
+#include <atomic>
 #include <cstddef>
+#include <string>
+#include <string_view>
 
 namespace mqb::zeromq {
 
@@ -32,5 +35,15 @@ private:
 bool is_worth_sharing(const mqb_buffer& payload) noexcept;
 // Like zmq_send. The payload has an owner, of which libzmq holds a count until it has written or dropped the frame.
 int send_shared(void* socket, const mqb_buffer& payload, int flags) noexcept;
+
+// A frame that shows when libzmq is done with it. It must stay in place until then.
+struct watched_frame {
+    std::string copy;
+    mqb_owner* owner = nullptr;  // instead of the copy
+    std::atomic<bool> is_released{false};
+};
+
+// Like zmq_send. `owner` is that of `bytes` if they are to be shared, and otherwise null.
+int send_watched(void* socket, std::string_view bytes, mqb_owner* owner, watched_frame& watched, int flags);
 
 }  // namespace mqb::zeromq

@@ -8,9 +8,10 @@ bool is_same_memory(std::string_view left, std::string_view right) noexcept {
     return left.data() == right.data() && left.size() == right.size();
 }
 
-int send_frame(void* socket, std::string_view frame, const mqb_buffer& payload, int flags) noexcept {
-    if (is_worth_sharing(payload) && is_same_memory(frame, sdk::view(payload))) return send_shared(socket, payload, flags);
-    return zmq_send(socket, frame.data(), frame.size(), flags);
+int send_frame(void* socket, std::string_view frame, const mqb_buffer& payload, watched_frame* watched, int flags) {
+    const bool is_shared = is_worth_sharing(payload) && is_same_memory(frame, sdk::view(payload));
+    if (watched != nullptr) return send_watched(socket, frame, is_shared ? payload.owner : nullptr, *watched, flags);
+    return is_shared ? send_shared(socket, payload, flags) : zmq_send(socket, frame.data(), frame.size(), flags);
 }
 
 }  // namespace
@@ -66,15 +67,16 @@ bool socket::receive(frames& to, std::size_t most_bytes) {
     return true;
 }
 
-socket::outcome socket::send(frame_views all, const mqb_buffer& payload) {
+socket::outcome socket::send(frame_views all, const mqb_buffer& payload, watched_frame* last) {
     for (std::size_t i = 0; i < all.size(); ++i) {
-        while (send_frame(get(), all[i], payload, ZMQ_DONTWAIT | (i + 1 < all.size() ? ZMQ_SNDMORE : 0)) < 0) {
+        const bool is_last = i + 1 == all.size();
+        while (send_frame(get(), all[i], payload, is_last ? last : nullptr, ZMQ_DONTWAIT | (is_last ? 0 : ZMQ_SNDMORE)) < 0) {
             if (errno == EINTR) continue;
             if (i == 0 && errno == EAGAIN) return outcome::full;
             if (i == 0 && errno == EHOSTUNREACH) return outcome::unroutable;
             if (errno != EAGAIN) throw sdk::disconnected("cannot send: ", zmq_strerror(errno));
             // The peer has gone between two frames. The library drops what follows up to a last frame, which must not be of the next message.
-            if (i + 1 < all.size()) zmq_send(get(), "", 0, ZMQ_DONTWAIT);
+            if (!is_last) zmq_send(get(), "", 0, ZMQ_DONTWAIT);
             return outcome::full;
         }
     }

@@ -50,8 +50,8 @@ public:
     // False: nothing is there. Frames beyond the limit are read and dropped.
     bool receive(frames& to, std::size_t most_bytes = SIZE_MAX);
     enum class outcome { sent, full, unroutable };
-    // A frame that is `payload` may be shared with its owner. The others are copied.
-    outcome send(frame_views all, const mqb_buffer& payload = {});
+    // A frame that is `payload` may be shared with its owner. The others are copied. `last` may watch the last frame.
+    outcome send(frame_views all, const mqb_buffer& payload = {}, watched_frame* last = nullptr);
 
 private:
     sdk::broker::owned<void, zmq_close> handle_;

@@ -1,4 +1,5 @@
 """zeromq against the sockets of pyzmq, and against itself."""
+import concurrent.futures
 import json
 import socket
 import time
@@ -53,12 +54,14 @@ class ZeroMq(Case):
         self.assertNotIn("b2", self.lines())
 
     def test_C050_a_publisher_waits_for_its_subscriber_or_counts_what_nobody_heard(self):
-        ledger = self.send(numbers(3), self.at("pub", bind=True)).ledgers()["r"]
+        ledger = self.drain({"static": {"body": "x", "count": 3}}, self.at("pub", bind=True), code=3).ledgers()["r"]
+        self.assertEqual((ledger["delivered"], ledger["counts"]), (0, {"sent_without_subscriber": 3, "messages_lost": 3}))
+        ledger = self.send(numbers(3), self.at("pub", bind=True, wait_for_subscribers=0)).ledgers()["r"]
         self.assertEqual((ledger["delivered"], ledger["discarded"], ledger["counts"]), (0, 3, {"sent_without_subscriber": 3}))
         self.peer(zmq.SUB, subscribe=b"another topic", reconnect_ivl=1)
         subscriber = self.peer(zmq.SUB, subscribe=b"t")
         for _ in range(50 if LONG else 10):
-            running = self.host("--drain", r=route(self.append(numbers(3)), self.at("pub", bind=True, topic="to", wait_for_subscribers=1)))
+            running = self.host("--drain", r=route(self.append(numbers(3)), self.at("pub", bind=True, topic="to")))
             self.assertEqual(([subscriber.recv_multipart() for _ in range(3)], running.end()), ([[b"to", b"{}", b"%d" % n] for n in range(3)], 0))
 
     def test_C052_the_high_water_mark_pushes_back_or_its_drops_are_counted(self):
@@ -182,6 +185,55 @@ class ZeroMq(Case):
         writer.send(megabyte * 67)
         self.assertTrue(running.wait_for("a frame far above max_message_bytes"))
         self.until(lambda: writer.send(b"again") or "again" in self.lines())
+
+    def test_a_drain_confirms_only_what_a_slow_worker_gets(self):
+        for url, size, count in ((self.server.url(), 20_000, 600), (f"ipc://{self.folder}/jobs", 100, 3000)):
+            with self.subTest(url), self.peer(zmq.PULL, url=url, rcvhwm=1, rcvbuf=1 << 16) as worker:
+                jobs = [f"{n:0{size}}" for n in range(count)]
+                definition = route(self.append(jobs), self.at("push", url=url, bind=True, format="plain"), shutdown_timeout="2s", batch_size=10)
+                running = self.host("--drain", r=definition)
+                got = [worker.recv_string() for _ in range(30)]
+                self.until(lambda: self.status(running).get("delivered"))
+                running.process.terminate()
+                running.end()
+                delivered = running.ledgers()["r"]["delivered"]
+                self.assertLess(delivered, count // 2 if size > 100 else count)
+                if url.startswith("tcp"):
+                    got += [worker.recv_string() for _ in range(delivered - len(got))]
+                running, arrived = self.host("--drain", r=definition), set(got)
+                while len(arrived) < count:
+                    arrived.add(worker.recv_string())
+                self.assertEqual((arrived == set(jobs), running.end()), (True, 0), running.text)
+
+    def test_the_queue_of_a_worker_that_leaves_goes_to_the_next(self):
+        with self.peer(zmq.PULL, rcvhwm=1, rcvbuf=1 << 16) as worker:
+            jobs = [f"{n:020000}" for n in range(500)]
+            running = self.host("--drain", r=route(self.append(jobs), self.at("push", bind=True, format="plain")))
+            worker.recv()
+            self.until(lambda: self.status(running).get("received") == len(jobs))
+        worker = self.peer(zmq.PULL)
+        while worker.recv_string() != jobs[-1]:
+            pass
+        self.assertEqual(running.end(), 0, running.text)
+
+    def test_a_check_takes_no_message_from_a_peer(self):
+        for binds in (True, False):
+            with self.subTest(binds=binds), self.peer(zmq.PUSH, binds, f"ipc://{self.folder}/{binds}", reconnect_ivl=1) as ventilator:
+                source = self.at("pull", url=f"ipc://{self.folder}/{binds}", bind=not binds, format="plain")
+                sender = self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(ventilator.send, b"job")
+                done = self.check(source, None, "--connect")
+                self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+                self.write("out", "")
+                running = self.host(r=route(source, file("out")))
+                self.until(lambda: self.lines() == ["job"])
+                sender.result()
+                self.stop(running)
+
+    def test_the_check_of_an_input_still_finds_a_refused_login(self):
+        self.until_state(self.host(r=route(self.append([]), self.at("push", bind=True, username="ada", password="right"))))
+        for password, code in (("right", 0), ("wrong", 1)):
+            done = self.check(self.at("pull", username="ada", password=password), None, "--connect")
+            self.assertEqual((done.returncode, "the login is refused" in done.stdout), (code, code == 1), done.stdout + done.stderr)
 
     def test_the_end_waits_for_a_peer_that_reads_nothing_only_as_long_as_linger(self):
         self.peer(zmq.PULL, True, rcvhwm=1, rcvbuf=4096)
