@@ -87,15 +87,15 @@ completion connection::open(MQOD& what, MQLONG options, MQHOBJ& handle) {
     return call_mqi(mqi_.open, handle_, &what, options | MQOO_FAIL_IF_QUIESCING, &handle);
 }
 
-MQHOBJ connection::subscribe() {
+completion connection::subscribe(MQHOBJ& queue) {
     MQSD wanted{.Options = MQSO_CREATE | MQSO_MANAGED | MQSO_FAIL_IF_QUIESCING | MQSO_NO_READ_AHEAD,
                 .ObjectString = variable(*config_.topic)};
     // To resume would keep the topic that it had, without a word; to alter that is refused.
     if (config_.subscription) wanted.Options |= MQSO_DURABLE | MQSO_ALTER, wanted.SubName = variable(*config_.subscription);
     if (config_.selector) wanted.SelectionString = variable(*config_.selector);
-    MQHOBJ queue = MQHO_NONE, subscription = MQHO_NONE;
-    require(call_mqi(mqi_.subscribe, handle_, &wanted, &queue, &subscription), "MQSUB " + config_.target());
-    return queue;
+    MQHOBJ subscription = MQHO_NONE;
+    queue = MQHO_NONE;
+    return call_mqi(mqi_.subscribe, handle_, &wanted, &queue, &subscription);
 }
 
 std::optional<MQLONG> connection::number_of(MQHOBJ object, MQLONG selector) {

@@ -19,7 +19,7 @@ public:
 
     completion open(MQOD& what, MQLONG options, MQHOBJ& handle);
     // The managed queue of the topic of the configuration.
-    MQHOBJ subscribe();
+    completion subscribe(MQHOBJ& queue);
     // None: the object has no such attribute.
     std::optional<MQLONG> number_of(MQHOBJ object, MQLONG selector);
     std::optional<std::string> name_of(MQHOBJ object, MQLONG selector);

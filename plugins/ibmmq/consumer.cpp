@@ -27,7 +27,9 @@ void consumer::open() {
     connection_.emplace(host(), config_);
     if (is_lag_probe_) return open_attributes(config_.queue);
     if (config_.topic) {
-        queue_ = connection_->subscribe();
+        const completion subscribed = connection_->subscribe(queue_);
+        if (is_check_ && subscribed.reason == MQRC_SUBSCRIPTION_IN_USE) return;
+        require(subscribed, "MQSUB " + config_.target());
         if (!config_.disable_status_inq) attributes_ = queue_;
     } else {
         MQOD queue = queue_named(config_.queue);
@@ -35,9 +37,11 @@ void consumer::open() {
             queue.Version = 4;
             queue.SelectionString = variable(*config_.selector);
         }
-        const MQLONG input_mode = config_.open_exclusive ? MQOO_INPUT_EXCLUSIVE : MQOO_INPUT_AS_Q_DEF;
-        require(connection_->open(queue, MQOO_NO_READ_AHEAD | (config_.browse ? MQOO_BROWSE : input_mode), queue_),
-                "MQOPEN " + config_.target());
+        const MQLONG own_mode = config_.open_exclusive ? MQOO_INPUT_EXCLUSIVE : MQOO_INPUT_AS_Q_DEF;
+        const MQLONG input_mode = is_check_ ? MQOO_INPUT_SHARED : own_mode;
+        const completion opened = connection_->open(queue, MQOO_NO_READ_AHEAD | (config_.browse ? MQOO_BROWSE : input_mode), queue_);
+        if (is_check_ && opened.reason == MQRC_OBJECT_IN_USE) return;
+        require(opened, "MQOPEN " + config_.target());
         if (!config_.disable_status_inq && !config_.browse) open_attributes(text_in(queue.ResolvedQName));
     }
     threshold_ = attributes_ ? connection_->number_of(*attributes_, MQIA_BACKOUT_THRESHOLD).value_or(0) : 0;

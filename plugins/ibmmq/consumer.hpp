@@ -5,6 +5,7 @@
 #include "connection.hpp"
 #include "identity.hpp"
 #include "message.hpp"
+#include "support/connect_check.hpp"
 #include "support/id_stamper.hpp"
 #include "support/lag_probe.hpp"
 
@@ -25,7 +26,8 @@ class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, const config& with)
         : broker::consumer<receipt>(made), config_(with.apply_target(made.side()).in_route(made)),
-          is_lag_probe_(support::is_lag_probe(made)), exits_(made, config_), stamper_(made, with.id_retention), overlap_(made) {
+          is_lag_probe_(support::is_lag_probe(made)), is_check_(support::is_connect_check(made)), exits_(made, config_),
+          stamper_(made, with.id_retention), overlap_(made) {
         if (made.requires_order() && promise(with).has(MQB_REDELIVERS_LATE))
             host().info("to keep the order after a crash, set open_exclusive: true; the queue then has one reader at a time");
     }
@@ -59,6 +61,7 @@ private:
 
     config config_;
     const bool is_lag_probe_;  // it does not open the queue for input, which could exclude other readers
+    const bool is_check_;      // it accepts that the running route has the queue or the subscription
     bool rescans_ = false;     // browsing has reached the end of the queue
     user_exit exits_;
     support::id_stamper stamper_;

@@ -1,4 +1,5 @@
 #include "message.hpp"
+#include "support/expired_message.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -11,6 +12,11 @@ constexpr std::string_view fields[] = {keys::correlation_id, keys::reply_to,  ke
 constexpr broker::dialect dialect{"ibmmq.", fields};
 // The first hop has sent these: who has asked for one report gets one.
 constexpr MQLONG reports_of_a_hop = MQRO_COA_WITH_FULL_DATA | MQRO_COD_WITH_FULL_DATA;
+
+void check_expiry(const sdk::metadata_entry& expiry, sdk::message_view of, sdk::host_ref host) {
+    const auto time = broker::time_of(expiry);
+    if (time && time->ms() <= static_cast<std::int64_t>(host.wall() / 1'000'000)) support::refuse_expired(of, time->ms());
+}
 
 void fill_put_time(MQMD& to, sdk::time_point time) {
     std::string digits;
@@ -53,6 +59,7 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     const bool is_publication = config_.topic && !question;
     const auto field = [&](const sdk::metadata_entry& entry) {
         if (entry.key().starts_with(dialect.prefix)) return take_own(entry), true;
+        if (entry.key() == keys::expiry && !is_addressed) check_expiry(entry, message, host_);
         // A subscriber's copy has a new MsgId and the CorrelId of its subscription, so both travel as properties.
         if (is_publication && entry.key() == keys::correlation_id) return take_canonical(entry, is_from_mq), false;
         return (is_addressed && broker::addressing::replaces(entry.key())) || take_canonical(entry, is_from_mq);
@@ -108,8 +115,10 @@ bool message_writer::take_canonical(const sdk::metadata_entry& entry, bool is_fr
     const auto time = broker::time_of(entry);
     if (!time) return false;
     if (key == keys::timestamp) return config_.pass_context ? (fill_put_time(to, *time), true) : is_from_mq;
-    to.Expiry = static_cast<MQLONG>(
-        std::clamp<std::int64_t>((time->ms() - static_cast<std::int64_t>(host_.wall() / 1'000'000)) / 100, 1, 999'999'999));
+    constexpr std::int64_t max_tenths = 999'999'999;
+    const std::int64_t tenths = (time->ms() - static_cast<std::int64_t>(host_.wall() / 1'000'000)) / 100;
+    if (tenths > max_tenths) return false;  // the message would expire early, so the time travels as a property
+    to.Expiry = static_cast<MQLONG>(std::max<std::int64_t>(tenths, 1));
     return true;
 }
 

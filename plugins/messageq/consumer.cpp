@@ -2,6 +2,14 @@
 
 namespace mqb::messageq {
 
+// A check only looks the queue up. Attaching it would exclude the route, and detaching it can discard its messages.
+void consumer::open() {
+    ++lane_;
+    if (!is_check_) return void(connection_.emplace(config_, config_.queue));
+    connection_.emplace(config_, std::nullopt);
+    if (!broker::number_in<std::uint16_t>(config_.queue)) connection_->resolve(config_.queue, false);
+}
+
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     while (to.takes(call, 1)) {
         if (!held_) held_ = connection_->get();

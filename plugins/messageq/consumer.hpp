@@ -2,6 +2,7 @@
 #pragma once
 
 #include "connection.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
@@ -17,7 +18,8 @@ struct receipt {
 class consumer final : public broker::consumer<receipt> {
 public:
     consumer(const sdk::context& made, config with)
-        : broker::consumer<receipt>(made), config_(std::move(with)), warns_of_loss_(made.requires_at_least_once()) {}
+        : broker::consumer<receipt>(made), config_(std::move(with)), is_check_(support::is_connect_check(made)),
+          warns_of_loss_(made.requires_at_least_once()) {}
     ~consumer() override { stop(); }
 
     // A group can require its confirmations in order, so the unit is the prefix.
@@ -29,7 +31,7 @@ public:
     }
 
 private:
-    void open() override { connection_.emplace(config_, config_.queue), ++lane_; }
+    void open() override;
     void close() noexcept override { held_.reset(), connection_.reset(); }
     void serve() override {}
     pollfd watched() override { return {-1, 0, 0}; }
@@ -40,6 +42,7 @@ private:
     void give_back(const receipt& of) override;
 
     const config config_;
+    const bool is_check_;
     bool warns_of_loss_;
     std::optional<connection> connection_;
     std::optional<wire_message> held_;  // it did not fit the previous batch

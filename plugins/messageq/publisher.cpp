@@ -3,7 +3,7 @@
 namespace mqb::messageq {
 
 void publisher::open() {
-    connection_.emplace(config_, config_.reply_queue);
+    connection_.emplace(config_, is_check_ ? std::nullopt : config_.reply_queue);
     fixed_target_.reset();
     if (!names_.is_templated() && !config_.reject_if_missing) fixed_target_ = connection_->resolve(config_.queue, false);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "connection.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/publisher.hpp>
 
@@ -9,7 +10,8 @@ namespace mqb::messageq {
 
 class publisher final : public broker::publisher {
 public:
-    publisher(const sdk::context& made, const config& with) : broker::publisher(made, with), config_(with) {
+    publisher(const sdk::context& made, const config& with)
+        : broker::publisher(made, with), config_(with), is_check_(support::is_connect_check(made)) {
         order_on_request(made, promise(with));
     }
     ~publisher() override { stop(); }
@@ -27,6 +29,7 @@ private:
     pams::address target_of(sdk::message_view message);
 
     const config config_;
+    const bool is_check_;  // it leaves reply_queue to the route
     broker::destination names_{host(), "queue", config_.queue};
     broker::omissions left_out_{host()};
     std::optional<connection> connection_;

@@ -63,6 +63,11 @@ class Whole(Directories):
         self.assertNotEqual(running.end(), 0)
         self.assertIn("use a directory outside", running.text)
 
+    def test_a_check_leaves_the_file_that_a_running_route_is_removing(self):
+        self.put({".a.mqb-taken": b"1"})
+        self.assertEqual(self.check(inbox(delete=True), None, "--connect").returncode, 0)
+        self.assertEqual([path.name for path in (self.folder / "inbox").iterdir()], [".a.mqb-taken"])
+
     def test_an_oversized_file_is_kept_and_not_read(self):
         self.put({"huge": b"", "small": b"1"})
         with open(self.folder / "inbox/huge", "wb") as sparse:

@@ -27,7 +27,8 @@ format_options reader_options(const config& settings) {
 input::input(const sdk::context& context, config settings)
     : sdk::blocking_consumer(context), settings_(with_checkpoints(normalized(std::move(settings), MQB_SIDE_CONSUMER), context)),
       format_(make_format(context, reader_options(settings_), MQB_SIDE_CONSUMER)), drains_(context.drains()),
-      is_pattern_(reads_pattern(settings_)), is_record_inbox_(settings_.removes_files() && !settings_.is_whole()) {
+      is_check_(support::is_connect_check(context)), is_pattern_(reads_pattern(settings_)),
+      is_record_inbox_(settings_.removes_files() && !settings_.is_whole()) {
     if (is_record_inbox_ && !context.directory().empty()) {
         const std::uint64_t name = checksum(std::filesystem::absolute(settings_.path_text()).lexically_normal().string());
         table_.emplace(sdk::join(context.directory(), '/', name, ".inbox.", settings_.format.stored_name()));
@@ -48,6 +49,7 @@ void input::connect() {
     } else {
         if (settings_.is_whole() || is_record_inbox_) arrivals_.emplace(settings_);
         if (settings_.removes_files()) remover_.prepare(drains_);
+        if (settings_.removes_files() && !is_check_) remover_.recover_all(drains_);
         if (!is_pattern_) input_file(settings_.path_text()).open(drains_);
         if (!settings_.removes_files())
             load_progress();

@@ -16,6 +16,7 @@
 #include "progress_table.hpp"
 #include "removal.hpp"
 #include "stream_copy.hpp"
+#include "support/connect_check.hpp"
 
 namespace mqb::file::whole {
 
@@ -80,7 +81,7 @@ private:
 
     config settings_;
     std::unique_ptr<format> format_;
-    const bool drains_;
+    const bool drains_, is_check_;
     const bool is_pattern_;
     const bool is_record_inbox_;
     file_remover remover_{host(), settings_};

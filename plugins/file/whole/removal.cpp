@@ -30,6 +30,8 @@ void check_removal(int error, const std::string& path) {
 
 std::string sibling_path(const std::string& path, std::string_view name) { return sdk::join(path.substr(0, path.rfind('/') + 1), name); }
 
+std::string directories_of(const std::string& pattern) { return pattern.ends_with("**") ? pattern + '/' : sibling_path(pattern, ""); }
+
 // Returns 0 or errno.
 int rename_over(const std::string& old_path, const std::string& new_path) {
     return std::rename(old_path.c_str(), new_path.c_str()) == 0 ? 0 : errno;
@@ -80,13 +82,15 @@ std::string check_remote_delete(const config& settings, std::uint32_t volume_typ
     return text;
 }
 
+void file_remover::recover_all(bool drains) const {
+    const std::string taken_files = sdk::join(directories_of(settings_.path_text()), ".*", taken_suffix.substr(1));
+    for (const std::string& taken : matching_paths(taken_files, drains)) recover(taken);
+}
+
 void file_remover::prepare(bool drains) const {
     const std::string& pattern = settings_.path_text();
     list_files(settings_, drains);  // an error here names the route's own path
-    const std::string directories = pattern.ends_with("**") ? pattern + '/' : sibling_path(pattern, "");
-    const std::string taken_files = sdk::join(directories, ".*", taken_suffix.substr(1));
-    for (const std::string& taken : matching_paths(taken_files, drains)) recover(taken);
-    if (!is_pattern(directories + "name")) {
+    if (!is_pattern(directories_of(pattern) + "name")) {
         const std::string inbox = pattern_folder(pattern);
         if (::eaccess(inbox.c_str(), W_OK) != 0) check_write(errno, inbox);
     }

@@ -19,6 +19,8 @@ public:
 
     // Checks that files can be removed, and restores those that a crash has left hidden.
     void prepare(bool drains) const;
+    // Restores the files that a crash has left hidden. A running route hides files in the same way.
+    void recover_all(bool drains) const;
     void remove(const listed_file& delivered);
     void report_late_writes() { late_writes_.report(); }
 

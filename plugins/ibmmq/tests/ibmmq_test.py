@@ -96,6 +96,22 @@ class Delivery(contract.Queues, Case):
         self.assertEqual(self.lines(), ["created", "paid"])
         self.assertNotIn("not ordered", running.text)
 
+    def test_a_check_passes_beside_a_route_that_has_its_source_exclusively(self):
+        for options in ({"open_exclusive": True}, {"queue": None, "topic": "prices", "group": "kept"}):
+            source = self.server.input(self.name, **options)
+            running = self.until_state(self.host(r=route(source, None)))
+            done = self.check(source, None, "--connect")
+            self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+            self.stop(running)
+
+    def test_an_expiry_is_never_moved_forward_and_a_passed_one_is_a_dead_letter(self):
+        rows = [{"message_id": 1, "payload": year, "metadata": {"expiry": f"{year}-01-01T00:00:00Z"}} for year in ("2020", "2099")]
+        self.write("backup", "".join(json.dumps(row) + "\n" for row in rows))
+        running = self.drain(file("backup", format="envelope_text"), self.target, code=3)
+        self.assertIn("expired at 2020", str(self.dead_letters(running)))
+        got = self.program.get(self.name)
+        self.assertEqual((got["data"], got["expiry"], self.depth()), (b"2099", -1, 0))
+
     def test_an_ordered_route_commits_whole_batches_and_keeps_its_order_across_failures(self):
         self.sql("UPDATE manager SET logs = 1")
         self.inject("MQPUT", 2053, skip=30)

@@ -181,6 +181,14 @@ class Delivery(Case):
         self.assertIn("not ordered", self.drain(self.endpoint, file("out"), require=["ordered"]).text)
         self.assertEqual(self.lines(), ["paid"])
 
+    def test_a_check_leaves_the_queue_to_the_running_route(self):
+        self.server.define("SECONDARY", pams.SECONDARY)
+        source = self.server.input("SECONDARY", queue_type="secondary")
+        self.until_state(self.host(r=route(source, None)))
+        done = self.check(source, None, "--connect")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertEqual(self.check({"messageq": source["messageq"] | {"queue": "NONE"}}, None, "--connect").returncode, 1)
+
     def test_a_secondary_queue_waits_for_the_old_attachment(self):
         self.queue = self.server.define("SECONDARY", pams.SECONDARY)
         self.program.attach("SECONDARY", pams.SECONDARY)
