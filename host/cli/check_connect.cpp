@@ -1,6 +1,7 @@
 #include "host/cli/check_connect.hpp"
 
 #include "core/route/component_traits.hpp"
+#include "core/route/lag_probe.hpp"
 #include "core/route/stamp_roles.hpp"
 #include "host/cli/built_tools.hpp"
 #include "host/cli/check_coordinator.hpp"
@@ -92,6 +93,16 @@ std::set<std::string> ask_running_host(const loaded_routes& loaded, const std::s
     std::set<std::string> items;
     for (const boost::json::value& item : list->as_array()) items.emplace(item.as_string().c_str());
     return items;
+}
+
+// The first matching rule of `untried` (docs/surface.md). Empty if there is none.
+std::string reason_not_to_try(const core::endpoint_definition& input, const config::known_types& types) {
+    const boost::json::value& surface =
+        core::lenient::member(core::description_of(types.endpoints.find(input.type)).schema, "x-mqb-surface");
+    const boost::json::value options = core::lenient::parse(input.config);
+    for (const boost::json::value& rule : core::lenient::items(surface, "untried"))
+        if (core::has_allowed_values(options, core::lenient::members(rule, "if"))) return core::lenient::text(rule, "reason");
+    return {};
 }
 
 class connects {
@@ -202,6 +213,7 @@ private:
     // The parts of an input cannot be replaced, because its checkpoint may record their types.
     [[nodiscard]] std::string use_of_input(const config::planned_route& route, const core::endpoint_definition& input) const {
         std::string use = use_by_host(route, input);
+        if (use.empty()) use = reason_not_to_try(input, types_);
         for (const core::nested_definition& part : input.nested)
             if (use.empty() && !part.store) use = use_of_input(route, part.endpoint);
         return use;

@@ -19,6 +19,7 @@ struct config : formats::format_options {
     net::tls_settings tls;
     std::optional<std::uint32_t> max_connections, idle_timeout_ms;
     int connect_timeout_ms = 0;
+    bool is_check = false;  // set by the input
 
     static constexpr auto options() {
         using sdk::option;

@@ -16,13 +16,13 @@ void consumer::open() {
 
 void consumer::serve() {
     if (!stop_deadline_ || clock::now() < *stop_deadline_ || source_->is_finished()) return;
-    if (const std::uint64_t lost = source_->report_unread(); lost != 0) host().count("datagrams_dropped", static_cast<std::int64_t>(lost));
+    source_->report_unread();
     source_->finish();
 }
 
-// A route that is paused or has failed ends without reading. By then, an input can only log.
+// A route that is paused or has failed ends without reading.
 void consumer::close() noexcept {
-    if (source_ && config_.bind && !source_->is_finished()) source_->report_unread();
+    if (source_ && config_.bind && !config_.is_check && !source_->is_finished()) source_->report_unread();
     source_.reset();
 }
 

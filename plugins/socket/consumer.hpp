@@ -2,6 +2,7 @@
 #pragma once
 
 #include "source.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
 #include <mqb/sdk/promises.hpp>
@@ -12,7 +13,9 @@ struct no_receipt {};
 
 class consumer final : public sdk::broker::consumer<no_receipt> {
 public:
-    consumer(const sdk::context& made, const config& settings) : sdk::broker::consumer<no_receipt>(made), config_(settings) {}
+    consumer(const sdk::context& made, const config& settings) : sdk::broker::consumer<no_receipt>(made), config_(settings) {
+        config_.is_check = support::is_connect_check(made);
+    }
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& settings);
 
@@ -29,7 +32,7 @@ private:
     void give_back(const no_receipt&) override {}
     void unsubscribe() override { stop_deadline_ = clock::now() + std::chrono::seconds(2); }
 
-    const config config_;
+    config config_;
     std::unique_ptr<source> source_;
     std::optional<clock::time_point> stop_deadline_;  // senders cannot be told to stop
 };

@@ -14,12 +14,13 @@ public:
 
     int descriptor() const noexcept override { return socket_.get(); }
     bool has_backlog() const noexcept override { return has_datagram_; }
-    std::uint64_t report_unread() override {
+    void report_unread() override {
         constexpr std::uint64_t max_datagrams = 1 << 20;  // the senders may go on
         std::uint64_t count = 0;
         while (count < max_datagrams && ::recv(socket_.get(), nullptr, 0, MSG_TRUNC) >= 0) ++count;
-        if (count != 0) host_.warning("the input stops with ", count, " unread datagrams, which are lost; stop the senders first");
-        return count;
+        if (count == 0) return;
+        host_.warning("the input stops with ", count, " unread datagrams, which are lost; stop the senders first");
+        count_lost(static_cast<std::int64_t>(count));
     }
     void finish() override {
         report_drops();
@@ -41,6 +42,11 @@ public:
     }
 
 private:
+    void count_lost(std::int64_t datagrams) const {
+        host_.count("datagrams_dropped", datagrams);
+        host_.count("messages_lost", datagrams);
+    }
+
     bool is_one_message() const { return config_.fills_datagram() || size_ > buffer_.size(); }
 
     bool receive() {
@@ -80,7 +86,7 @@ private:
         if (drops == drops_) return;
         if (drops_ == 0)
             host_.warning("the kernel has dropped datagrams, which datagrams_dropped counts; raise net.core.rmem_max, or use TCP");
-        host_.count("datagrams_dropped", drops - drops_);
+        count_lost(drops - drops_);
         drops_ = drops;
     }
 

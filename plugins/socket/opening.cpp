@@ -23,7 +23,7 @@ int open_at(sdk::unique_fd& opened, int type, bool binds, const sockaddr* addres
     else
         set_socket_option(opened.get(), SOL_SOCKET, SO_RCVBUF, 8 << 20);
     if (::bind(opened.get(), address, size) != 0) return errno;
-    return type == SOCK_DGRAM || ::listen(opened.get(), SOMAXCONN) == 0 ? 0 : errno;
+    return 0;
 }
 
 // A listener replaces only a socket file on which nobody listens.
@@ -56,8 +56,10 @@ sdk::unique_fd open_socket(const config& settings) {
     const socket_address place = settings.address();
     const int type = place.has_datagrams ? SOCK_DGRAM : SOCK_STREAM;
     sdk::unique_fd opened;
-    const int error =
-        place.path.empty() ? open_internet(opened, type, settings.bind, place) : open_unix(opened, type, settings.bind, place.path);
+    int error = place.path.empty() ? open_internet(opened, type, settings.bind, place) : open_unix(opened, type, settings.bind, place.path);
+    // A check only binds, because the kernel would accept the data of waiting senders.
+    const bool listens = settings.bind && type == SOCK_STREAM && !settings.is_check;
+    if (error == 0 && listens && ::listen(opened.get(), SOMAXCONN) != 0) error = errno;
     if (error == 0) return opened;
     const std::string_view action = settings.bind ? "cannot listen on " : "cannot connect to ";
     throw sdk::failure(error == EACCES ? sdk::status::bad_config : sdk::status::disconnected,

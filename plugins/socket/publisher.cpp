@@ -1,6 +1,7 @@
 #include "publisher.hpp"
 
 #include "formats/framing/text_splitter.hpp"
+#include "support/unsent_bytes.hpp"
 
 namespace mqb::sockets {
 
@@ -31,7 +32,7 @@ void publisher::close() noexcept {
     datagrams_.close();
     buffer_.clear(0);
     records_.clear();
-    written_ = 0;
+    buffer_start_ = written_ = 0;
     needs_room_ = has_input_ = false;
 }
 
@@ -56,12 +57,14 @@ void publisher::discard_input() {
 // Reading finds a closed connection, to which one more write would succeed.
 void publisher::serve() {
     needs_room_ = false;
-    if (stream_) discard_input();
+    if (!stream_) return;
+    confirm_sent();  // first, because a peer may close as soon as it has read them
+    discard_input();
 }
 
 pollfd publisher::watched() {
     if (!stream_) return {needs_room_ ? datagrams_.get() : -1, POLLOUT, 0};
-    const bool has_output = needs_room_ || !records_.empty();
+    const bool has_output = needs_room_ || buffer_.size() != 0;
     return {stream_->descriptor(), static_cast<short>(has_output ? POLLIN | POLLOUT : POLLIN), 0};
 }
 
@@ -85,7 +88,7 @@ bool publisher::publish(sdk::broker::ticket number, sdk::message_view message) {
     needs_room_ = buffer_.size() >= buffer_bytes;
     if (needs_room_) return false;
     append_record(message);
-    records_.push_back({number, buffer_.size()});
+    records_.push_back({number, buffer_start_ + buffer_.size()});
     return true;
 }
 
@@ -104,14 +107,29 @@ bool publisher::send_datagram(sdk::broker::ticket number, sdk::message_view mess
 }
 
 void publisher::flush() {
-    while (!records_.empty()) {
+    if (!stream_) return;
+    write_buffer();
+    confirm_sent();
+}
+
+void publisher::write_buffer() {
+    while (written_ < buffer_.size()) {
         const std::size_t size = stream_->write(buffer_.from(written_));
         if (size == 0) return;
         written_ += size;
-        for (; !records_.empty() && records_.front().end <= written_; records_.pop_front()) confirmed(records_.front().number);
     }
+    buffer_start_ += std::exchange(written_, 0);
     buffer_.clear(buffer_bytes);
-    written_ = 0;
+}
+
+// With TLS, the unsent bytes are more than those of the records, which only delays a confirmation.
+void publisher::confirm_sent() {
+    if (records_.empty()) return;
+    const std::size_t unsent = support::unsent_tcp_bytes(stream_->descriptor()).value_or(0);
+    const std::size_t count = records_.size();
+    for (; !records_.empty() && records_.front().end + unsent <= buffer_start_ + written_; records_.pop_front())
+        confirmed(records_.front().number);
+    if (unsent != 0) hurry(std::chrono::milliseconds(records_.size() != count ? 1 : 5));  // no event shows that the kernel has sent more
 }
 
 }  // namespace mqb::sockets

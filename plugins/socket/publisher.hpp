@@ -8,7 +8,8 @@
 
 namespace mqb::sockets {
 
-// A message is confirmed when the kernel has its last byte. A new connection starts with an empty buffer, and so with a whole record.
+// A message is confirmed when the kernel has sent its last byte, because closing a TCP socket can discard the rest.
+// A new connection starts with an empty buffer, and so with a whole record.
 class publisher final : public sdk::broker::publisher {
 public:
     publisher(const sdk::context& made, const config& settings);
@@ -18,7 +19,7 @@ public:
 private:
     struct buffered_record {
         sdk::broker::ticket number;
-        std::size_t end;
+        std::size_t end;  // in all bytes of the connection
     };
     static constexpr std::size_t buffer_bytes = 256 << 10;
 
@@ -32,6 +33,8 @@ private:
 
     void append_record(sdk::message_view message);
     bool send_datagram(sdk::broker::ticket number, sdk::message_view message);
+    void write_buffer();
+    void confirm_sent();
     void discard_input();
     void linger() noexcept;
 
@@ -41,7 +44,8 @@ private:
     std::unique_ptr<net::client_socket> stream_;
     sdk::unique_fd datagrams_;
     formats::text_buffer buffer_;
-    std::size_t written_ = 0;
+    std::size_t buffer_start_ = 0;  // in all bytes of the connection
+    std::size_t written_ = 0;       // of the buffer
     std::deque<buffered_record> records_;
     bool needs_room_ = false, has_input_ = false;
 };

@@ -19,8 +19,8 @@ public:
     virtual void take(sdk::batch& batch, const formats::batch_limits& limits) = 0;
     // Whether take() has work that the descriptor does not show.
     virtual bool has_backlog() const noexcept = 0;
-    // At a stop: warns of the data that is still in the kernel. Returns the number of datagrams among it, which it removes.
-    virtual std::uint64_t report_unread() = 0;
+    // At a stop: reports the data that is still in the kernel as lost.
+    virtual void report_unread() = 0;
     // Reads nothing more. What has been read becomes the backlog.
     virtual void finish() { is_finished_ = true; }
 

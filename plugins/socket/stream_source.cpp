@@ -2,6 +2,8 @@
 #include "net/tls.hpp"
 #include "source.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 #include <sys/epoll.h>
 
 #include <deque>
@@ -31,11 +33,10 @@ public:
     int descriptor() const noexcept override { return poller_.get(); }
     bool has_backlog() const noexcept override { return !ready_.empty(); }
 
-    std::uint64_t report_unread() override {
+    void report_unread() override {
         pollfd unread{descriptor(), POLLIN, 0};
         if (::poll(&unread, 1, 0) > 0)
-            host_.warning("the input stops with unread data in its sockets, which is lost; stop the senders first");
-        return 0;
+            sdk::broker::report_gap(host_, "the input stops with unread data in its sockets, which is lost; stop the senders first");
     }
 
     void finish() override {

@@ -126,6 +126,25 @@ class Sockets(web.Case):
         self.assertCountEqual([server.recv(100), server.recv(100)], [b"a", b"b"])
         self.until_rejected(running, 1)
 
+    def test_a_drain_ends_only_when_the_kernel_has_sent_everything(self):
+        server, endpoint = self.remote()
+        server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        lines = [f"{n:099}" for n in range(500)]
+        running = self.host("--drain", r=route(self.append(lines), endpoint))
+        with server.accept()[0] as link, link.makefile() as stream:
+            link.settimeout(bridge.PATIENCE)
+            self.until(lambda: running.process.poll() is not None or self.status(running).get("received") == len(lines))
+            link.sendall(b"this would reset a closed socket\n")
+            self.assertEqual([stream.readline().strip() for _ in lines], lines)
+        self.assertEqual(running.end(), 0, running.text)
+
+    def test_a_check_does_not_connect_an_input(self):
+        server, endpoint = self.remote()
+        done = self.check(endpoint, None, "--connect")
+        self.assertEqual((done.returncode, "not tried" in done.stdout), (0, True), done.stdout + done.stderr)
+        server.setblocking(False)
+        self.assertRaises(BlockingIOError, server.accept)
+
     def test_an_output_does_not_divide_a_payload(self):
         server, endpoint = self.remote()
         self.write("in", "a;b\nc;d;")
