@@ -119,7 +119,17 @@ void publisher::serve() {
     }
 }
 
+// A FIFO destination recognizes a repeat by its deduplication id, but only for five minutes.
+void publisher::report_repeats(const batch& done) {
+    const http_client::response& response = done.call->exchange->response;
+    if (!response.was_repeated && response.failure != http_client::fault::interrupted) return;
+    host().count("possible_duplicates", std::ssize(done.entries));
+    if (std::exchange(has_reported_repeats_, true)) return;
+    host().info("a request without a complete response is sent again. Such messages are counted as possible_duplicates");
+}
+
 void publisher::finish(std::list<batch>::iterator done) {
+    report_repeats(*done);
     try {
         const http_client::response& response = service_->finish(done->call.value());
         take_results(*done, config_.is_sns() ? sns_results(response) : sqs_results(response));

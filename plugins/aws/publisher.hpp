@@ -37,6 +37,7 @@ private:
 
     std::string resolve(const std::string& name);
     const std::string& address_of(sdk::message_view message);
+    void report_repeats(const batch& done);
     void finish(std::list<batch>::iterator done);
     void throttle(broker::ticket number, std::string_view reason);
     void return_waiting_batches();
@@ -52,7 +53,7 @@ private:
     std::list<batch> batches_;             // in the order of their messages
     std::optional<sdk::failure> failure_;  // thrown when the running requests have ended, so that their messages are not sent twice
     std::vector<broker::ticket> blamed_;   // for `failure_`, which counts as an attempt of theirs
-    bool has_warned_of_group_ = false;
+    bool has_warned_of_group_ = false, has_reported_repeats_ = false;
     broker::omissions left_out_{host()};
 };
 

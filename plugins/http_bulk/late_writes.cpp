@@ -4,7 +4,7 @@ namespace mqb::http_bulk {
 
 bool is_abandoned(const http_client::response& response) noexcept {
     using http_client::fault;
-    if (response.status == 502 || response.status == 504) return true;
+    if (response.was_repeated || response.status == 502 || response.status == 504) return true;
     const bool is_cut_off = response.failure == fault::interrupted || response.failure == fault::cancelled;
     return is_cut_off && (response.status == 0 || response.is_success());
 }

@@ -261,5 +261,28 @@ class Callers(web.Case):
         self.assertEqual(self.status(running)["replied"], 0)
 
 
+class Repeats(web.Case):
+    def test_a_request_that_a_reused_connection_swallows_is_a_possible_duplicate(self):
+        def script(request):
+            if request.seen.body == b"c" and request.server.bodies().count("c") == 1:
+                request.close_connection = True
+            else:
+                request.reply()
+
+        # With the header, libcurl sends the requests, and repeats them by itself.
+        for options in ({}, {"headers": {"accept-encoding": "gzip"}}):
+            with self.subTest(options):
+                stub = self.stub(script)
+                source = self.append("abcd", f"in{len(options)}")
+                running = self.drain(source, {"http": {"url": stub.url, "concurrency": 1} | options})
+                self.assertEqual((stub.bodies(), self.counts(running).get("possible_duplicates")), (list("abccd"), 1))
+                self.assertIn("is sent again", running.text)
+
+    def test_a_first_request_without_a_response_is_a_possible_duplicate(self):
+        stub = self.stub(lambda request: request.reply() if len(request.server.requests) > 1 else setattr(request, "close_connection", True))
+        running = self.send("a", {"http": {"url": stub.url}})
+        self.assertEqual((stub.bodies(), self.counts(running).get("possible_duplicates")), (["a", "a"], 1))
+
+
 if __name__ == "__main__":
     bridge.main()

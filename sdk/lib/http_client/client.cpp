@@ -207,8 +207,8 @@ void client::advance_plain_connection(int socket) {
     if (user == nullptr) return close_plain_connection(connection);
     const progress state = connection.advance();
     if (state == progress::waiting) return;
-    if (state == progress::stale) {
-        user->was_sent_earlier_ = true;
+    if (state == progress::stale || state == progress::dropped) {
+        if (state == progress::dropped) user->was_sent_earlier_ = true;
         start_with_curl(*user, true);
         user->connection_ = nullptr;
         return close_plain_connection(connection);

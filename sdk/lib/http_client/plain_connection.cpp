@@ -2,6 +2,8 @@
 
 #include <boost/beast/http/basic_parser.hpp>
 
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -9,6 +11,7 @@
 #include <charconv>
 #include <ctime>
 #include <system_error>
+#include <utility>
 
 namespace mqb::http_client {
 
@@ -203,6 +206,7 @@ void plain_connection::begin(transfer& one) {
     const bool shares_record = tls_ && head_.size() + unsent_body_.size() <= max_tls_record_bytes;
     if (shares_record) head_.append(std::exchange(unsent_body_, {}));
     unsent_head_ = head_;
+    request_bytes_ = unsent_head_.size() + unsent_body_.size();
     parser_ = std::make_unique<parser>(one);
     user_ = &one;
     has_received_ = false;
@@ -243,7 +247,7 @@ plain_connection::progress plain_connection::read_tls() {
         std::size_t size = 0;
         const CURLcode result = curl_easy_recv(tls_.get(), data.data(), data.size(), &size);
         if (result == CURLE_AGAIN) return progress::waiting;
-        if (result != CURLE_OK) return is_reused_ && !has_received_ ? progress::stale : fail(curl_easy_strerror(result));
+        if (result != CURLE_OK) return is_reused_ && !has_received_ ? progress::dropped : fail(curl_easy_strerror(result));
         if (size == 0) return on_end_of_input(0);
         has_received_ = true;
         const progress state = parse({data.data(), size});
@@ -303,8 +307,15 @@ plain_connection::progress plain_connection::finish_upload() {
     return progress::reusable;
 }
 
+// After an orderly close, whose last segment acknowledges all that the server had received. A reset acknowledges nothing.
+bool plain_connection::has_nothing_arrived() const noexcept {
+    const std::size_t written = request_bytes_ - unsent_head_.size() - unsent_body_.size();
+    int unacknowledged = 0;
+    return ::ioctl(socket_, SIOCOUTQ, &unacknowledged) == 0 && std::cmp_greater_equal(unacknowledged, written);
+}
+
 plain_connection::progress plain_connection::on_end_of_input(int error) {
-    if (is_reused_ && !has_received_) return progress::stale;
+    if (is_reused_ && !has_received_) return error == 0 && has_nothing_arrived() ? progress::stale : progress::dropped;
     if (error == 0 && user_->response.status != 0 && parser_->need_eof() && !parser_->chunked() && !parser_->content_length())
         return progress::finished;
     return fail(error != 0 ? "the connection failed: " + std::generic_category().message(error)

@@ -46,7 +46,8 @@ public:
         waiting,
         reusable,  // the response is complete
         finished,  // the transfer has succeeded or failed, and the connection must be closed
-        stale      // the server had closed this reused connection
+        stale,     // the server had closed this reused connection before the request arrived
+        dropped    // it has closed this reused connection without a response, and may have processed the request
     };
     // Call when the socket of a connection in use is ready.
     progress advance();
@@ -63,6 +64,7 @@ private:
     progress read_tls();
     progress finish_upload();
     progress parse(std::string_view data);
+    bool has_nothing_arrived() const noexcept;
     progress on_end_of_input(int error);
     progress fail(std::string text);
 
@@ -74,6 +76,7 @@ private:
     std::unique_ptr<parser> parser_;
     std::string head_, unparsed_;
     std::string_view unsent_head_, unsent_body_;
+    std::size_t request_bytes_ = 0;
     clock::time_point idle_since_;
     int early_status_ = 0;
     bool is_reused_ = false, has_received_ = false, has_write_failed_ = false, has_parse_failed_ = false;

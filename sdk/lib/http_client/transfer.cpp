@@ -67,6 +67,7 @@ void transfer::begin(CURL* handle) {
     for (std::size_t i = 1; i < header_list_.size(); ++i) header_list_[i - 1].next = &header_list_[i];
 
     handle_ = handle;
+    curl_requests_ = 0;
     curl_easy_setopt(handle, CURLOPT_URL, request.url.c_str());
     curl_easy_setopt(handle, CURLOPT_HTTPHEADER, header_list_.data());
     curl_easy_setopt(handle, CURLOPT_HTTPGET, 1L);
@@ -86,6 +87,8 @@ void transfer::begin(CURL* handle) {
     curl_easy_setopt(handle, CURLOPT_CONNECT_ONLY, request.only_connects || opens_plain_connection_ ? 1L : 0L);
     curl_easy_setopt(handle, CURLOPT_FORBID_REUSE, 0L);
     curl_easy_setopt(handle, CURLOPT_PRIVATE, this);
+    curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, note_request);
+    curl_easy_setopt(handle, CURLOPT_PREREQDATA, this);
     curl_easy_setopt(handle, CURLOPT_HEADERFUNCTION, write_header);
     curl_easy_setopt(handle, CURLOPT_HEADERDATA, this);
     curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, write_body);
@@ -111,6 +114,7 @@ void transfer::check_body_end() {
 
 void transfer::end(CURLcode result) {
     if (result == CURLE_OK) check_body_end();
+    response.was_repeated = was_sent_earlier_ && response.status != 0;
     decoder_.reset();
     if (handle_ == nullptr) {
         if (result != CURLE_OPERATION_TIMEDOUT) return;
@@ -228,6 +232,13 @@ std::size_t transfer::take_body(std::string_view data) noexcept {
         response.error = error.what();
     }
     return 0;
+}
+
+// libcurl repeats a request by itself if a reused connection ends without a response, and only this callback reveals that.
+int transfer::note_request(void* self, char* /*server_ip*/, char* /*local_ip*/, int /*server_port*/, int /*local_port*/) noexcept {
+    auto& that = *static_cast<transfer*>(self);
+    if (++that.curl_requests_ > 1) that.was_sent_earlier_ = true;
+    return CURL_PREREQFUNC_OK;
 }
 
 std::size_t transfer::write_header(char* data, std::size_t /*one*/, std::size_t size, void* self) noexcept {

@@ -52,6 +52,9 @@ struct response {
     bool error_names_server = false;
     bool is_overdue = false;             // the request may have been sent, and its timeout ended before the response did
     bool has_certificate_error = false;  // which needs an operator, unlike other TLS errors
+    // The client has sent the request again, because a reused connection ended without a response. The status is that of the
+    // repeat, and the server may have processed both. A caller that sends messages must report them as possible duplicates.
+    bool was_repeated = false;
 
     bool is_success() const noexcept { return status >= 200 && status < 300; }
 };
@@ -101,6 +104,7 @@ private:
     void check_body_end();
     // Returns what libcurl expects of a write callback.
     std::size_t take_body(std::string_view data) noexcept;
+    static int note_request(void* self, char* server_ip, char* local_ip, int server_port, int local_port) noexcept;
     static std::size_t write_header(char* data, std::size_t one, std::size_t size, void* self) noexcept;
     static std::size_t write_body(char* data, std::size_t one, std::size_t size, void* self) noexcept;
 
@@ -121,6 +125,7 @@ private:
     bool avoids_http2_ = false;
     bool lacks_ca_directory_ = false;
     bool was_sent_earlier_ = false;  // on a connection that the server then closed
+    int curl_requests_ = 0;          // that the present handle has begun
 };
 
 }  // namespace mqb::http_client

@@ -280,6 +280,7 @@ void dispatcher::on_result(batch& current) {
     is_unreachable_ = current.response.failure == http_client::fault::not_connected;
     is_overloaded_ = suggests_overload(last_status_) && !history_.is_at_fault(id_of(current, 0));
     adapt_window(current);
+    if (current.response.was_repeated) note_unanswered(current);
     if (keyed_concurrency_ > 1) {
         current.has_unread_result_ = true;
         if (is_reading_results_) return;
@@ -368,7 +369,7 @@ void dispatcher::decide(batch& current, const step& next) {
         case step::action::uncertain:
             if (!current.is_cancelled()) note_failure(current, false);
             current.forget_outcomes();
-            if (!wait_for_silent_server(current)) conclude(current, uncertain_outcome(next.reason));
+            conclude_uncertain(current, next.reason);
             break;
         case step::action::confirm:
             note_success(current);

@@ -133,6 +133,8 @@ private:
     void decide_by_status(batch& failed);
     void decide_unsent(const batch& failed);
     void decide_incomplete(batch& failed);
+    void conclude_uncertain(batch& failed, std::string reason);
+    void note_unanswered(const batch& request);
     bool wait_for_silent_server(batch& failed);
     bool hides_failing_message(const batch& failed) const;
     bool is_outage(const batch& failed) const;

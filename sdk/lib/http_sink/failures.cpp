@@ -57,7 +57,23 @@ void dispatcher::decide_incomplete(batch& failed) {
     if (failed.response.failure == http_client::fault::not_connected) return decide_unsent(failed);
     if (failed.response.failure == http_client::fault::too_large) return conclude(failed, refused_outcome(describe_failure(failed)));
     if (failed.response.failure == http_client::fault::interrupted) note_failure(failed, false);
-    if (!wait_for_silent_server(failed)) conclude(failed, uncertain_outcome(describe_failure(failed)));
+    conclude_uncertain(failed, describe_failure(failed));
+}
+
+void dispatcher::conclude_uncertain(batch& failed, std::string reason) {
+    if (!failed.is_cancelled()) note_unanswered(failed);
+    if (!wait_for_silent_server(failed)) conclude(failed, uncertain_outcome(std::move(reason)));
+}
+
+// The request may have arrived, and is sent again: by the client, the dispatcher, the route or the route's caller.
+void dispatcher::note_unanswered(const batch& request) {
+    for (std::uint32_t index = 0; index < request.size(); ++index) {
+        const batch::location place = request.locate(index);
+        mqb_outcome& entry = place.call.outcome(place.index);
+        if (entry.result == MQB_UNSENT) entry.flags |= MQB_MAY_HAVE_ARRIVED;
+    }
+    const bool only_reads = request.request.method == "GET" || request.request.method == "HEAD";
+    if (!only_reads) report_repeats(request.size(), "a request without a complete response is sent again");
 }
 
 // For a request that may have arrived. Returns false if the caller must conclude it, which uses an attempt.
@@ -71,12 +87,6 @@ bool dispatcher::wait_for_silent_server(batch& failed) {
         is_halved = hides_failing_message(failed);
         if (!is_halved && (history_.is_at_fault(first_id_of(failed)) || !is_outage(failed))) return false;
     }
-    for (std::uint32_t index = 0; index < failed.size(); ++index) {
-        const batch::location place = failed.locate(index);
-        mqb_outcome& entry = place.call.outcome(place.index);
-        if (entry.result == MQB_UNSENT) entry.flags |= MQB_MAY_HAVE_ARRIVED;
-    }
-    report_repeats(failed.size(), "a request without a response is sent again");
     const std::string reason = describe_failure(failed);
     if (is_halved)
         split(failed, reason);

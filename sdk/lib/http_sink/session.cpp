@@ -239,6 +239,7 @@ std::string describe_failure(std::string_view request_url, const http_client::re
     if (response.error_names_server) return response.error;
     const auto url = boost::urls::parse_uri(request_url);
     std::string text = url ? sdk::join(url->scheme(), "://", url->encoded_host_and_port(), ": ") : "";
+    if (response.is_success() && response.was_repeated && response.error.empty()) return text + "the connection closed without a response";
     if (response.status == 0 || response.is_success()) return text + response.error;
     text += sdk::join("status ", response.status, response.status / 100 == 3 ? " (redirects are not followed)" : "",
                       response.body.empty() ? "" : ": ");
