@@ -34,15 +34,19 @@ access_policy::access_policy(const config& with, const std::string& listen_host,
     if (with.token) authorizations_.push_back("Bearer " + *with.token);
 }
 
-void access_policy::reread_token() const {
-    if (config_.secret_files.members.empty()) return;
+bool access_policy::reread_token() const {
+    if (config_.secret_files.members.empty()) return true;
     try {
         config current = config_;
         sdk::broker::reread_secrets(current);
         if (!is_valid_token(*current.token))
             throw sdk::bad_config("its file must hold at least 16 printable ASCII characters, without spaces");
         authorizations_.front() = "Bearer " + *current.token;
-    } catch (const sdk::failure& error) { warn_(sdk::join("the previous admin.token stays valid: ", std::string_view(error.what()))); }
+    } catch (const sdk::failure& error) {
+        warn_(sdk::join("requests that need admin.token are refused: ", std::string_view(error.what())));
+        return false;
+    }
+    return true;
 }
 
 bool access_policy::is_listed(std::string_view name) const {
@@ -75,7 +79,7 @@ std::optional<response> access_policy::check_origin(const request& one) const {
 
 std::optional<response> access_policy::check_token(const request& one) const {
     if (!has_token()) return response{403, "Dead letters and actions are disabled. Set admin.token and restart the host to enable them.\n"};
-    reread_token();
+    if (!reread_token()) return response{503, "The file of admin.token holds no valid token; see the host's log.\n"};
     if (net::is_authorized(one.authorization, authorizations_)) return {};
     response refusal{401,
                      one.authorization.empty() ? "Send admin.token in the header Authorization: Bearer TOKEN.\n" : "The token is wrong.\n"};

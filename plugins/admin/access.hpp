@@ -20,7 +20,8 @@ public:
 
 private:
     bool is_listed(std::string_view name) const;
-    void reread_token() const;
+    // False if its file is gone or holds no token, which is how an operator revokes it.
+    bool reread_token() const;
 
     config config_;
     std::function<void(std::string_view)> warn_;

@@ -231,14 +231,13 @@ test("JSON can start with a byte order mark", () => {
   assert.deepEqual(new Message("\uFEFF[1]").json(), [1]);
 });
 
-test("rounding is reported once, unless largeIntegers is set", () => {
-  for (const [largeIntegers, digit, warnings] of [[undefined, 2, 1], ["number", 2, 0], ["bigint", 3, 0]]) {
+test("a large integer throws, unless largeIntegers is set", () => {
+  assert.throws(() => new Message("9007199254740993").json(), /RangeError: .*largeIntegers/);
+  for (const [largeIntegers, digit] of [["number", 2], ["bigint", 3]]) {
     const script = `const { configure, Message } = require("mqbridge");
       configure(${JSON.stringify({ largeIntegers })});
-      for (const _ of [1, 2]) console.log(String(new Message("9007199254740993").json()));`;
-    const { stdout, stderr } = spawnSync(process.execPath, ["-e", script], { encoding: "utf8" });
-    assert.equal(stdout, `900719925474099${digit}\n`.repeat(2));
-    assert.equal(stderr.split("largeIntegers").length - 1, warnings);
+      console.log(String(new Message("9007199254740993").json()));`;
+    assert.equal(spawnSync(process.execPath, ["-e", script], { encoding: "utf8" }).stdout, `900719925474099${digit}\n`);
   }
 });
 

@@ -16,6 +16,7 @@ class Gaps(Case):
         for path in paths[37:39]:
             path.unlink()
         self.assertEqual((running.end(), running.ledgers()["r"]["delivered"]), (3, 38), running.text)
+        self.assertRegex(running.text, r"not everything arrived: .*(gaps? in the source|missed messages)")
         return self.counts(running)
 
 

@@ -219,6 +219,14 @@ class Rabbit(Case):
         self.assertEqual(self.peek(uri, "--allow-effects", "--when", "$text == '140'", "--scan", 500), ["140"])
         self.until(lambda: self.channel.queue_declare(self.queue, passive=True).method.message_count == 150)
 
+    def test_a_filtered_transfer_empties_a_queue_only_on_request(self):
+        search = ["transfer", self.fill("classic", 10), "-", "--drain", "--filter", "$text == '7'"]
+        done = self.bridge(*search)
+        self.assertEqual((done.returncode, self.channel.queue_declare(self.queue, passive=True).method.message_count), (2, 10))
+        self.assertIn("peek SOURCE --when", done.stderr)
+        done = self.bridge(*search, "--discard-unmatched")
+        self.assertEqual((done.returncode, done.stdout), (0, "7\n"), done.stderr)
+
     def test_a_queue_is_not_consumed_as_a_stream_if_the_broker_ignores_the_offset(self):
         self.fill("classic", 3, queue_arguments={"x-message-ttl": 3_600_000})
         front = self.enterContext(proxy.Proxy())

@@ -1,6 +1,7 @@
 """What is refused is in the store, byte by byte and with where and why, before the source is acknowledged; nothing else is."""
 import base64
 import json
+import re
 
 import bridge
 from dead_letters import REFUSED, Letters
@@ -150,6 +151,48 @@ class Secrets(Letters):
             for form in (self.SECRET, encoded.rstrip("=")[:-2]):
                 self.assertEqual(text.count(form), 0, repr(text))
         self.assertGreater(sum(text.count("***") for text in said), 5)
+
+
+class ExitCode(bridge.Case):
+    """A route that reads one valid and one malformed row."""
+
+    def setUp(self):
+        super().setUp()
+        self.write("in.csv", "id\n1\n2,extra\n")
+
+    def define(self, **keys):
+        route = {"input": {"file": {"path": "in.csv", "resume": False}}, "output": {"file": {"path": "out.jsonl"}}} | keys
+        return self.write("routes.json", json.dumps({"routes": {"r": route}}))
+
+    def assert_exits(self, code, losses, *arguments):
+        done = self.bridge(*arguments)
+        reported = re.findall(r"not everything arrived: (.*)", done.stderr)
+        self.assertEqual((done.returncode, reported), (code, [losses] if losses else []), done.stderr)
+
+    def test_a_dead_letter_fails_a_drain_and_a_transfer(self):
+        self.assert_exits(3, "1 dead letter", "run", self.define(), "--drain")
+        self.assert_exits(3, "1 dead letter", "run", self.define(exit_on_empty=True))
+        self.assert_exits(3, "1 dead letter", "transfer", "in.csv", "-", "--state-dir", "state")
+        self.assert_exits(0, None, "run", self.define(), "--drain", "--no-strict")
+
+    def test_a_message_that_nothing_takes_fails_a_drain(self):
+        routes = self.define(input={"static": {"body": "a", "count": 2}}, output={"response": {}})
+        self.assert_exits(3, "2 discarded messages", "run", routes, "--drain")
+
+    def test_what_the_route_asks_to_drop_is_no_failure(self):
+        self.write("in.jsonl", '{"id":1}\n{"id":1}\n{"id":2}\n{"id":"x"}\n')
+        deduplication = {"deduplication": {"key": "${payload:id}", "ttl": "1h"}}
+        steps = [deduplication, {"transform": "{id: id * 2}", "on_error": "drop"}, {"filter": "id == 2"}]
+        self.assert_exits(0, None, "run", self.define(input={"file": {"path": "in.jsonl"}}, steps=steps), "--drain", "--summary", "s.json")
+        ledger = json.loads((self.folder / "s.json").read_text())["routes"]["r"]
+        self.assertEqual([ledger[count] for count in ("delivered", "duplicate", "filtered", "discarded")], [1, 1, 1, 1])
+
+    def test_a_service_that_is_stopped_fails_only_on_request(self):
+        for options, code in (([], 0), (["--strict"], 3)):
+            running = self.start("run", self.define(), *options)
+            self.assertTrue(running.wait_for("dead.letter"), running.text)
+            running.process.terminate()
+            self.assertEqual(running.end(), code, running.text)
 
 
 if __name__ == "__main__":

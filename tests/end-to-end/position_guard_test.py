@@ -55,5 +55,63 @@ class Guard(bridge.Case):
         self.assertNotIn("warning", self.drain(path))
 
 
+class Unnamed(bridge.Case):
+    def setUp(self):
+        super().setUp()
+        self.write("in.txt", "1\n")
+
+    def define(self, path, target, name=None, **keys):
+        route = {"input": {"file": {"path": "in.txt"}}, "output": {"file": {"path": target}}} | keys
+        (self.folder / path).parent.mkdir(exist_ok=True)
+        return self.write(path, json.dumps({"routes": {name: route}} if name else route))
+
+    def drain(self, *paths, code=0):
+        """The names of the routes, or the log of a refusal."""
+        done = self.bridge("run", *paths, "--drain", "--summary", "-")
+        self.assertEqual(done.returncode, code, done.stderr)
+        return list(json.loads(done.stdout)["routes"]) if done.stdout else done.stderr
+
+    def text(self, name):
+        return (self.folder / name).read_text()
+
+    def test_the_routes_of_two_files_each_read_everything(self):
+        paths = [self.define(f"{name}.json", f"{name}.txt") for name in "ab"]
+        names = [self.drain(path) for path in paths]
+        self.assertEqual((self.text("a.txt"), self.text("b.txt"), names), ("1\n", "1\n", [["a"], ["b"]]))
+        self.assertEqual(self.drain(*paths), ["a", "b"])
+
+    def test_a_file_of_the_same_name_cannot_take_the_position(self):
+        self.drain(self.define("a/load.json", "a.txt"))
+        self.assertRegex(self.drain(self.define("b/load.json", "b.txt"), code=2), r"would continue at the position of .*/a/load.json")
+        self.drain(self.define("b/load.json", "b.txt", name="other"))
+        self.assertEqual(self.text("b.txt"), "1\n")
+
+    def test_a_renamed_file_does_not_abandon_its_position(self):
+        self.drain(self.define("a.json", "a.txt"))
+        renamed = (self.folder / "a.json").rename(self.folder / "b.json")
+        self.assertIn('name the route "a" again', self.drain(renamed, code=2))
+
+    def test_a_position_and_dead_letters_under_the_former_name_are_adopted(self):
+        self.write("in.txt", "1\nlong\n")
+        output = {"file": {"path": "a.txt", "max_message_bytes": 2}}
+        self.drain(self.define("a.json", None, name="route", output=output), code=3)
+        with open(self.folder / "in.txt", "a") as source:
+            source.write("2\n")
+        self.assertEqual(self.drain(self.define("b.json", "b.txt")), ["b"])
+        self.assertEqual(self.drain(self.define("a.json", "a.txt")), ["route"])
+        self.assertEqual(self.bridge("dlq", "replay", "a.json").returncode, 0)
+        self.assertEqual(self.text("a.txt"), "1\n2\nlong\n")
+
+    def test_state_without_a_position_is_adopted_by_one_file(self):
+        source = {"static": {"body": "1", "count": 1}}
+        self.drain(self.define("a.json", "a.txt", name="route", input=source))
+        names = [self.drain(self.define(f"{name}.json", f"{name}.txt", input=source)) for name in "aba"]
+        self.assertEqual(names, [["route"], ["b"], ["route"]])
+
+    def test_a_name_that_other_hosts_share_does_not_depend_on_the_file(self):
+        path = self.define("a.json", "a.txt", state={"url": "sqlite://state.db"})
+        self.assertEqual([route["name"] for route in json.loads(self.bridge("check", "--json", path).stdout)["routes"]], ["route"])
+
+
 if __name__ == "__main__":
     bridge.main()

@@ -36,7 +36,7 @@ class Anchors(Case):
 class Cycles(Case):
     def test_each_cycle_is_named(self):
         spool = {"dir_spool": {"path": "spool"}}
-        dlq = {"steps": [{"dlq": {"endpoint": memory("a")}}]}
+        dlq = {"steps": [{"dlq": {"endpoint": feedback("a")}}]}
         for routes, text in (
             ({"r": {"input": spool, "output": {"fanout": [file("out"), {"dir_spool": {"path": "./spool"}}]}}},
              "the route r feeds its own input"),
@@ -48,6 +48,16 @@ class Cycles(Case):
         ):
             with self.subTest(text):
                 self.assertEqual(self.check(**routes).count(text), 1)
+
+    def test_a_cycle_of_acknowledgements_is_refused_wherever_its_output_stands(self):
+        dlq = [{"dlq": {"endpoint": memory("a")}}]
+        for keys in ({"steps": dlq}, {"output": file("out") | {"steps": dlq}}, {"dead_letters": {"endpoint": memory("a")}}):
+            with self.subTest(keys):
+                log = self.check(2, r={"input": memory("a"), "output": file("out")} | keys)
+                self.assertIn("endpoint.memory: closes a cycle in which each route would wait for the next", log)
+
+    def test_an_output_that_waits_outside_a_cycle_is_not_refused(self):
+        self.check(r={"input": memory("a"), "output": {"fanout": [memory("b"), feedback("a")]}})
 
     def test_chains_and_guarded_or_disabled_cycles_get_no_warning(self):
         back = {"input": memory("b"), "output": feedback("a")}

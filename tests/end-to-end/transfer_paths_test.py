@@ -16,6 +16,25 @@ class PlainPaths(CliCase):
         super().setUp()
         self.write("a.csv", CSV)
 
+    def test_a_filter_is_refused_on_each_source_that_deletes_what_is_read(self):
+        for source in (
+            "a.csv?delete=true",
+            "dir_spool:spool",
+            "disk_buffer:buffer",
+            "sled:queues?delete_after_read=true",
+            "sqlite://shop.db?table=jobs&delete_after_read=true",
+            f"local-store://{self.folder}/bucket?format=jsonl&delete=true",
+            "amqp://127.0.0.1:9?queue=q",
+            "amqp1://127.0.0.1:9?queue=q",
+            "aws://q?region=us-east-1&endpoint_url=http://127.0.0.1:9",
+            "ibmmq://127.0.0.1:9?queue_manager=QM1&channel=C&queue=Q",
+            "mongodb://127.0.0.1:9?database=d&collection=c&consume=delete",
+            "redis_list:?url=redis://127.0.0.1:9&list=l",
+        ):
+            with self.subTest(source):
+                self.refuse("--discard-unmatched", "transfer", source, "-", "--filter", "id == 7")
+        self.refuse("--discard-unmatched", "transfer", "dir_spool:spool", "-?format=lines|filter?expression=id>1")
+
     def test_the_first_copy_ends_without_a_warning(self):
         done = self.succeed("transfer", "a.csv", "b.jsonl")
         self.assertEqual(self.text("b.jsonl"), JSONL)

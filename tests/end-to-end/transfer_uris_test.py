@@ -235,6 +235,17 @@ class Transfer(bridge.Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assert_delivered(running.ledgers()["copy"], 3, "stopped")
 
+    def test_a_signal_before_the_end_of_the_data_is_a_failure(self):
+        running = bridge.Running(self.folder, ["transfer", "-", "-"], stdin=subprocess.PIPE)
+        self.addCleanup(running.close)
+        self.addCleanup(running.process.stdin.close)
+        running.process.stdin.write(b"a\n")
+        running.process.stdin.flush()
+        self.assertTrue(running.wait_until(lambda: running.output_size == 2))
+        running.process.send_signal(signal.SIGTERM)
+        self.assertEqual(running.end(), 1, running.text)
+        self.assertIn("the target is incomplete", running.text)
+
     def test_what_is_wrong_is_named(self):
         for source, target, expected in BAD:
             with self.subTest(source=source, target=target):

@@ -11,15 +11,17 @@ export function checkLargeIntegers(mode: unknown): void {
   if (mode !== undefined && mode !== "bigint" && mode !== "number") throw new TypeError('largeIntegers must be "bigint" or "number"');
 }
 
-/** @internal Without a mode, large integers are rounded and `onRounded` is called. */
-export function parse(text: string, mode: LargeIntegers | undefined, onRounded: () => void): unknown {
+/** @internal Without a mode, a large integer throws a RangeError. */
+export function parse(text: string, mode: LargeIntegers | undefined): unknown {
   checkLargeIntegers(mode);
   if (mode === "number" || !LONG_DIGITS.test(text)) return JSON.parse(text);
   return JSON.parse(text, (_key: string, value: unknown, { source = "" }: { source?: string } = {}) => {
     if (typeof value !== "number" || Number.isSafeInteger(value) || !INTEGER.test(source)) return value;
     if (mode === "bigint") return BigInt(source);
-    onRounded();
-    return value;
+    throw new RangeError(
+      "a JSON integer is beyond Number.MAX_SAFE_INTEGER, so a number could change its last digits; " +
+        'call configure({largeIntegers: "bigint"}) to keep them, or choose "number" to accept rounding',
+    );
   });
 }
 

@@ -21,7 +21,7 @@ export interface Options {
   logLevel?: LogEntry["level"];
   /** The default prints to standard error. */
   log?: (entry: LogEntry) => void;
-  /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. The default is "number", with a warning. */
+  /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. By default, they throw a RangeError. */
   largeIntegers?: LargeIntegers;
   /** Reads every configuration as mq-bridge's. */
   dialect?: "mq-bridge";
@@ -62,7 +62,6 @@ export interface Source {
 }
 
 const LEVELS = ["debug", "info", "warning", "error"] as const;
-const ROUNDING_WARNING_MS = 60_000;
 const NO_MESSAGES = Buffer.alloc(0);
 // What the errors of the bridge tell their reader to call.
 const SPELLINGS = {
@@ -81,7 +80,6 @@ let isOpen = false;
 let lastNumber = 0;
 let holds = 0;
 let suspendedHolds = 0;
-let nextRoundingWarning = 0;
 
 /** @internal */
 export function refuseUnknown(given: object, known: string[]): void {
@@ -115,18 +113,9 @@ export function log(entry: LogEntry): void {
   else console.error(["mqbridge", entry.level, entry.route, entry.endpoint, entry.text].filter(Boolean).join(": "));
 }
 
-function warnOfRounding(): void {
-  if (performance.now() < nextRoundingWarning) return;
-  nextRoundingWarning = performance.now() + ROUNDING_WARNING_MS;
-  const text =
-    "a JSON integer beyond Number.MAX_SAFE_INTEGER was read as a number, which can change its last digits; " +
-    'call configure({largeIntegers: "bigint"}) to keep them, or choose "number" to accept rounding';
-  log({ level: "warning", route: "", endpoint: "", text });
-}
-
 /** @internal */
 export function parseJson(text: string, mode = options.largeIntegers): unknown {
-  return parse(text, mode, warnOfRounding);
+  return parse(text, mode);
 }
 
 let hasWarnedOfSqlite = false;

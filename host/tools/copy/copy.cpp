@@ -116,11 +116,10 @@ int run_copy(planned_copy& plan, const copy_options& options, const scrubber& cl
                         "the target may also have stored later messages, which are not counted as copied");
         const bool is_cut_short = plan.converts_files && routes.front().snapshot.state == core::route_state::stopped;
         if (is_cut_short)
-            lines.write(core::log_level::warning, "copy", "", "stopped before the end of the source, so the target is incomplete");
+            lines.write(core::log_level::error, "copy", "", "stopped before the end of the source, so the target is incomplete");
         int code =
             tell_end(routes, {.summary = options.summary, .strict = options.strict, .is_job = !options.is_of_mq_bridge}, clean, lines);
-        // With built-in formats, released versions exit with 0.
-        if (is_cut_short && plan.has_plugin_format) code = exit_failed;
+        if (is_cut_short) code = exit_failed;
         const bool is_output_taken = is_data_on_output || options.summary == "-";
         if (!is_output_taken || !is_json) (is_output_taken ? std::cerr : std::cout) << result_text(routes.front().snapshot) << std::flush;
         return code;

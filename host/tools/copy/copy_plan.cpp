@@ -198,7 +198,6 @@ private:
         const node input = with_own_names(*source, *from->options, core::consumer_side, catalogue_);
         const bool follows = options_.wait || file_option(input, "mode") == "subscribe";
         plan_.converts_files = (from->argument.path || from->format.is_file_name) && !follows;
-        plan_.has_plugin_format = from->format.is_plugin() || to->format.is_plugin();
         if (!plan_route(source, target, options_.drain || plan_.converts_files)) return;
         if (!options_.discards_unmatched && std::ranges::any_of(plan_.routes, destroys_unmatched))
             plan_.found.error(

@@ -7,8 +7,7 @@
 namespace mqb::host {
 
 struct planned_copy : loaded_routes {
-    bool converts_files = false;     // the source is a file name that is read to its end
-    bool has_plugin_format = false;  // at either end
+    bool converts_files = false;  // the source is a file name that is read to its end
 };
 
 // One route named "copy", or none where an error was told.

@@ -123,8 +123,10 @@ class Credentials(Case):
         self.assertEqual(statuses(), [401, 200, 401])
         self.assertEqual(self.reload().stderr, "")
         self.write("token", "")
-        self.assertEqual(statuses(), [401, 200, 401])
-        self.assertTrue(running.wait_for("the previous admin.token stays valid"))
+        self.assertEqual(statuses(), [503, 503, 503])
+        self.assertTrue(running.wait_for("requests that need admin.token are refused"))
+        self.write("token", TOKEN)
+        self.assertEqual(statuses(), [200, 401, 401])
 
     def test_dead_letters_and_taps_mask_the_credentials_of_callers(self):
         def post():
