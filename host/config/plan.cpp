@@ -1,4 +1,5 @@
 #include "host/config/plan.hpp"
+#include "host/config/change_flow.hpp"
 
 #include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
@@ -195,43 +196,57 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
                  "reject needs an input that can reject messages permanently; " + ends.input_chain.back().name + " cannot");
 }
 
+bool refuses_replies(const chain_link& link) { return (link.has.dispositions & core::bit(core::disposition::reply)) == 0; }
+
 // Their messages are read, acknowledged and discarded.
 void warn_of_responses(const planned_ends& ends, findings& to) {
-    const auto refuses_replies = [](const chain_link& link) { return (link.has.dispositions & core::bit(core::disposition::reply)) == 0; };
     const auto source = std::ranges::find_if(ends.input_chain, refuses_replies);
     if (source == ends.input_chain.end()) return;
     for (const response_place& one : ends.responses)
         to.warning(one.at, one.path, "messages sent there are discarded, because " + source->name + " does not accept replies");
 }
 
-// Returns null unless a held_default rule of the option's schema applies to these options.
-const boost::json::value* held_default_of(const boost::json::value& option, const boost::json::object& options) {
+// Returns null unless a rule of the option's schema has a default at `pointer`, and applies to these options.
+const boost::json::value* late_default_of(const boost::json::value& option, const boost::json::object& options, std::string_view pointer) {
     boost::system::error_code absent;
     const auto is_given = [&](const boost::json::value& name) { return name.is_string() && options.contains(name.get_string()); };
     for (const boost::json::value& rule : core::lenient::items(option, "x-mqb-warnings")) {
         const boost::json::value* const others = rule.find_pointer("/without", absent);
         if (others != nullptr && (others->is_array() ? std::ranges::any_of(others->get_array(), is_given) : is_given(*others))) continue;
-        if (const boost::json::value* const value = rule.find_pointer("/held_default", absent)) return value;
+        if (const boost::json::value* const value = rule.find_pointer(pointer, absent)) return value;
     }
     return nullptr;
 }
 
-void apply_held_defaults(core::endpoint_definition& input, const known_types& types) {
+// For the defaults that depend on the route's promises, which a surface cannot read.
+void apply_late_defaults(core::endpoint_definition& input, const known_types& types, std::string_view pointer) {
     for (core::nested_definition& nested : input.nested)
-        if (!nested.store) apply_held_defaults(nested.endpoint, types);
+        if (!nested.store) apply_late_defaults(nested.endpoint, types, pointer);
     boost::json::value options = core::lenient::parse(input.config);
     if (!options.is_object()) return;
     for (const auto& option : core::description_of(types.endpoints.find(input.type)).options()) {
-        const boost::json::value* const value = held_default_of(option.value(), options.get_object());
+        const boost::json::value* const value = late_default_of(option.value(), options.get_object(), pointer);
         if (value != nullptr && options.get_object().emplace(option.key(), *value).second) input.config = boost::json::serialize(options);
     }
+}
+
+// Every HTTP or gRPC call has a response, which alone does not make the route a service.
+void plan_replies(planned_route& route, const planned_ends& ends, const known_types& types) {
+    const route_facts& facts = ends.facts;
+    const bool is_asked = !facts.output.contains("unasked_response") || !ends.responses.empty() || route.definition.sends_requests;
+    const bool overhears = facts.input.contains("reply_address") || facts.input.contains("broadcast");
+    // Without a cookie_jar, the surface of such an output has already turned its responses off.
+    route.definition.may_reply = is_asked || !overhears || !facts.steps.contains("cookie_jar");
+    const bool has_responses = route.definition.may_reply && ends.output_chain.back().has.has(core::promises::responds);
+    route.replies = has_responses && std::ranges::none_of(ends.input_chain, refuses_replies);
+    if (route.replies && is_asked) apply_late_defaults(route.definition.input, types, "/reply_default");
 }
 
 // An adaptive window takes a middleware that waits for further messages for a stalled route, and stays below the limit that it promises.
 void fix_window_if_held(core::route_definition& route, const known_types& types) {
     if (route.input.middlewares.empty()) return;
     const auto promised = core::promises_of(route, types.endpoints, types.middlewares);
-    if (promised && promised->input.holds_messages != 0) apply_held_defaults(route.input, types);
+    if (promised && promised->input.holds_messages != 0) apply_late_defaults(route.input, types, "/held_default");
 }
 
 bool contains_fanout(const core::endpoint_definition& output) {
@@ -297,8 +312,10 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
             to.error(isolate->at, isolate->path, obstacle);
     }
     if (!ends.input_chain.empty() && !ends.output_chain.empty()) {
+        plan_change_flow(from, out.definition, ends, types, to);
         avoid_lossy_pauses(out, ends);
         fix_window_if_held(out.definition, types);
+        plan_replies(out, ends, types);
         check_promises(from, ends, types, out, to);
         check_load(from, out, ends, types, to);
         warn_of_responses(ends, to);

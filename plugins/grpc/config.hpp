@@ -24,7 +24,7 @@ struct config : protobuf_json::json_style {
     std::optional<std::uint32_t> timeout_ms, connect_timeout_ms, request_timeout_ms, idle_stream_timeout_ms, overall_timeout_ms;
     std::uint32_t initial_stream_window_size = 0, initial_connection_window_size = 0, concurrency_limit_per_connection = 0;
     std::uint32_t http2_keepalive_interval_ms = 0, http2_keepalive_timeout_ms = 0;
-    bool server_mode = false, reflection = false, source_types = false;
+    bool server_mode = false, reflection = false, source_types = false, ignore_response = false;
 
     static constexpr std::size_t max_subscribers = 64;
     static constexpr std::string_view client_only = R"([{"with":{"server_mode":true},"text":"has no effect with server_mode"}])";
@@ -119,8 +119,13 @@ struct config : protobuf_json::json_style {
                 .by_default(false)
                 .consumer_only()
                 .doc("Passes the types of the responses to the output, in the metadata `mqb.types`. It needs `default_values`.");
+        const auto reply_option =
+            sdk::option("ignore_response", &config::ignore_response)
+                .by_default(false)
+                .publisher_only()
+                .doc("Uses only the status of a response. With `false`, the input sends the response as a reply to the message's sender.");
         return protobuf_json::style_options({.default_values = true, .proto_names = true, .int64_numbers = true}, method_only) +
-               sdk::options(types_option);
+               sdk::options(types_option, reply_option);
     }
 
     static constexpr auto limit_options() {

@@ -38,8 +38,9 @@ public:
     grpc_publisher(const sdk::context& context, const config& settings) : sdk::publisher(context), output_(create(context, settings)) {}
 
     static sdk::promises promise(const config& settings) {
-        if (settings.is_dynamic()) return dynamic::output_promises;
-        return settings.server_mode ? bridge::server_output_promises() : bridge::client_output_promises();
+        if (settings.server_mode) return bridge::server_output_promises();
+        sdk::promises all = settings.is_dynamic() ? dynamic::output_promises : bridge::client_output_promises();
+        return settings.ignore_response ? all : all.responds();
     }
 
     sdk::status connect(sdk::connect_call& request) { return output_->connect(request); }

@@ -12,7 +12,7 @@ mqb_add_room(sdk/lib/http_pages)
 mqb_add_room(sdk/lib/formats)
 
 mqb_add_plugin(http SURFACE surface.json LIBS mqb::net mqb::http_sink mqb::http_pages mqb::codec mqb::formats PkgConfig::nghttp2 Boost::json SOURCES
-    body_digest.cpp body_format.cpp body_reader.cpp config.cpp content_coding.cpp header_reader.cpp mapping.cpp plugin.cpp
+    body_digest.cpp body_format.cpp body_reader.cpp config.cpp content_coding.cpp credentials.cpp header_reader.cpp mapping.cpp plugin.cpp
     client/allowed_hosts.cpp
     client/batch_writer.cpp client/event_position.cpp client/publisher.cpp client/request_builder.cpp client/response_relay.cpp
     client/paged_source.cpp client/saved_schema.cpp client/unread_pages.cpp client/url_source.cpp

@@ -53,7 +53,6 @@ void body_reader::decompress_slice() try {
     }
     if (has_more) return;
     decoder_->check_end(unread_);
-    if (decoder_->has_garbage()) throw codec::broken("other data follows its end");
     decoder_.reset();
     std::string().swap(compressed_);
 } catch (const codec::broken& error) {

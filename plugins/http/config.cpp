@@ -27,6 +27,7 @@ void config::check(std::uint32_t side) const {
     if (stream_format && !receive_streamable && mode != input_mode::sse)
         throw sdk::bad_config("stream_format: needs `receive_streamable: true`");
     if (format) check_format_conflicts(is_input);
+    if (!is_input && joins_messages()) check_joined_method();
     if (is_input && mode != input_mode::listen && !http_sink::parse_servers(url).other_hosts.empty())
         throw sdk::bad_config("url: an input takes one server, not a list");
     if (is_input && pages) check_pages();
@@ -45,8 +46,16 @@ void config::check_format_conflicts(bool is_input) const {
     }
     if (batch != batch_format::none) throw sdk::bad_config("format and batch_format both join messages; remove one of them");
     if (stream_response_to) throw sdk::bad_config("stream_response_to cannot be used with format");
+}
+
+void config::check_joined_method() const {
+    const std::string_view option = format ? "format" : "batch_format";
     const std::string verb = net::upper_case(method.value_or("POST"));
-    if (verb == "GET" || verb == "HEAD") throw sdk::bad_config("format needs a method that has a body, such as POST");
+    if (verb == "GET" || verb == "HEAD") throw sdk::bad_config(option, " needs a method that has a body, such as POST");
+    if (verb == "PUT" && !url.has_tokens())
+        throw sdk::bad_config("method: ", option,
+                              " sends one request for each batch, and each PUT to this URL would replace the one before. ",
+                              "Use POST or a template in url; for an API that appends with PUT, use the endpoint http_bulk");
 }
 
 void config::check_listener() const {
@@ -67,8 +76,7 @@ void config::check_pages() const {
 
 void config::check_client() const {
     if (batch != batch_format::none && stream_response_to) throw sdk::bad_config("stream_response_to cannot be used with batch_format");
-    if (batch != batch_format::none && method && (net::equals_ignoring_case(*method, "GET") || net::equals_ignoring_case(*method, "HEAD")))
-        throw sdk::bad_config("batch_format needs a method that has a body, such as POST");
+    if (method == "*") throw sdk::bad_config("method: only a listener takes `*`; name the method to send");
     if (path && url.has_tokens()) throw sdk::bad_config("path cannot be used with a template in url; put the path into url");
     const std::string first_url = url.has_tokens() ? "" : http_sink::parse_servers(url).url;
     if (!url.has_tokens() && !pages) http_sink::check_url("url", first_url);

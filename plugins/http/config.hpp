@@ -2,7 +2,6 @@
 #pragma once
 
 #include "body_format.hpp"
-#include "client/url_warnings.hpp"
 #include "http_pages/settings.hpp"
 #include "http_sink/settings.hpp"
 #include "net/listen_address.hpp"
@@ -70,6 +69,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     protocols server_protocol = protocols::both;
     std::optional<hmac_settings> hmac;
     std::optional<std::vector<std::string>> forward_headers;
+    std::vector<std::string> allowed_origins;
     bool fire_and_forget = false, receive_streamable = false, reconnect_after_204 = false;
     std::optional<bool> answer_head_and_options;
     std::uint32_t internal_buffer_size = 0, max_connections = 0;
@@ -92,9 +92,9 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
     static constexpr std::string_view client_only = R"([{"sides":["consumer"],"without":["mode"],"text":"has no effect on a listener"},)"
                                                     R"({"with":{"mode":"listen"},"text":"has no effect on a listener"}])";
 
-    static constexpr url_warnings url_rules{
-        R"({"listens":true,"one_process":true,"sides":["consumer"],"without":["mode"],"text":"give it a port of its own"},)"
-        R"({"listens":true,"one_process":true,"sides":["consumer"],"with":{"mode":"listen"},"text":"give it a port of its own"})"};
+    static constexpr std::string_view listens =
+        R"([{"listens":true,"one_process":true,"sides":["consumer"],"without":["mode"],"text":"give it a port of its own"},)"
+        R"({"listens":true,"one_process":true,"sides":["consumer"],"with":{"mode":"listen"},"text":"give it a port of its own"}])";
 
     static constexpr auto common_options() {
         using sdk::option;
@@ -107,7 +107,7 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .consumer_alias("listen")
                 .uri_driver()
                 .suggested("http://127.0.0.1:8080/")
-                .warns(url_rules.text())
+                .warns(listens)
                 .doc("The URL to request. On an output, it can be a template or a list of equivalent servers. As `listen`, it is the "
                      "address on which an input accepts connections, such as `0.0.0.0:8080`. A request's metadata is its headers in lower "
                      "case, `http_method`, `http_path` and `http_query`; `parseQuery(meta.http_query).id` is one parameter."),
@@ -116,7 +116,9 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .doc("The path that a listener accepts. `*` matches one segment, and a final `**` matches the rest. For a client, it is "
                      "the path to request if `url` has none."),
             option("method", &config::method)
-                .doc("The only method that a listener accepts, or the method to send. A poll sends GET, and an output usually POST."),
+                .warns(R"([{"unset":true,"reply_default":"*"}])")
+                .doc("The method to send, or the only one that a listener accepts, with `*` for any. By default, a listener accepts POST, "
+                     "PUT and PATCH, or any method if its route exists to reply. A poll sends GET, and an output usually POST."),
             option("headers", &config::custom_headers)
                 .secret()
                 .doc("Headers that are added to each request or, on a listener, to each response. On an output, the values can be "
@@ -126,7 +128,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .doc("The header that carries the message id. An empty name disables it."),
             option("keep_names", &config::keep_names)
                 .doc("Received headers and query parameters to keep as they are. Others are masked or renamed if they look like "
-                     "credentials, or can delete or expire data. A final `*` matches any ending."),
+                     "credentials, or can delete or expire data. On an output, it also lists the credentials among a message's headers "
+                     "that are sent. A final `*` matches any ending."),
             option("request_timeout", &config::request_timeout_ms)
                 .duration()
                 .by_default(30000)
@@ -212,6 +215,9 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .warns(R"([{"is":"true","loss":true,"text":"requests are answered before their messages are delivered"}])")
                 .doc("Responds with 202 as soon as a request is queued, without waiting for the output. Delivery is then at most once."),
             listener_option("hmac", &config::hmac).doc("Requires a webhook signature on each request."),
+            listener_option("allowed_origins", &config::allowed_origins)
+                .doc("The origins, such as `https://example.com`, whose web pages may send requests, or `*` for all. The default is the "
+                     "`Access-Control-Allow-Origin` in `headers`, or else the listener's own address."),
             listener_option("answer_head_and_options", &config::answer_head_and_options)
                 .doc("Responds to HEAD and OPTIONS without creating a message. It is on, except in a proxy. A proxy with `method` does so "
                      "for OPTIONS, and for HEAD if its method is GET."),
@@ -293,19 +299,20 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .doc("Further servers to which `url_from` and its redirects may lead, as `HOST`, `*.DOMAIN` or `http://HOST:PORT`. An "
                      "entry without a scheme means `https`. These servers get no credentials or custom headers."),
             output_option("forward_method", &config::forward_method)
-                .by_default(true)
-                .warns(R"([{"with":{"method":"*"},"without":["allow_metadata_override"],"text":"has no effect with method"}])")
-                .doc("Takes the request method from the metadata `http_method`, which a listener sets, if `method` is not configured."),
+                .by_default(false)
+                .doc("Makes the output a proxy. It takes the method, the path and the query from the metadata that a listener sets, unless "
+                     "they are configured."),
             output_option("forward_credentials", &config::forward_credentials)
                 .by_default(false)
-                .doc("Sends the headers and query parameters that the route's listener has masked."),
+                .doc("Sends the headers of a message that look like credentials, and what the route's listener has masked. A `url` without "
+                     "a query then gets that of the listener's caller."),
             output_option("reject_statuses", &config::reject_statuses)
                 .at_least(300)
                 .at_most(599)
                 .doc("HTTP statuses that always dead-letter the message, such as 403 from a server that forbids single messages."),
             output_option("ignore_response", &config::ignore_response)
                 .by_default(false)
-                .doc("Uses only the status of a response, so that it is not sent as a reply to the input."),
+                .doc("Uses only the status of a response. With `false`, the input sends the response as a reply to the message's sender."),
             output_option("reply_needs_address", &config::reply_needs_address)
                 .by_default(false)
                 .doc("Set by the host: a response is a reply only if the message has the metadata `reply_to`. A route file may not "
@@ -342,6 +349,7 @@ private:
     void check_listener() const;
     void check_pages() const;
     void check_client() const;
+    void check_joined_method() const;
     void check_url_from() const;
 };
 

@@ -56,6 +56,7 @@ bool body_decoder::read(std::string_view& from, std::string& to, std::size_t mos
 
 void body_decoder::check_end(std::string_view rest) const {
     if (!rest.empty() || !reader_.is_between_members()) throw codec::broken("it is truncated");
+    if (reader_.has_garbage()) throw codec::broken("other data follows its end");
 }
 
 }  // namespace mqb::http

@@ -31,7 +31,6 @@ public:
     bool read(std::string_view& from, std::string& to, std::size_t most);
     // After the whole body, with the bytes that read() has left.
     void check_end(std::string_view rest) const;
-    bool has_garbage() const noexcept { return reader_.has_garbage(); }
 
 private:
     codec::member_reader reader_;

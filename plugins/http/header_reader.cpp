@@ -1,5 +1,6 @@
 #include "header_reader.hpp"
 
+#include "credentials.hpp"
 #include "mapping.hpp"
 #include "net/credential_names.hpp"
 
@@ -17,12 +18,6 @@ bool can_destroy_data(std::string_view name, std::string_view value) noexcept {
     if (name == "amqp1.ttl" || name.starts_with("amqp1.annotation.")) return true;
     if (name.starts_with("mysql.") || name.starts_with("cdc.") || name.starts_with("__debezium.")) return true;
     return name.starts_with("postgres.") || name.starts_with("mongodb.") || name.find(".header.") != std::string_view::npos;
-}
-
-// Browsers and reverse proxies repeat a URL, with its query, in these headers.
-bool repeats_url(std::string_view name) noexcept {
-    static constexpr std::string_view names[] = {"referer", "x-original-uri", "x-original-url", "x-forwarded-uri", "x-envoy-original-path"};
-    return std::ranges::find(names, name) != std::end(names);
 }
 
 // The headers that Connection declares to be for one hop (RFC 9110, 7.6.1).
@@ -54,8 +49,11 @@ void header_reader::add_request(sdk::metadata_block& metadata, sdk::metadata_vie
     for (const sdk::metadata_entry header : headers) {
         if (header.key() == "content-encoding" || dropped.contains(header.key()) || !is_forwarded(header.key())) continue;
         if (is_authorized && header.key() == "authorization") continue;
-        if (header.key() == "reply_to") warn_of_reply_address();
-        add_hiding_credentials(metadata, header.key(), header.value());
+        // It would let a caller choose where the consumer of a broker sends its reply.
+        if (header.key() == "reply_to" && !net::is_listed("reply_to", kept_names_))
+            add_renamed(metadata, header.key(), header.value(), "chooses where a consumer sends its reply");
+        else
+            add_hiding_credentials(metadata, header.key(), header.value());
     }
 }
 
@@ -99,12 +97,16 @@ sdk::metadata_block header_reader::response_metadata(const http_client::response
 void header_reader::add_header(sdk::metadata_block& metadata, std::string_view name, std::string_view value) {
     const bool is_destructive = can_destroy_data(name, value) && !net::is_listed(name, kept_names_);
     const bool sets_types = name == "mqb.types" && !net::is_listed(name, kept_names_);
-    if (!is_destructive && !sets_types && !is_own_key(name)) return net::add_value(metadata, name, value);
+    if (is_destructive) return add_renamed(metadata, name, value, "could make an output delete or expire data");
+    if (!sets_types && !is_own_key(name)) return net::add_value(metadata, name, value);
     net::add_value(metadata, sdk::join(keys::renamed_prefix, name), value);
-    if (!is_destructive || has_warned_of_prefix_) return;
-    has_warned_of_prefix_ = true;
-    host_.warn(sdk::join("the header \"", name, "\" could make an output delete or expire data, so its metadata gets the prefix ",
-                         keys::renamed_prefix, " If the sender is trusted, add the name to keep_names; this is reported once"));
+}
+
+void header_reader::add_renamed(sdk::metadata_block& metadata, std::string_view name, std::string_view value, std::string_view danger) {
+    net::add_value(metadata, sdk::join(keys::renamed_prefix, name), value);
+    if (std::exchange(has_warned_of_prefix_, true)) return;
+    host_.warn(sdk::join("the header \"", name, "\" ", danger, ", so its metadata gets the prefix ", keys::renamed_prefix,
+                         " If the sender is trusted, add the name to keep_names; this is reported once"));
 }
 
 // A masked entry stays under the header's name, so that a middleware that removes it also keeps a proxy from sending the credential.
@@ -120,20 +122,11 @@ void header_reader::add_hiding_credentials(sdk::metadata_block& metadata, std::s
 }
 
 void header_reader::add_url(sdk::metadata_block& metadata, std::string_view name, std::string_view url) {
-    const std::size_t mark = url.find('?');
-    if (mark == std::string_view::npos) return add_header(metadata, name, url);
-    const std::string masked = sdk::join(url.substr(0, mark + 1), net::masked_query(url.substr(mark + 1), kept_names_));
+    const std::string masked = masked_url(url, kept_names_);
     add_header(metadata, name, masked);
     if (masked == url) return;
     net::add_value(metadata, sdk::join(keys::credential_prefix, name), url);
     warn_of_masking(sdk::join("a parameter in the header \"", name, '"'));
-}
-
-void header_reader::warn_of_reply_address() {
-    if (net::is_listed("reply_to", kept_names_) || std::exchange(has_warned_of_reply_address_, true)) return;
-    host_.warn(
-        "the header \"reply_to\" lets a caller choose where a broker's consumer sends its reply. Remove it with the step "
-        "`metadata: {remove: [reply_to]}`, or add it to keep_names if callers are trusted; this is reported once");
 }
 
 void header_reader::warn_of_masking(std::string_view subject) {

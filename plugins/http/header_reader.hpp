@@ -24,15 +24,15 @@ public:
 private:
     bool is_forwarded(std::string_view name) const noexcept;
     void add_header(sdk::metadata_block& metadata, std::string_view name, std::string_view value);
+    void add_renamed(sdk::metadata_block& metadata, std::string_view name, std::string_view value, std::string_view danger);
     void add_hiding_credentials(sdk::metadata_block& metadata, std::string_view name, std::string_view value);
     void add_url(sdk::metadata_block& metadata, std::string_view name, std::string_view url);
-    void warn_of_reply_address();
     void warn_of_masking(std::string_view subject);
 
     const sdk::host_ref host_;
     const std::vector<std::string> kept_names_;
     const std::optional<std::vector<std::string>> request_names_;  // forward_headers
-    bool has_warned_of_prefix_ = false, has_warned_of_masking_ = false, has_warned_of_reply_address_ = false;
+    bool has_warned_of_prefix_ = false, has_warned_of_masking_ = false;
 };
 
 }  // namespace mqb::http

@@ -111,9 +111,9 @@ struct config : net::settings {
                             "delivered once it is written."),
                    option("allowed_origins", &config::allowed_origins)
                        .consumer_only()
-                       .warns(R"([{"with":{"mode":"connect"},"text":"has no effect with mode: connect"},)"
-                              R"({"null":true,"text":"has no value, so every origin is allowed"}])")
-                       .doc("If set, a browser may connect only from these origins, such as `https://example.com`."),
+                       .warns(server_only)
+                       .doc("The origins, such as `https://example.com`, whose web pages may connect, or `*` for all. The default is the "
+                            "server's own address."),
                    option("max_connections", &config::max_connections)
                        .by_default(16384)
                        .at_least(1)

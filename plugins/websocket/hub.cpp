@@ -1,6 +1,7 @@
 #include "hub.hpp"
 
 #include "net/headers.hpp"
+#include "net/listener_access.hpp"
 
 namespace mqb::websocket {
 
@@ -10,7 +11,7 @@ hub::hub(sdk::host_ref host, config with, bool with_server)
                                                                     [this](std::string_view text) { warn(text); }}) {
     if (is_server_) {
         path_ = settings_.local().path;
-
+        if (authorizations_.empty() && !settings_.tls.ca_file) net::warn_of_open_address(host, settings_.local());
     } else {
         const remote_url remote = settings_.remote();
         settings_.warn_of_risks(host, remote.host, remote.is_tls, !authorizations_.empty());
@@ -102,14 +103,11 @@ void hub::accept(net::tcp_socket socket) {
 std::optional<refusal> hub::on_handshake(channel& of, const handshake& request) {
     refresh_secrets();
     const sdk::metadata_view headers = request.headers.view();
-    const std::vector<std::string>& origins = settings_.allowed_origins;
     if (!net::matches_path(path_, request.path)) return refusal{404, "No route has this path", ""};
     if (!net::is_authorized(net::value_of(headers, "authorization"), authorizations_))
         return refusal{401, "The credentials are missing or wrong",
                        sdk::join("www-authenticate: ", net::challenge_for(authorizations_), "\r\n")};
-    if (const auto origin = headers.get("origin");
-        origin && !origins.empty() && std::ranges::find(origins, origin->value()) == origins.end())
-        return refusal{403, "This origin is not allowed", ""};
+    if (!net::has_allowed_origin(headers, settings_.allowed_origins)) return refusal{403, "This origin is not allowed", ""};
     if (std::ranges::distance(headers.begin(), headers.end()) > 200) return refusal{431, "The request has more than 200 headers", ""};
     if (admitted_count_ >= settings_.max_connections) return refusal{503, "There are too many connections", "retry-after: 1\r\n"};
     member& one = members_.at(of.id);

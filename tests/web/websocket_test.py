@@ -141,6 +141,13 @@ class Server(Case):
         self.assertEqual(self.dial("/ws", origin="https://a", subprotocols=["v0", "v1"], **known).subprotocol, "v1")
         self.assertEqual(refusal("/ws", **known), 503)
 
+    def test_a_foreign_web_page_cannot_connect(self):
+        self.listen()
+        with self.assertRaises(websockets.InvalidStatusCode) as raised:
+            self.dial(origin="https://other.example")
+        self.assertEqual(raised.exception.status_code, 403)
+        self.assertEqual(self.ask(self.dial(origin=f"http://127.0.0.1:{self.port}"), "own"), "own")
+
     def test_an_oversized_message_closes_only_its_connection(self):
         self.listen(max_message_bytes=1000)
         link, other = self.dial(), self.dial()

@@ -42,7 +42,7 @@ std::string route_json(const config::planned_route& r, const scrubber& clean) {
         out += member("delivery", json_string(config::to_text(r.has->how))) + member("weakened_by", text_or_null(r.has->weakness)) +
                member("ordered", r.has->is_ordered ? "true" : "false") + member("disordered_by", text_or_null(r.has->disorder));
     }
-    return out + member("limits", texts_json(r.limits, clean)) + '}';
+    return out + member("replies", r.replies ? "true" : "false") + member("limits", texts_json(r.limits, clean)) + '}';
 }
 
 std::string connect_json(const connect_result& c, const scrubber& clean) {
@@ -98,6 +98,7 @@ void print_check(const loaded_routes& loaded, bool begins_with_verdict) {
         std::cout << r.definition.name << ": " << r.definition.input.type << " to " << r.definition.output.type;
         if (r.has) std::cout << ", " << r.has->text();
         std::cout << (r.is_enabled ? "" : ", disabled") << '\n';
+        if (r.replies) std::cout << r.definition.name << ": replies: the output's responses go to the senders\n";
         for (const std::string& limit : r.limits) std::cout << r.definition.name << ": limit: " << clean.clean(limit) << '\n';
     }
     std::cout.flush();

@@ -161,6 +161,7 @@ std::string explanation_text(const std::vector<route_outline>& routes, const con
         std::vector<std::string> delivery = one.route->has->reasons();
         delivery.insert(delivery.begin(), one.route->has->text());
         add_section("delivery", delivery, out);
+        if (one.route->replies) add_section("replies", {"the output's responses go to the senders"}, out);
         add_section("limits", one.route->limits, out);
         add_section("pipeline", way, out, SIZE_MAX);
         add_section("failure", {facts.failure}, out);

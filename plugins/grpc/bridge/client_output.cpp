@@ -104,7 +104,7 @@ private:
         const std::string_view id = response.ack ? response.ack->id : bridge_message::parse(response.reply.value()).id;
         const auto node = state.awaited.extract(sdk::id_from_text(id));
         if (!node) return;
-        if (response.reply) return reader_.answer(*state.operation, node.mapped(), *response.reply);
+        if (response.reply && !settings_.ignore_response) return reader_.answer(*state.operation, node.mapped(), *response.reply);
         if (is_refusal) return state.operation->again(node.mapped(), state.failure);
         state.operation->done(node.mapped());
     }
@@ -147,6 +147,6 @@ std::unique_ptr<output> make_client_output(const sdk::context& context, const co
 }
 
 // Order takes one message at a time, because mq-bridge spreads the messages of one stream over several queues.
-sdk::promises client_output_promises() { return sdk::promises().responds().concurrent().orders_on_request(); }
+sdk::promises client_output_promises() { return sdk::promises().concurrent().orders_on_request(); }
 
 }  // namespace mqb::grpc::bridge

@@ -1,6 +1,7 @@
 #include "bridge/topic.hpp"
 
 #include "net/headers.hpp"
+#include "net/listener_access.hpp"
 
 namespace mqb::grpc::bridge {
 
@@ -11,7 +12,9 @@ std::string_view topic_name(std::string_view given) noexcept {
 
 topic::topic(sdk::host_ref log, const config& settings, std::vector<std::string> durable_names)
     : host(log), name(topic_name(settings.topic)), timeout(settings.request_timeout()), subscribers(log, std::move(durable_names)),
-      settings_(settings), secrets_(settings.secret_files) {}
+      settings_(settings), secrets_(settings.secret_files) {
+    if (!settings.token && !settings.api_key && !settings.tls.ca_file) net::warn_of_open_address(log, settings.local());
+}
 
 bool topic::admits(const header_list& headers) const {
     const auto value_of = [&](std::string_view wanted) -> std::string_view {

@@ -6,7 +6,7 @@
 namespace mqb::grpc::dynamic {
 
 inline constexpr sdk::promises input_promises = sdk::promises().takes(MQB_ACK).emptied_at_stop();
-inline constexpr sdk::promises output_promises = sdk::promises().responds().orders_on_request();
+inline constexpr sdk::promises output_promises = sdk::promises().orders_on_request();
 
 // Both throw bad_config.
 std::unique_ptr<input> make_input(const sdk::context& context, const config& settings);

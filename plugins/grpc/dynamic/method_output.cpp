@@ -182,7 +182,7 @@ private:
                        " takes a stream, and its OK is taken to confirm every message of the call; set batch_size: 1 if the server may "
                        "respond OK without reading them all");
         for (const std::uint32_t index : ended.indexes) send_->done(index);
-        if (!send_->raw().answer) return;
+        if (!send_->raw().answer || settings_.ignore_response) return;
         const std::uint32_t first = ended.indexes.front();
         try {
             mqb_message reply;

@@ -6,6 +6,7 @@
 
 #include <mqb/base/files.hpp>
 #include <mqb/base/url.hpp>
+#include <mqb/sdk/broker/guarantee.hpp>
 #include <mqb/sdk/message_id.hpp>
 #include <mqb/sdk/status.hpp>
 #include <mqb/sdk/unique_fd.hpp>
@@ -65,10 +66,12 @@ std::string event_position::load() const {
     }
     if (!has_older_form) throw sdk::unusable_checkpoint(route_, report.problem);
     // The older form cannot tell another source from a replaced credential.
-    host_.warn(sdk::join(
-        report.problem,
-        " or credential and is not used, so events may be missed. To resume from it, stop the route and run `mqbridge checkpoint set ",
-        route_, " ROUTE_FILE --to ", *report.position, '`'));
+    sdk::broker::report_gap(
+        host_,
+        sdk::join(
+            report.problem,
+            " or credential and is not used, so events may be missed. To resume from it, stop the route and run `mqbridge checkpoint set ",
+            route_, " ROUTE_FILE --to ", *report.position, '`'));
     return {};
 }
 

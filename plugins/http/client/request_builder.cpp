@@ -3,6 +3,7 @@
 #include "body_digest.hpp"
 #include "client/batch_writer.hpp"
 #include "client/session.hpp"
+#include "credentials.hpp"
 #include "net/credential_names.hpp"
 
 #include <mqb/base/url.hpp>
@@ -66,8 +67,10 @@ request_builder::request_builder(sdk::host_ref host, const config& with, const n
     if (link_.is_templated()) {
         link_hosts_.emplace(fixed_url_, with.allowed_hosts, with.tls.required);
     } else if (const auto url = boost::urls::parse_uri(fixed_url_)) {
-        is_path_open_ = is_path_open_ || (!with.path && url->encoded_path().size() <= 1);
-        is_query_open_ = is_query_open_ || !url->has_query();
+        // A query can hold credentials under any name, such as `code` or `key`.
+        const bool forwards_query = with.forward_method || with.forward_credentials;
+        is_path_open_ = is_path_open_ || (with.forward_method && !with.path && url->encoded_path().size() <= 1);
+        is_query_open_ = is_query_open_ || (forwards_query && !url->has_query());
     }
     for (const auto& [name, value] : with.custom_headers) {
         custom_headers_.push_back({{}, "/headers/" + name, {host, "headers." + name, value}});
@@ -116,11 +119,12 @@ bool request_builder::selects_target(sdk::message_view message) const noexcept {
 
 bool request_builder::selects_credentials(sdk::message_view message) const noexcept {
     if (settings_.oauth2 || settings_.token || settings_.basic_username || !settings_.basic_auth.is(sdk::json_kind::null)) return false;
-    const auto is_credential = [](std::string_view name) { return net::is_credential_header(name) || net::is_credential_name(name); };
     for (const custom_header& header : custom_headers_)
         if (is_credential(header.name)) return header.value.is_templated();
-    for (const sdk::metadata_entry entry : message.metadata())
-        if (settings_.metadata_headers && !is_own_key(entry.key()) && is_credential(entry.key())) return true;
+    for (const sdk::metadata_entry entry : message.metadata()) {
+        if (!settings_.metadata_headers || is_own_key(entry.key()) || !is_credential(entry.key())) continue;
+        if (settings_.forward_credentials || net::is_listed(entry.key(), settings_.keep_names)) return true;
+    }
     return settings_.forward_credentials && message.metadata().get(keys::path);
 }
 
@@ -207,7 +211,7 @@ sdk::metadata_block generated_key(sdk::message_view message) {
 
 }  // namespace
 
-// A configured header wins over metadata with its name. A masked credential is restored or left out.
+// A configured header wins over metadata with its name. Only forward_credentials restores what a listener has masked.
 sdk::metadata_block request_builder::metadata_headers(sdk::message_view message) {
     const sdk::metadata_view metadata = message.metadata();
     if (!settings_.metadata_headers || metadata.empty()) return {};
@@ -220,15 +224,16 @@ sdk::metadata_block request_builder::metadata_headers(sdk::message_view message)
         if (is_custom(header.key())) continue;
         if (settings_.plain_headers && sdk::broker::describes_http_response(header.key(), metadata)) continue;
         const bool is_masked = header.value() == net::masked_value && net::is_credential_name(header.key());
-        const bool restores_url = settings_.forward_credentials && header.value().find("=***") != std::string_view::npos &&
-                                  metadata.get(sdk::join(keys::credential_prefix, header.key()));
-        if (!is_masked && !restores_url) {
-            headers.entry(header);
+        if (!settings_.forward_credentials) {
+            if (!is_masked) add_without_credentials(headers, header, settings_.keep_names, left_out_);
             continue;
         }
-        const auto original = metadata.get(sdk::join(keys::credential_prefix, header.key()));
-        if (!settings_.forward_credentials || !original || original->value() == net::masked_value) continue;
-        add_checked_header(headers, header.key(), *original, left_out_);
+        const bool may_be_masked = is_masked || header.value().find("=***") != std::string_view::npos;
+        const auto original = may_be_masked ? metadata.get(sdk::join(keys::credential_prefix, header.key())) : std::nullopt;
+        if (original && original->value() != net::masked_value)
+            add_checked_header(headers, header.key(), *original, left_out_);
+        else if (!is_masked)
+            headers.entry(header);
     }
     return headers;
 }

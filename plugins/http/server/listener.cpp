@@ -196,8 +196,8 @@ std::shared_ptr<exchange> listener::begin(const request_head& head, responder& t
             if (one->path() != pattern) continue;
             if (one->is_probe(head.method) && (!probed || is_subject_of_probe(*one, head))) probed = one;
             const auto rank = [](const service& of) { return std::pair(!of.method().empty(), of.is_open()); };
-            if (!one->method().empty() && one->method() != head.method)
-                allowed += (allowed.empty() ? "" : ", ") + one->method();
+            if (!one->takes_method(head.method))
+                allowed.append(allowed.empty() ? "" : ", ").append(one->allowed_methods());
             else if (!chosen || rank(*one) > rank(*chosen))
                 chosen = one;
         }

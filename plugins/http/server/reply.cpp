@@ -1,6 +1,7 @@
 #include "server/reply.hpp"
 
 #include "body_digest.hpp"
+#include "credentials.hpp"
 
 namespace mqb::http {
 
@@ -55,6 +56,12 @@ void reply_writer::add_metadata(response& to, sdk::metadata_view metadata, sdk::
     const bool is_plain = service_.settings().plain_headers;
     const sdk::metadata_block plain = is_plain ? plain_metadata(metadata, left_out_) : sdk::metadata_block();
     add_outgoing_headers(headers, is_plain ? plain.view() : metadata, of_request, left_out_);
+    // The reply of a `reader` is another sender's message, whose credentials were not meant for this caller.
+    if (metadata.get("mqb.reader.message_id")) {
+        const sdk::metadata_block all = std::exchange(headers, {});
+        for (const sdk::metadata_entry header : all.view())
+            add_without_credentials(headers, header, service_.settings().keep_names, left_out_);
+    }
     // The connection sets the date, the id is that of the request, and the types are for outputs.
     to.headers.append_without(headers.view(),
                               [&](std::string_view name) { return name == "date" || name == "mqb.types" || name == service_.id_header(); });

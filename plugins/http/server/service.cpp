@@ -2,6 +2,7 @@
 
 #include "content_coding.hpp"
 #include "mapping.hpp"
+#include "net/listener_access.hpp"
 
 #include <openssl/ssl.h>
 
@@ -18,10 +19,13 @@ std::size_t listener_read_ahead(std::uint64_t budget) noexcept { return budget =
 
 service::service(const sdk::context& context, config with)
     : host_(context.host()), settings_(std::move(with)), route_(context.route()), path_(settings_.address().path),
-      method_(net::upper_case(settings_.method.value_or(""))), access_(settings_, [this](std::string_view text) { warn(text); }),
-      headers_(host_, settings_.keep_names, settings_.forward_headers), format_(settings_.open_format(context, MQB_SIDE_CONSUMER)),
+      takes_any_method_(settings_.method == "*"), method_(takes_any_method_ ? "" : net::upper_case(settings_.method.value_or(""))),
+      access_(settings_, [this](std::string_view text) { warn(text); }), headers_(host_, settings_.keep_names, settings_.forward_headers),
+      format_(settings_.open_format(context, MQB_SIDE_CONSUMER)),
       read_ahead_bytes_(settings_.limits_read_ahead() ? listener_read_ahead(context.byte_budget()) : SIZE_MAX) {
     net::assign_lower_case(id_header_, settings_.message_id_header);
+    const bool has_credentials = access_.requires_authorization() || settings_.hmac || settings_.tls.ca_file;
+    if (!has_credentials) net::warn_of_open_address(host_, settings_.address());
 }
 
 void service::open(net::event_loop& loop) {
@@ -127,12 +131,18 @@ std::shared_ptr<exchange> service::begin(const request_head& head, std::string_v
     const auto format = settings_.receive_streamable ? stream_format_of(headers, settings_.stream_format) : std::nullopt;
     if (std::optional<response> refused = refusal(head, format.has_value())) return respond(to, stream, std::move(*refused)), nullptr;
     had_request_ = true;
-    warn_of_routed_probe(head.method);
     if (headers.get("expect")) to.send_continue(stream);
     exchange::setup with{shared_from_this(), &to, stream, message_of(head, path, query),
                          *coding_named(net::value_of(headers, "content-encoding"))};
     if (format_) return make_formatted_request(std::move(with), head, *format_);
     return format ? make_streamed_request(std::move(with), head, *format) : make_whole_request(std::move(with), head);
+}
+
+// Other methods come from browsers, crawlers and health checks, and would become empty messages.
+bool service::takes_method(std::string_view method) const noexcept {
+    if (!method_.empty()) return method == method_;
+    if (takes_any_method_ || method == "POST" || method == "PUT" || method == "PATCH") return true;
+    return (method == "HEAD" || method == "OPTIONS") && settings_.answer_head_and_options == false;
 }
 
 bool service::is_probe(std::string_view method) const noexcept {
@@ -146,7 +156,7 @@ void service::answer_probe(const request_head& head, std::string_view allowed, r
     response answer;
     if (head.method == "OPTIONS") {
         answer.status = 204;
-        if (!method_.empty()) answer.headers.text("allow", allowed);
+        if (!takes_any_method_) answer.headers.text("allow", allowed);
     } else if (std::optional<response> refused = refusal(head, false)) {
         answer = std::move(*refused);
     } else {
@@ -156,13 +166,11 @@ void service::answer_probe(const request_head& head, std::string_view allowed, r
     respond(to, stream, std::move(answer));
 }
 
-void service::warn_of_routed_probe(std::string_view method) {
-    if (method != "HEAD" && method != "OPTIONS") return;
-    const bool is_intended = !method_.empty() || settings_.answer_head_and_options.has_value();
-    if (is_intended || std::exchange(has_warned_of_probe_, true)) return;
-    warn(sdk::join("a request with the method ", method,
-                   " has become a message. Set answer_head_and_options to true to respond without one, or to false if the route handles "
-                   "such requests; this is reported once"));
+// A page may send a simple POST to any address without a preflight request, so CORS alone does not protect a listener.
+bool service::has_allowed_origin(sdk::metadata_view headers) const {
+    if (net::has_allowed_origin(headers, settings_.allowed_origins)) return true;
+    const std::string announced(net::value_of(access_.response_headers(), "access-control-allow-origin"));
+    return settings_.allowed_origins.empty() && net::has_allowed_origin(headers, std::span(&announced, 1));
 }
 
 std::optional<response> service::refusal(const request_head& head, bool is_stream) {
@@ -173,6 +181,7 @@ std::optional<response> service::refusal(const request_head& head, bool is_strea
         refused.headers.text("www-authenticate", access_.challenge());
         return refused;
     }
+    if (!has_allowed_origin(headers)) return text_response(403, "This origin is not allowed");
     if (const auto expect = headers.get("expect"); expect && !net::equals_ignoring_case(expect->value(), "100-continue"))
         return text_response(417, "Only Expect: 100-continue is supported");
     if (!coding_named(net::value_of(headers, "content-encoding"))) {
@@ -262,11 +271,6 @@ void service::run_deferred() {
 
 void service::warn(std::string_view text) const {
     if (!is_closed_) host_.warn(text);
-}
-
-void service::warn_of_garbage() {
-    if (!std::exchange(has_warned_of_garbage_, true))
-        warn("a request has bytes after its compressed data, which are ignored; this is reported once");
 }
 
 void service::warn_of_timeout() {

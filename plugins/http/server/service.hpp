@@ -35,7 +35,10 @@ public:
     const config& settings() const noexcept { return settings_; }
     const std::string& route() const noexcept { return route_; }
     const std::string& path() const noexcept { return path_; }      // empty: any
-    const std::string& method() const noexcept { return method_; }  // empty: any
+    const std::string& method() const noexcept { return method_; }  // empty: several
+    bool takes_method(std::string_view method) const noexcept;
+    // For the header Allow. Only for a service that refuses some method.
+    std::string_view allowed_methods() const noexcept { return method_.empty() ? std::string_view("POST, PUT, PATCH") : method_; }
     const std::string& id_header() const noexcept { return id_header_; }
     access_check& access() noexcept { return access_; }
     net::inbox<receipt>& queue() noexcept { return queue_; }
@@ -83,7 +86,6 @@ public:
     // Returns whether there were any.
     bool report_counts();
     void warn(std::string_view text) const;
-    void warn_of_garbage();
     void warn_of_timeout();
 
     static response accepted() { return text_response(202, "Message accepted for processing"); }
@@ -102,7 +104,7 @@ private:
     // Threads: any.
     void check_backlog();
     void resume_paused();
-    void warn_of_routed_probe(std::string_view method);
+    bool has_allowed_origin(sdk::metadata_view headers) const;
     std::optional<response> refusal(const request_head& head, bool is_stream);
     net::incoming message_of(const request_head& head, std::string_view path, std::string_view query);
     void report_departures();
@@ -112,6 +114,7 @@ private:
     const sdk::host_ref host_;
     const config settings_;
     const std::string route_, path_;
+    const bool takes_any_method_;
     std::string method_, id_header_;
     access_check access_;
     header_reader headers_;
@@ -121,7 +124,7 @@ private:
 
     net::event_loop* loop_ = nullptr;
     std::atomic<bool> is_closed_{false};  // also read by a route that replaces this one
-    bool is_open_ = false, has_warned_of_garbage_ = false, has_warned_of_probe_ = false, has_warned_of_timeout_ = false;
+    bool is_open_ = false, has_warned_of_timeout_ = false;
     std::size_t receiving_bytes_ = 0, sending_bytes_ = 0;
     std::deque<std::shared_ptr<exchange>> deferred_;
     std::vector<paused_request> paused_;

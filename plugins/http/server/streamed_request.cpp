@@ -50,7 +50,6 @@ private:
                 return;
             } else if (!std::exchange(is_flushed_, true)) {
                 if (decoder_) decoder_->check_end(unread_);
-                if (decoder_ && decoder_->has_garbage()) owner_->warn_of_garbage();
                 splitter_->finish();
             } else {
                 has_ended_ = true;

@@ -73,7 +73,6 @@ private:
             if (has_more) return false;
             decoder_->check_end(unread_);
         } catch (const codec::broken& error) { return finish(service::undecodable(coding_, error)), true; }
-        if (decoder_->has_garbage()) owner_->warn_of_garbage();
         if (text.size() < text.capacity() / 2) text.shrink_to_fit();
         if (reserve(text.size())) submit(std::move(text));
         return true;

@@ -70,15 +70,13 @@ class Probes(web.Case):
         running = self.listen(web.envelopes(), answer_head_and_options=False)
         self.assertEqual(self.statuses("HEAD", "OPTIONS"), [202, 202])
         self.stop(running)
-        self.assertNotIn("has become a message", running.text)
         self.assertEqual([message["metadata"]["http_method"] for message in self.messages()], ["HEAD", "OPTIONS"])
 
-    def test_a_proxy_passes_them_on_with_a_warning(self):
+    def test_a_proxy_passes_them_on(self):
         stub = self.stub()
-        running = self.listen({"http": {"url": stub.url}})
+        running = self.listen({"http": {"url": stub.url, "forward_method": True}})
         self.assertEqual(self.statuses("HEAD", "OPTIONS"), [200, 200])
         self.stop(running)
-        self.assertEqual(running.text.count("has become a message"), 1, running.text)
         self.assertEqual([request.method for request in stub.requests], ["HEAD", "OPTIONS"])
 
     def test_a_route_for_options_gets_the_preflight(self):

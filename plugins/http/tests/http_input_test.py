@@ -357,13 +357,12 @@ class Compression(web.Case):
         self.assertEqual(self.post(body, {"content-encoding": "br"}).status, 415)
 
     def test_members_padding_garbage_and_truncation(self):
-        running = self.listen()
+        self.listen()
         both = gzip.compress(b"hello\n") + gzip.compress(b"world\n")
         seen = [
             self.post(body, {"content-encoding": "gzip"}) for body in (both, both + bytes(9), both + b"garbage", both[:-5], b"plain text")
         ]
-        self.assertEqual([one.body if one.status == 200 else one.status for one in seen], [b"hello\nworld\n"] * 3 + [400, 400])
-        self.assertTrue(running.wait_for("bytes after its compressed data"))
+        self.assertEqual([one.body if one.status == 200 else one.status for one in seen], [b"hello\nworld\n"] * 2 + [400] * 3)
 
 
 class Streams(web.Case):

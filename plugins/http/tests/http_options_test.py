@@ -24,10 +24,18 @@ class Surface(option_routes.Case):
         ]
         self.assert_cases("http", {}, cases)
 
+    def test_batches_cannot_replace_each_other_with_put(self):
+        cases = [
+            ("output", {"format": "csv"}, "would replace the one before"),
+            ("output", {"batch_format": "ndjson"}, "would replace the one before"),
+            ("output", {"format": "csv", "url": "http://localhost:8081/$${gen:uuid}.csv"}, {"method": "PUT"}),
+        ]
+        self.assert_cases("http", RESOURCE | {"method": "PUT"}, cases)
+
     def test_only_a_proxy_passes_on_methods_and_probes(self):
-        for target, is_proxy in ((ORIGIN, True), (RESOURCE, False)):
+        for target, is_proxy in ((ORIGIN | {"forward_method": True}, True), (ORIGIN, False), (RESOURCE, False)):
             path = self.write_route({"http": LISTENER}, {"http": target})
-            self.assert_options(path, "input", {"answer_head_and_options": None if is_proxy else True})
+            self.assert_options(path, "input", {"answer_head_and_options": None if is_proxy else True, "method": "*" if is_proxy else None})
             self.assert_options(path, "output", {"forward_method": is_proxy})
 
 

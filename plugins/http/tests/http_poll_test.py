@@ -170,15 +170,15 @@ class Positions(web.Case):
         older_form = "4473c93d-b455-453e-d577-b031305fa0ea\n1\n"  # as the release wrote it for the token `one`
         proxy = self.feed(b"id: 1\ndata: 1\n\n")
 
-        def read(token):
+        def read(token, code=0):
             options = {"url": f"http://127.0.0.1:1/e?token={token}", "mode": "sse", "proxy": proxy.url, "no_proxy": ""}
             running = self.host_with_files(route({"http": options}, None), "--drain")
-            self.assertEqual(running.end(), 0, running.text)
+            self.assertEqual(running.end(), code, running.text)
             return running.text
 
         read("one")
         next(self.folder.rglob("last-event-id")).write_text(older_form)
-        self.assertIn("is not used, so events may be missed", read("two"))
+        self.assertIn("is not used, so events may be missed", read("two", code=3))
         read("one")
         read("two")
         self.assertEqual(self.ids(proxy), [None, None, "1", "1"])

@@ -35,7 +35,7 @@ class Credentials(web.Case):
         stub = self.stub()
         running = self.listen({"fanout": [{"http": {"url": stub.url + "/orders"}}, envelopes()]})
         self.post(b"1", CREDENTIALS, f"/hook?a=1&Token={SECRET}&page_token=2")
-        self.assertEqual(stub.requests[0].target, "/orders?a=1&page_token=2")
+        self.assertEqual(stub.requests[0].target, "/orders")
         self.assertEqual([name for name in CREDENTIALS if name in stub.requests[0].headers], [])
         self.assertNotIn(SECRET, self.lines()[0])
         self.assertEqual(self.messages()[0]["metadata"]["http_query"], "a=1&Token=***&page_token=2")
@@ -44,7 +44,7 @@ class Credentials(web.Case):
     def test_a_proxy_forwards_credentials_only_on_request(self):
         stub = self.stub()
         for options, forwards in (({}, False), ({"forward_credentials": True}, True)):
-            running = self.listen(with_steps({"http": {"url": stub.url} | options}, {"metadata": {"remove": ["api_key"]}}))
+            running = self.listen(with_steps({"http": {"url": stub.url, "forward_method": True} | options}, {"metadata": {"remove": ["api_key"]}}))
             self.post(b"1", CREDENTIALS, f"/p?token={SECRET}")
             self.stop(running)
             request = stub.requests.pop()
@@ -53,20 +53,34 @@ class Credentials(web.Case):
 
     def test_credentials_that_a_reverse_proxy_adds_reach_only_an_output_that_forwards_them(self):
         stub = self.stub()
-        headers = {"cf-access-jwt-assertion": SECRET, "x-original-uri": f"/p?a=1&token={SECRET}"}
-        for options, expected in (({}, [None, "/p?a=1&token=***"]), ({"forward_credentials": True}, list(headers.values()))):
+        headers = {"cf-access-jwt-assertion": SECRET, "x-amzn-oidc-data": SECRET, "x-original-uri": f"/p?a=1&token={SECRET}"}
+        for options, expected in (({}, [None, None, "/p?a=1&token=***"]), ({"forward_credentials": True}, list(headers.values()))):
             running = self.listen({"http": {"url": stub.url} | options})
             self.post(b"1", headers, "/p")
             self.stop(running)
             self.assertEqual([stub.requests[-1].headers[name] for name in headers], expected)
 
-    def test_a_caller_cannot_switch_off_persistence_and_its_reply_address_is_reported(self):
+    def test_a_url_gets_the_query_of_a_caller_only_on_request(self):
+        stub = self.stub()
+        for options in ({}, {"forward_credentials": True}):
+            running = self.listen({"http": {"url": stub.url + "/hook"} | options})
+            self.post(target="/?code=1&key=2")
+            self.stop(running)
+        self.assertEqual([request.target for request in stub.requests], ["/hook", "/hook?code=1&key=2"])
+
+    def test_the_caller_of_a_reader_gets_no_credentials_of_the_message(self):
+        self.listen({"reader": self.from_messages(({}, {"authorization": SECRET, "region": "EU"}))})
+        headers = self.post().headers
+        self.assertEqual((headers["region"], headers["authorization"]), ("EU", None))
+
+    def test_a_caller_can_neither_switch_off_persistence_nor_choose_a_reply_address(self):
         running = self.listen(envelopes())
         for value in ("false", "true"):
-            self.post(b"1", {"persistent": value, "reply_to": "other"})
-        seen = [(message["metadata"].get("persistent"), message["metadata"]["reply_to"]) for message in self.messages()]
-        self.assertEqual(seen, [(None, "other"), ("true", "other")])
-        self.assertTrue(running.wait_for('"reply_to" lets a caller choose'))
+            self.post(b"1", {"reply_to": "other", "persistent": value})
+        names = ("persistent", "reply_to", "http.header.reply_to")
+        seen = [[message["metadata"].get(name) for name in names] for message in self.messages()]
+        self.assertEqual(seen, [[None, None, "other"], ["true", None, "other"]])
+        self.assertTrue(running.wait_for('"reply_to" chooses where'))
 
     def test_a_blank_credential_is_an_error_unless_the_listener_has_another(self):
         for name in ("token", "password", "basic_auth", "hmac"):
@@ -85,25 +99,39 @@ class Credentials(web.Case):
 
 
 class Control(web.Case):
-    def test_check_warns_if_callers_choose_the_method(self):
+    def test_only_a_proxy_lets_its_callers_choose_the_method_and_the_path(self):
         stub = self.stub()
-        orders = {"url": stub.url + "/orders"}
-        for source, options, warnings in (
-            (self.listener(), orders | {"token": SECRET}, 0),
-            (self.listener(mode="listen"), orders | {"allow_metadata_override": True}, 1),
-            (self.listener(), {"url": stub.url, "username": "ada", "password": SECRET}, 1),
-            (self.listener(), {"url": stub.url, "token": SECRET}, 1),
-            (self.listener(), {"url": stub.url + "/"}, 0),
-            (self.listener(), orders | {"method": "POST"}, 0),
-            (self.listener(), orders | {"forward_method": True}, 0),
-            (self.listener(method="POST"), orders, 0),
-            ({"static": "x"}, orders, 0),
+        for options, status in (({}, 405), ({"forward_method": True}, 200)):
+            running = self.listen({"http": {"url": stub.url, "token": SECRET} | options})
+            self.assertEqual([self.post(target="/customers/7", method=method).status for method in ("DELETE", "PUT")], [status, 200])
+            self.stop(running)
+        seen = [(request.method, request.target) for request in stub.requests]
+        self.assertEqual(seen, [("POST", "/"), ("DELETE", "/customers/7"), ("PUT", "/customers/7")])
+
+    def test_a_listener_that_does_not_reply_takes_only_requests_that_carry_data(self):
+        methods = ("GET", "DELETE", "POST", "PUT", "PATCH")
+        for output, options, statuses in (
+            (envelopes(), {}, [405, 405, 202, 202, 202]),
+            (envelopes(), {"method": "*"}, [202] * 5),
+            (web.ECHO, {}, [200] * 5),
         ):
-            done = self.check(source, {"http": options})
-            self.assertEqual((done.returncode, done.stderr.count("chooses the method")), (0, warnings), (source, options))
-        self.listen({"http": orders})
-        self.post(method="DELETE")
-        self.assertEqual(stub.requests[0].method, "POST")
+            running = self.listen(output, **options)
+            responses = [self.post(method=method) for method in methods]
+            self.stop(running)
+            self.assertEqual([response.status for response in responses], statuses)
+            self.assertEqual(responses[0].headers["allow"], "POST, PUT, PATCH" if statuses[0] == 405 else None)
+
+    def test_a_foreign_web_page_cannot_write_to_a_listener(self):
+        origins = (f"http://127.0.0.1:{self.port}", "https://app.example", "https://other.example", "null")
+        for options, statuses in (
+            ({}, [202, 403, 403, 403]),
+            ({"allowed_origins": ["https://app.example"]}, [403, 202, 403, 403]),
+            ({"headers": {"Access-Control-Allow-Origin": "https://app.example"}}, [202, 202, 403, 403]),
+            ({"allowed_origins": ["*"]}, [202] * 4),
+        ):
+            running = self.listen(envelopes(), **options)
+            self.assertEqual([self.post(b"1", {"origin": origin, "content-type": "text/plain"}).status for origin in origins], statuses)
+            self.stop(running)
 
     def test_a_header_deletes_a_row_only_if_the_listener_keeps_its_name(self):
         database = self.enterContext(contextlib.closing(sqlite3.connect(self.folder / "data.db")))

@@ -19,7 +19,12 @@ std::string_view pop_parameter(std::string_view& query) noexcept {
 
 }  // namespace
 
-bool is_credential_name(std::string_view name) noexcept { return base::is_credential_name(name, base::credential_use::forwarded); }
+bool is_credential_name(std::string_view name) noexcept {
+    // The signed tokens with which load balancers pass on a login.
+    static constexpr std::string_view login_headers[] = {"x-amzn-oidc-data", "x-amzn-ava-user-context", "x-ms-client-principal"};
+    const auto is_named = [name](std::string_view header) { return equals_ignoring_case(name, header); };
+    return base::is_credential_name(name, base::credential_use::forwarded) || std::ranges::any_of(login_headers, is_named);
+}
 
 bool is_listed(std::string_view name, std::span<const std::string> patterns) noexcept {
     return std::ranges::any_of(patterns, [name](std::string_view pattern) {
