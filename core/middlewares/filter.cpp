@@ -3,6 +3,7 @@
 #include "core/expressions/call_counters.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
+#include "core/middlewares/changes/change_rules.hpp"
 #include "core/middlewares/expression_warnings.hpp"
 #include "core/middlewares/field_case_check.hpp"
 #include "core/table_marker.hpp"
@@ -27,21 +28,27 @@ staged mark_as_filtered(message& marker, std::vector<counted_block>& blocks) {
 
 class filter_stage final : public message_stage {
 public:
-    filter_stage(expressions::program condition, bool discards) : condition_(std::move(condition)), discards_(discards) {
+    filter_stage(expressions::program condition, bool discards, std::unique_ptr<change_rules> changes)
+        : condition_(std::move(condition)), discards_(discards), changes_(std::move(changes)) {
         add_warnings(warnings_, condition_);
         if (!is_stateless()) watch_ = make_field_watch();
     }
 
     staged apply(message& m, std::vector<counted_block>& blocks, std::string& why) override {
         if (is_table_marker(m)) return mark_as_filtered(m, blocks);
+        if (const auto decided = changes_ ? changes_->decide_without_row(m) : std::nullopt) return *decided;
         if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
         if (watch_) watch_->observe(m);
         const auto holds = evaluator_.holds(condition_, m);
+        if (holds && changes_) return *holds ? changes_->after_match(m, blocks) : changes_->after_mismatch(m, blocks);
         if (holds) return *holds ? staged::passes : staged::filtered;
         why = holds.error().full_text();
         return discards_ ? staged::discarded : staged::refused;
     }
-    void end_batch() noexcept override { evaluator_.trim(); }
+    void end_batch() noexcept override {
+        evaluator_.trim();
+        if (changes_) changes_->trim();
+    }
     std::string take_warning() override {
         if (std::string text = case_check_.take_warning(); !text.empty()) return text;
         if (watch_) add_warning(warnings_, watch_->take_warning());
@@ -59,11 +66,18 @@ public:
 private:
     const expressions::program condition_;
     const bool discards_;
+    const std::unique_ptr<change_rules> changes_;  // null unless a later component applies deletes
     expressions::evaluator evaluator_;
     field_case_check case_check_;
     std::shared_ptr<absent_field_watch> watch_;
     std::string warnings_;
 };
+
+std::unique_ptr<change_rules> change_rules_of(const boost::json::object* options, const expressions::program& condition) {
+    const boost::json::value* const format = options ? options->if_contains(change_format_key) : nullptr;
+    if (!format) return nullptr;
+    return *format == "debezium" ? debezium_rules(condition) : row_rules(condition);
+}
 
 }  // namespace
 
@@ -100,8 +114,8 @@ result<std::unique_ptr<message_stage>> filter_factory::make(std::string_view con
     if (!condition)
         return failure{
             status::bad_config, condition.error().text, expressions::excerpt(text, condition.error()), {}, condition.error().offset};
-    return std::unique_ptr<message_stage>{
-        std::make_unique<filter_stage>(std::move(*condition), on_error && on_error->is_string() && on_error->get_string() == "drop")};
+    const bool discards = on_error && on_error->is_string() && on_error->get_string() == "drop";
+    return std::unique_ptr<message_stage>{std::make_unique<filter_stage>(*condition, discards, change_rules_of(all, *condition))};
 }
 
 }  // namespace mqb::core

@@ -180,8 +180,8 @@ struct config : format_options {
                 .value("ignore")
                 .publisher_only()
                 .uri_query()
-                .doc("With `format: whole`, whether a tombstone or a captured delete removes its file or is skipped. If unset, it is "
-                     "written like any message, with a warning."),
+                .doc("With `format: whole`, whether a tombstone or a captured delete removes its file or is skipped. If unset, it "
+                     "fails."),
             sdk::option("stable_for", &config::stable_for_ms)
                 .duration()
                 .consumer_only()

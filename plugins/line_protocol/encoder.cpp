@@ -163,7 +163,7 @@ private:
         }
         auto time = nanoseconds_of_number(time_->text, options_.time_format.value_or(options_.precision));
         const bool has_unlikely_unit = time && !options_.time_format && *time > 0 && *time < year_1971;
-        if (has_unlikely_unit && !std::exchange(has_reported_unit_, true)) warn(subject() + " is in 1970; set `time_format` to its unit");
+        if (has_unlikely_unit) throw sdk::rejected(subject(), " would be in 1970; set `time_format` to its unit");
         if (!time) time = nanoseconds_of_rfc3339(time_->text);
         if (!time)
             throw sdk::rejected(subject(),
@@ -193,7 +193,6 @@ private:
     const std::string time_key_;
     json::tree_reader reader_;
     std::uint64_t name_bytes_ = 0;  // of the payload
-    bool has_reported_unit_ = false;
     bool has_reported_rounding_ = false;
     bool has_reported_tag_ = false;
 

@@ -208,8 +208,8 @@ struct config : aws::settings, object_properties, formats::format_options {
                 .value("delete")
                 .value("ignore")
                 .publisher_only()
-                .doc("With `format: whole`, whether a tombstone or a captured delete removes its object or is skipped. If unset, it is "
-                     "written like any message, with a warning."),
+                .doc("With `format: whole`, whether a tombstone or a captured delete removes its object or is skipped. If unset, it "
+                     "fails."),
             option("escape_partitions", &config::escape_partitions)
                 .publisher_only()
                 .doc("Percent-encodes the value in each directory `NAME=VALUE` of a templated `key_prefix`, as readers of Hive partitions "

@@ -345,7 +345,8 @@ void publisher::finish(object_map::iterator object) {
 
 // The stem is the whole key, so that two messages for one key are stored in order.
 void publisher::finish_whole(broker::ticket number, sdk::message_view message) {
-    const files::file_action action = deletions_.action_for(message);
+    const files::file_action action = files::action_for(message, config_.on_delete);
+    if (action == files::file_action::refuse) throw sdk::rejected(files::tombstone_refusal);
     if (action == files::file_action::skip) return confirmed(number);
     set_prefix(message);
     const std::string& relative_key = object_name_.of(message);

@@ -95,7 +95,6 @@ private:
     std::optional<std::string> writable_directory_;  // of the last stored object
     broker::destination prefix_{host(), "key_prefix", config_.key_prefix};
     broker::destination object_name_{host(), "object_name", config_.object_name};
-    files::deletion_policy deletions_{host(), config_.on_delete};
     formats::position_reader positions_;
     std::map<std::string, range_listing, std::less<>> partitions_;  // by stem
     std::map<std::string, position_index, std::less<>> indexes_;    // by source partition

@@ -21,7 +21,7 @@ CHANGES: list[tuple[str, str, dict[str, str]]] = [
 RESULTS = {
     "delete": {"b": b"4", "empty": b""},
     "ignore": {"a": b"1", "b": b"4", "c": b"3", "empty": b""},
-    "unset": {"a": b"", "b": b"4", "c": b"{}", "empty": b"", "never": b""},
+    "unset": {"a": b"1", "b": b"4", "c": b"3", "empty": b""},
 }
 
 
@@ -34,6 +34,6 @@ def assert_policies(case: Case, output: Callable[..., dict[str, Any]], content: 
     source = file(case.write("changes", "".join(json.dumps(envelope) + "\n" for envelope in envelopes)), format="envelope_text")
     for policy, expected in RESULTS.items():
         options = {} if policy == "unset" else {"on_delete": policy}
-        running = case.drain(source, output(policy, **options), require=["ordered"])
+        running = case.drain(source, output(policy, **options), 3 if policy == "unset" else 0, require=["ordered"])
         case.assertEqual(content(policy), expected)
-        case.assertEqual(running.text.count("set on_delete"), int(policy == "unset"))
+        case.assertEqual(len(case.dead_letters(running)), 4 if policy == "unset" else 0)

@@ -60,7 +60,7 @@ bool has_rules(const schema& options) { return options.appearance && options.app
 
 // A step may encode on an input, or decode on an output.
 core::side side_of_fact(std::string_view fact, core::side of_step) {
-    if (fact == "typed" || fact == "infers_types") return core::publisher_side;
+    if (fact == "typed" || fact == "infers_types" || fact == "applies_deletes") return core::publisher_side;
     return fact == "gives_types" ? core::consumer_side : of_step;
 }
 

@@ -36,6 +36,7 @@ public:
     void apply(boost::json::value& value, std::string_view name = {}) const {
         if (boost::json::object* const members = value.if_object()) {
             members->erase("x-mqb-secret-files");
+            members->erase(core::change_format_key);
             for (auto& member : *members)
                 if (member.key() != "type" || !members->contains("nested")) apply(member.value(), member.key());
         } else if (boost::json::array* const items = value.if_array()) {

@@ -61,7 +61,7 @@ class Mirror(clickhouse_server.Case):
         self.fill()
         self.sql("CREATE TABLE t (id Int32, v Int32) ENGINE = ReplacingMergeTree ORDER BY id")
         self.configure(table="t", create=None, mirror=None)
-        self.assertIn("does not apply captured deletes", self.command("check"))
+        self.assertIn("To keep a copy, set mirror: true", self.command("check", code=2))
         self.configure(table="t", create=None, repair=False)
         self.assertIn("ReplacingMergeTree(_version, _deleted)", self.command("check", "--connect", code=1))
         self.sql(f"CREATE OR REPLACE TABLE t (id Int32, v Int32, CONSTRAINT small CHECK v < 99, {ENGINE} PARTITION BY v % 2 ORDER BY id")

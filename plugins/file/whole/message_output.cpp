@@ -31,7 +31,11 @@ sdk::status message_output::send(sdk::send_call& call) {
     const bool is_templated = context_.settings.path.has_tokens();
     for (std::uint32_t index = 0; index < call.size(); ++index) {
         if (should_stop()) return sdk::status::cancelled;
-        const files::file_action action = deletions_.action_for(call[index]);
+        const files::file_action action = files::action_for(call[index], context_.settings.on_delete);
+        if (action == files::file_action::refuse) {
+            call.refused(index, files::tombstone_refusal);
+            continue;
+        }
         if (action == files::file_action::skip) {
             call.done(index);
             continue;

@@ -25,7 +25,6 @@ private:
     int remove_file() const;
 
     output_context context_;
-    files::deletion_policy deletions_{host(), context_.settings.on_delete};
     std::string path_;
     std::uint64_t written_ = 0;
 };

@@ -133,11 +133,10 @@ void write_mapper::check_source_table(sdk::message_view message) {
     }
     const auto& [first_schema, first_table] = entry->second;
     if (first_schema == schema && first_table == table) return;
-    const std::string problem =
-        "changes of several tables are applied to one index, where they can overwrite or delete each other's documents; use a template in "
-        "`index`";
-    if (config_.mirror) throw sdk::rejected(problem, " that tells ", first_schema, '.', first_table, " from ", schema, '.', table);
-    warn_once(problem);
+    if (config_.key.has_tokens() && !config_.mirror) return;  // it may include the table, but a mirror also applies truncates
+    if (config_.generate_ids && !config_.mirror) return;
+    throw sdk::rejected("changes of several tables would overwrite or delete each other's documents; use a template in `index`",
+                        config_.mirror ? "" : " or `key`", " that tells ", first_schema, '.', first_table, " from ", schema, '.', table);
 }
 
 void write_mapper::map_document(sdk::message_view message) {

@@ -287,17 +287,15 @@ class Presets(bulk.Case):
 
     def test_qdrant(self):
         stub = self.stub()
-        messages = [{"id": 1, "vector": [0.5], "title": "x"}, change("delete", {"id": 1}), change("truncate", {})]
-        running = self.deliver(
-            messages, {"qdrant": {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}}
-        )
+        messages = [{"id": 1, "vector": [0.5]}, {"id": 2, "vector": [0.5], "title": "x"}, change("delete", {"id": 1}), change("truncate", {})]
+        output = {"qdrant": {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}}
+        self.deliver(messages, output, "does not store the top-level field")
         expected = [
-            ("PUT", "/collections/c/points?wait=true", '{"points":[{"id":1,"vector":[0.5],"title":"x"}]}'),
+            ("PUT", "/collections/c/points?wait=true", '{"points":[{"id":1,"vector":[0.5]}]}'),
             ("POST", "/collections/c/points/delete?wait=true", '{"points":[1]}'),
             ("POST", "/collections/c/points/delete?wait=true", '{"filter":{}}'),
         ]
         self.assertEqual((calls(stub), stub.requests[0].headers["api-key"]), (expected, "test-key"))
-        self.assertIn("does not store the top-level field", running.text)
 
     def test_qdrant_is_read_by_scrolling(self):
         stub = self.answering(*({"result": {"points": [{"id": n}], "next_page_offset": offset}} for n, offset in ((0, 1), (1, None))))

@@ -102,12 +102,11 @@ void write_encoder::encode_old_id(const changes::row_values& values) {
     const std::string new_id = unquoted(id_in(values.row));
     const bool is_id_in_key = values.key.empty() || unquoted(id_in(values.key)) == new_id;
     const std::string_view old_id = id_in(values.old_key.empty() ? values.before : values.old_key);
-    if (requests_.remove && is_id_in_key && !old_id.empty()) {
-        if (unquoted(old_id) != new_id) item_.old_id = id_item(old_id);
-    } else if (!std::exchange(has_reported_key_change_, true)) {
-        host_.warn(sdk::join("a row's key has changed, and its old document may remain; ",
-                             requests_.remove ? "set split_key_change: true on the capture" : "configure the delete request"));
-    }
+    if (!requests_.remove || !is_id_in_key || old_id.empty())
+        throw sdk::rejected("the row's key has changed, and its old document cannot be deleted; ",
+                            requests_.remove ? "set split_key_change: true on the capture" : "configure the delete request",
+                            ", or set on_delete: ignore");
+    if (unquoted(old_id) != new_id) item_.old_id = id_item(old_id);
 }
 
 void write_encoder::encode_document(const upsert_settings& request, const mqb_message& message) {
@@ -134,21 +133,18 @@ std::string_view write_encoder::checked_document(std::string_view payload) {
     const json::node document = parser_.try_read(payload);
     if (!document.exists()) throw sdk::rejected("the payload is not one JSON object: ", parser_.fault());
     if (!document.is_object()) throw sdk::rejected("the payload is not one JSON object: it is ", sdk::name_of(document.kind));
-    if (!requests_.stored_fields.empty()) report_ignored_fields(document);
+    if (!requests_.stored_fields.empty()) refuse_ignored_fields(document);
     const std::string_view id = requests_.has_string_ids ? document[id_field_].raw : std::string_view();
     if (!base::is_json_number(id)) return document.raw;
     rewritten_ = with_field(document, id_field_, sdk::join('"', id, '"')).value();
     return rewritten_;
 }
 
-void write_encoder::report_ignored_fields(const json::node& document) {
-    for (const json::node& field : document) {
-        if (has_reported_field_) return;
-        if (std::ranges::count(requests_.stored_fields, field.name) != 0) continue;
-        has_reported_field_ = true;
-        host_.warn(sdk::join("the server does not store the top-level field \"", excerpt(field.name),
-                             "\"; move it with a transform. Further such fields are not reported"));
-    }
+void write_encoder::refuse_ignored_fields(const json::node& document) const {
+    for (const json::node& field : document)
+        if (!std::ranges::contains(requests_.stored_fields, field.name))
+            throw sdk::rejected("the server does not store the top-level field \"", excerpt(field.name),
+                                "\"; move or remove it with a transform");
 }
 
 // These APIs do not say whether a merge found its document.

@@ -36,7 +36,7 @@ private:
     void encode_old_id(const changes::row_values& values);
     void encode_document(const upsert_settings& request, const mqb_message& message);
     std::string_view checked_document(std::string_view payload);
-    void report_ignored_fields(const json::node& document);
+    void refuse_ignored_fields(const json::node& document) const;
     void report_merge(std::string_view column);
     void report_partial_key(const changes::row_values& values);
     // As JSON, and valid until the parser is used again. Empty unless it is a string or a number.
@@ -54,8 +54,6 @@ private:
     bool knows_id_field_ = requests_.index_path.empty();
     bool has_reported_merge_ = false;
     bool has_reported_partial_key_ = false;
-    bool has_reported_key_change_ = false;
-    bool has_reported_field_ = false;
 };
 
 }  // namespace mqb::http_bulk

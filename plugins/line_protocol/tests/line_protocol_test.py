@@ -140,10 +140,10 @@ class LineProtocol(conversion.Case):
             ('{"v":1,"time":"2026-02-30T00:00:00Z"}', Rejected("RFC 3339")),
             ('{"v":1,"time":"2026-03-01T00:00:00"}', Rejected("with an offset")),
             ('{"v":1,"time":"2026-03-01 11:00:00.1239+01:00"}', "m v=1 1772359200123"),
-            ('{"v":1,"time":1772359200}', "m v=1 1772359200"),
+            ('{"v":1,"time":1772359200}', Rejected("would be in 1970")),
         ]
         self.assert_converts(rows * 2, to="line_protocol", measurement="m", tags=["host"], types={"n": "integer"}, precision="ms")
-        for warning in ('no key "host"', "rounded down", "is in 1970"):
+        for warning in ('no key "host"', "rounded down"):
             self.assertEqual(self.log.count(warning), 1, self.log)
         rows = [('{"measurement":"m","fields":{"v":1}}', Rejected('"at" is missing')), ('{"v":1}', Rejected("for flat JSON"))]
         self.assert_converts(rows, to="line_protocol", time_key="at")

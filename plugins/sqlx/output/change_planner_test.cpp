@@ -141,7 +141,7 @@ TEST_CASE("a row is deleted only where the options ask for it") {
         {mirrored, "", deleted, key_only, "remove"},
         {applying_deletes, "", deleted, key_only, "remove"},
         {ignoring_deletes, "", deleted, key_only, ""},
-        {"", "", deleted, key_only, "insert", "inserted as new rows"},
+        {"", "", deleted, key_only, "insert"},
         {keyed, "", deleted, R"({"name":"a"})", "rejected: the message has no value for the key column"},
         {R"("key_from":"none")", "", deleted, key_only, "rejected: key_from: a delete cannot find its row"},
         {R"("key_from":"none","on_delete":"ignore")", "", deleted, key_only, ""},

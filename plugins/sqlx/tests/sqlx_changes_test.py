@@ -440,11 +440,6 @@ class PostgreSql(ServerChanges, Case):
         self.assertIn("has later changes", replay.stdout + replay.stderr)
         self.assertEqual((self.sql("TABLE m{t}"), len(self.errors(running))), ([], 1))
 
-    def test_check_warns_of_a_filter_on_captured_rows(self):
-        for expression, warns in (("total > 100", True), ("meta['postgres.operation'] == 'delete' || total > 100", False)):
-            done = self.check(self.capture() | {"steps": [{"filter": expression}]}, self.table(key="id"))
-            self.assertEqual((done.returncode, "only the key" in done.stderr), (0, warns), done.stderr)
-
 
 class MariaDb(ServerChanges, Case):
     kind, serial, quote = databases.MariaDb, "INT AUTO_INCREMENT PRIMARY KEY", "`"

@@ -2,34 +2,21 @@
 #pragma once
 
 #include <mqb/sdk/broker/headers.hpp>
-#include <mqb/sdk/host.hpp>
 
 #include "support/captured_delete.hpp"
 
 namespace mqb::files {
 
-enum class file_action { write, remove, skip };
+enum class file_action { write, remove, skip, refuse };
 
-class deletion_policy {
-public:
-    // `on_delete` is empty if the option is unset.
-    deletion_policy(sdk::host_ref host, std::string_view on_delete) noexcept : host_(host) {
-        if (!on_delete.empty()) action_ = on_delete == "delete" ? file_action::remove : file_action::skip;
-    }
+inline constexpr std::string_view tombstone_refusal = "the message is a tombstone; set on_delete to delete or ignore";
 
-    file_action action_for(sdk::message_view message) {
-        if (!sdk::broker::is_tombstone(message) && !support::is_captured_delete(message)) return file_action::write;
-        if (action_ == file_action::write && !std::exchange(has_warned_, true))
-            host_.warning(
-                "a tombstone or a captured delete is written like any message, so its file stays, empty or with only the key; "
-                "set on_delete to delete or ignore");
-        return action_;
-    }
-
-private:
-    sdk::host_ref host_;
-    file_action action_ = file_action::write;
-    bool has_warned_ = false;
-};
+// `on_delete` is empty if the option is unset. The host then passes a captured delete only if the route has tested its operation.
+inline file_action action_for(sdk::message_view message, std::string_view on_delete) {
+    const bool is_tombstone = sdk::broker::is_tombstone(message);
+    if (on_delete.empty()) return is_tombstone ? file_action::refuse : file_action::write;
+    if (!is_tombstone && !support::is_captured_delete(message)) return file_action::write;
+    return on_delete == "delete" ? file_action::remove : file_action::skip;
+}
 
 }  // namespace mqb::files

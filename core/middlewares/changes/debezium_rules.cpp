@@ -1,0 +1,97 @@
+#include "core/middlewares/changes/change_parts.hpp"
+#include "core/middlewares/changes/change_rules.hpp"
+#include "core/middlewares/changes/partial_condition.hpp"
+#include "core/tombstone.hpp"
+
+namespace mqb::core {
+
+namespace {
+
+expressions::program compiled(const std::string& source) { return *expressions::compile(source, expressions::purpose::transform); }
+
+// An expression that edits the event, with or without the {schema, payload} around it. `changes` calls the event `event`.
+expressions::program event_editor(std::string_view changes) {
+    return compiled("is_bare = op != null; event = is_bare ? $root : payload; edited = merge(event, " + std::string{changes} +
+                    "); is_bare ? edited : merge($root, {payload: edited})");
+}
+
+// The step of the path that names a member of the event.
+std::size_t event_level(const expressions::path& field) noexcept { return name_at(field, 0) == "payload" ? 1 : 0; }
+
+bool is_in_row(const expressions::path& field) noexcept {
+    const std::string_view member = name_at(field, event_level(field));
+    return member == "after" || member == "before" || member == "updateDescription" || member.empty();
+}
+
+class rules final : public change_rules {
+public:
+    explicit rules(const expressions::program& condition) : condition_(condition) {}
+
+    std::optional<staged> decide_without_row(const message& subject) override {
+        if (is_tombstone(subject.payload, subject.metadata)) {
+            // A tombstone names neither its table nor its operation. It follows the event of its delete, which does.
+            const bool can_judge = condition_.reads_only(is_in_row);
+            return can_judge && may_hold(subject, event_of_key(subject)) ? staged::passes : staged::filtered;
+        }
+        const std::string operation = operation_of(subject);
+        if (operation != "d" && operation != "t") return std::nullopt;
+        return may_hold(subject, result_of(with_old_row_, subject)) ? staged::passes : staged::filtered;
+    }
+
+    staged after_match(message&, std::vector<counted_block>&) override { return staged::passes; }
+
+    staged after_mismatch(message& subject, std::vector<counted_block>& blocks) override {
+        if (operation_of(subject) != "u" || !may_hold(subject, subject.payload.text())) return staged::filtered;
+        const std::string event = result_of(as_delete_, subject);
+        if (event.empty()) return staged::filtered;
+        message removal = subject;
+        replace_payload(removal, event, blocks);
+        if (!may_hold(removal, result_of(with_old_row_, removal))) return staged::filtered;  // the condition excludes deletes
+        subject = removal;
+        return staged::changed;
+    }
+
+    void trim() noexcept override {
+        condition_.trim();
+        evaluator_.trim();
+    }
+
+private:
+    // Empty if the payload is not an event.
+    std::string result_of(const expressions::program& expression, const message& subject) {
+        const auto result = evaluator_.evaluate(expression, subject);
+        return result ? std::string{result->bytes} : std::string{};
+    }
+    std::string operation_of(const message& subject) { return result_of(operation_, subject); }
+
+    // The key of a tombstone in both places where a condition may look for it.
+    std::string event_of_key(const message& tombstone) {
+        message key = tombstone;
+        const std::string_view text = last_entry(tombstone.metadata, "key").value;
+        key.payload = {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
+        return result_of(key_as_event_, key);
+    }
+
+    // Of the row, only the columns of the key are known.
+    bool may_hold(const message& subject, std::string_view event) {
+        const boost::json::value record = lenient::parse(last_entry(subject.metadata, "key").value);
+        const boost::json::value& key = has_member(record, "schema") ? lenient::member(record, "payload") : record;
+        return condition_.may_hold(subject, event, [&](const expressions::path& field) {
+            const std::size_t level = event_level(field);
+            return !is_in_row(field) || (name_at(field, level) == "after" && has_member(key, name_at(field, level + 1)));
+        });
+    }
+
+    partial_condition condition_;
+    expressions::evaluator evaluator_;
+    const expressions::program operation_ = compiled("op ?? payload.op");
+    const expressions::program with_old_row_ = event_editor("{after: event.before}");
+    const expressions::program as_delete_ = event_editor("{op: 'd', before: event.before ?? event.after, after: null}");
+    const expressions::program key_as_event_ = compiled("key = schema != null ? payload : $root; {after: key, payload: {after: key}}");
+};
+
+}  // namespace
+
+std::unique_ptr<change_rules> debezium_rules(const expressions::program& condition) { return std::make_unique<rules>(condition); }
+
+}  // namespace mqb::core

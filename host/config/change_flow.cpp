@@ -1,0 +1,186 @@
+#include "host/config/change_flow.hpp"
+
+#include "core/captured_change.hpp"
+#include "core/expressions/program.hpp"
+#include "core/middlewares/changes/change_rules.hpp"
+#include "core/route/component_description.hpp"
+#include "core/route/component_traits.hpp"
+#include "core/text/lenient_json.hpp"
+#include "host/config/surface/option_tree.hpp"
+#include "host/config/surface/surface.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+#include <ranges>
+
+namespace mqb::config {
+
+namespace {
+
+// What the components before some place have done to a change.
+struct upstream {
+    bool handles_operation = false;  // one of them reads or removes it, so the route has chosen what a delete means
+    bool has_captured_rows = false;  // the messages are known to be those of a capture
+};
+
+bool mentions_operation(std::string_view text) {
+    return std::ranges::any_of(core::operation_keys, [&](std::string_view key) { return text.contains(key); });
+}
+
+bool removes_operation(const core::middleware_definition& step) {
+    if (step.type != "metadata") return false;
+    return std::ranges::any_of(core::lenient::texts(core::lenient::parse(step.config), "remove"), [](std::string_view pattern) {
+        if (!pattern.ends_with('*')) return false;
+        pattern.remove_suffix(1);
+        return std::ranges::any_of(core::operation_keys, [&](std::string_view key) { return key.starts_with(pattern); });
+    });
+}
+
+// `$meta` gives an expression all entries.
+bool handles_operation(const core::middleware_definition& step) {
+    const bool is_handler = step.made_by != nullptr;
+    return is_handler || mentions_operation(step.config) || step.config.contains("$meta") || mentions_operation(step.when) ||
+           removes_operation(step);
+}
+
+// The configuration in the form of a map. A filter can also be just its expression.
+boost::json::object filter_options(const core::middleware_definition& filter) {
+    boost::json::value options = core::lenient::parse(filter.config);
+    return options.is_object() ? std::move(options.get_object()) : boost::json::object{{"expression", options}};
+}
+
+bool reads_fields(const boost::json::object& filter) {
+    const auto condition = core::expressions::compile(core::lenient::text(filter, "expression"), core::expressions::purpose::filter);
+    return condition && condition->needs_payload();
+}
+
+class change_flow {
+public:
+    change_flow(const planned_ends& ends, const known_types& types, findings& to) : ends_(ends), types_(types), to_(to) {}
+
+    void follow(core::route_definition& route, bool has_captured_rows) {
+        follow_output(steps_of(route.input), route.output, {.has_captured_rows = has_captured_rows});
+    }
+
+private:
+    static std::vector<core::middleware_definition*> steps_of(core::endpoint_definition& endpoint) {
+        std::vector<core::middleware_definition*> steps;
+        for (core::middleware_definition& step : endpoint.middlewares | std::views::reverse) steps.push_back(&step);
+        return steps;
+    }
+
+    [[nodiscard]] const typed_config* component_at(const std::string& path) const {
+        const auto found = ends_.components.find(path);
+        return found == ends_.components.end() ? nullptr : &found->second;
+    }
+
+    [[nodiscard]] bool has_fact(const std::string& path, std::string_view fact) const {
+        const typed_config* const component = component_at(path);
+        return component != nullptr && std::ranges::contains(component->facts, fact);
+    }
+
+    // Returns the format in which a step or an output from here on applies deletes. It is empty if none does.
+    std::string follow_output(std::vector<core::middleware_definition*> steps, core::endpoint_definition& output, upstream before) {
+        steps.append_range(steps_of(output));
+        std::vector<upstream> states;
+        for (const core::middleware_definition* step : steps) {
+            before.handles_operation |= handles_operation(*step);
+            states.push_back(before);
+            const core::component_traits traits = core::step_traits(*step, types_.middlewares);
+            before.has_captured_rows &= traits.keeps_payload || !traits.in_comparison.empty();
+        }
+        std::string format = follow_endpoint(output, before);
+        for (const auto [step, state] : std::views::zip(steps, states) | std::views::reverse) {
+            if (format.empty() && has_fact(step->path, "applies_deletes")) format = "row";
+            if (step->type == "filter") plan_filter(*step, format, state);
+        }
+        return format;
+    }
+
+    std::string follow_endpoint(core::endpoint_definition& output, upstream before) {
+        const boost::json::value options = core::lenient::parse(output.config);
+        // The options of a `switch` include those of its branches, which are followed one by one.
+        before.handles_operation |= output.nested.empty() ? mentions_operation(output.config) : chooses_by_operation(options);
+        if (has_fact(output.path, "applies_deletes")) return core::lenient::text(options, "format") == "debezium" ? "debezium" : "row";
+        if (is_buffer_of_copy(output)) return "row";
+
+        std::string format;
+        const bool has_branches = output.type == "fanout" || output.type == "switch";
+        for (core::nested_definition& branch : output.nested) {
+            if (!has_branches || branch.store) continue;
+            const std::string own = follow_output({}, branch.endpoint, before);
+            if (format.empty()) format = own;
+        }
+        if (!before.handles_operation && writes_only_payload(output)) guard(output, before);
+        return format;
+    }
+
+    static bool chooses_by_operation(const boost::json::value& options) {
+        const auto tests_it = [](const boost::json::value& branch) { return mentions_operation(core::lenient::text(branch, "if")); };
+        return mentions_operation(core::lenient::text(options, "metadata_key")) ||
+               std::ranges::any_of(core::lenient::items(options, "when"), tests_it);
+    }
+
+    // The output behind a buffer is planned as a route of its own, but its facts count for this route too.
+    [[nodiscard]] bool is_buffer_of_copy(const core::endpoint_definition& output) const {
+        if (ends_.forwarded.empty() || !ends_.facts.output.contains("applies_deletes")) return false;
+        return core::description_of(types_.endpoints.find(output.type)).traits.forwards.has_value();
+    }
+
+    [[nodiscard]] bool writes_only_payload(const core::endpoint_definition& output) const {
+        if (has_fact(output.path, "payload_only")) return true;
+        const typed_config* const component = component_at(output.path);
+        const surface* const declared = component && component->options ? component->options->appearance.get() : nullptr;
+        if (declared == nullptr || !declared->link) return false;
+        const auto link = evaluate_on(*declared->link, output.config);
+        return link && core::lenient::text(*link, "metadata") == "none";
+    }
+
+    // An output's own rule says how it can apply deletes.
+    static std::string own_remedy(const typed_config& output) {
+        for (const surface_rule& rule : output.options->appearance->rules)
+            if (rule.text == "applies_deletes" && !rule.description.empty()) return rule.description + ' ';
+        return {};
+    }
+
+    void guard(core::endpoint_definition& output, upstream before) {
+        output.refuses_deletes = true;
+        const typed_config* const component = component_at(output.path);
+        if (!before.has_captured_rows || component == nullptr) return;
+        to_.error(component->at, component->path,
+                  "would write a captured delete like a row. " + own_remedy(*component) +
+                      "To record each change with its operation, set format: debezium on the capture. To read the rows once, set "
+                      "consume: snapshot there. To leave out deletes, test the operation in a filter (see docs/deletions.md)");
+    }
+
+    void plan_filter(core::middleware_definition& filter, const std::string& format, upstream before) {
+        boost::json::object options = filter_options(filter);
+        if (!reads_fields(options)) return;
+        if (!format.empty()) {
+            options[core::change_format_key] = format;
+            filter.config = boost::json::serialize(options);
+            return;
+        }
+        const typed_config* const component = component_at(filter.path);
+        if (!before.has_captured_rows || before.handles_operation || component == nullptr) return;
+        to_.error(component->at, component->path,
+                  "cannot judge a captured delete, which has only its key, or tell a reader that a row has stopped matching. To keep a "
+                  "filtered copy, move the filter to the route that writes the copy. Otherwise test the operation too (see "
+                  "docs/deletions.md)");
+    }
+
+    const planned_ends& ends_;
+    const known_types& types_;
+    findings& to_;
+};
+
+}  // namespace
+
+// A transfer usually ends before its source deletes anything, so there only the delete itself fails.
+void plan_change_flow(const route_shape& route, core::route_definition& definition, const planned_ends& ends, const known_types& types,
+                      findings& to) {
+    change_flow{ends, types, to}.follow(definition, ends.facts.input.contains("row_changes") && !route.is_copy);
+}
+
+}  // namespace mqb::config
