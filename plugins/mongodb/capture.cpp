@@ -62,7 +62,9 @@ document filter_of_changes(value filter) {
 
 // Without updateDescription, by which an event would hold its document twice, and might be more than BSON takes (C045).
 capture::stream capture::open_stream(value token) const {
-    const document wanted{{"$or", document::array({filter_of_changes(filter_), document{{"fullDocument", nullptr}}})}};
+    document alternatives = document::array({filter_of_changes(filter_), document{{"fullDocument", nullptr}}});
+    if (config_.deletes_unmatched) alternatives.push(query_changes_.further_events());
+    const document wanted{{"$or", alternatives}};
     const bool keeps_events = config_.format == form::change_event;
     const bool looks_up = !keeps_events || config_.full_document;
     const document pipeline =
@@ -174,7 +176,9 @@ void capture::mark_history() {
     if (store_ && is_saved_ && !settled_["index"].exists()) remember_saved(settled_["token"]);
 }
 
+// A check that replaced this record would hide from the next run the gap that the record reveals.
 void capture::remember_saved(value token) {
+    if (only_checks_) return;
     saved_time_.save(sdk::join(R"({"time":)", time_in(token).value_or(0), R"(,"oplog_mark":)", oplog_mark_, '}'));
 }
 
@@ -314,21 +318,36 @@ bool capture::read_document() {
     return true;
 }
 
+// Moves read_ behind the event, which is valid until the next call. None if the stream has nothing for now.
+value capture::next_event() {
+    if (!changes_) {
+        query_changes_.clear();
+        changes_ = watch(read_["token"]);
+    }
+    if (config_.deletes_unmatched) {
+        auto [event, token] = query_changes_.next(changes_.get(), *client_);
+        if (!token.is_empty()) read_ = document{{"token", token}};
+        judged_event_ = std::move(event);
+        return judged_event_.is_empty() ? value() : value(judged_event_);
+    }
+    const bson_t* raw = nullptr;
+    const bool has_event = mongoc_change_stream_next(changes_.get(), &raw);
+    if (!has_event) require_working(changes_.get());
+    if (const bson_t* token = mongoc_change_stream_get_resume_token(changes_.get())) read_ = document{{"token", value(token)}};
+    return has_event ? value(raw) : value();
+}
+
 bool capture::read_change() {
-    for (const bson_t* raw = nullptr;;) {
-        if (!changes_) changes_ = watch(read_["token"]);
-        const bool has_event = mongoc_change_stream_next(changes_.get(), &raw);
-        if (!has_event) require_working(changes_.get());
+    for (;;) {
         document previous = config_.has_tombstones() ? document::copy_of(read_) : document();
-        if (const bson_t* token = mongoc_change_stream_get_resume_token(changes_.get())) read_ = document{{"token", value(token)}};
-        if (!has_event) return false;
+        const value event = next_event();
+        if (!event.exists()) return false;
         has_reported_restore_ = false;
-        const value event(raw);
         const std::string_view operation = event["operationType"].bytes();
         if (operation == "invalidate") {
-            host_.warn(config_.name() +
-                       " was dropped, renamed or replaced: no delete events are delivered for its documents, and those of a collection "
-                       "that took its name are not read; later writes to that name are captured");
+            broker::report_gap(host_, sdk::join(config_.name(), " was dropped, renamed or replaced: no deletes are delivered for its ",
+                                                "documents, and those of a collection that took its name are not read; later writes to ",
+                                                "that name are captured"));
             changes_.reset();
             continue;
         }

@@ -6,7 +6,9 @@
 
 #include "checkpoint.hpp"
 #include "debezium_format.hpp"
+#include "query_changes.hpp"
 #include "source.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/source_record.hpp>
 
@@ -20,7 +22,7 @@ document filter_of_changes(value filter);
 class capture final : public source {
 public:
     capture(const sdk::context& context, const config& with)
-        : host_(context.host()), config_(with), context_(context),
+        : host_(context.host()), config_(with), context_(context), only_checks_(support::is_connect_check(context)),
           saved_time_(context, sdk::join("the cursor ", with.group.value_or(""), " of ", with.name())) {}
 
     void open(const client& with) override;
@@ -55,6 +57,7 @@ private:
     value next_document();
     void limit_response_size(value read);
     bool read_document();
+    value next_event();
     bool read_change();
     void apply_format(value body, value event);
     void apply_deletes(document previous_position);
@@ -66,6 +69,7 @@ private:
     const sdk::host_ref host_;
     const config& config_;
     const support::checkpoint_context context_;
+    const bool only_checks_;
     broker::source_record saved_time_;  // the cluster time of the checkpoint, which is never ahead of the store
     const document filter_ = filter_of(config_);
     document collation_;  // {collation}, or empty
@@ -74,6 +78,8 @@ private:
     std::optional<cursor> snapshot_;
     std::size_t sample_count_ = 0, sample_bytes_ = 0;  // of its documents since the last limit_response_size that set one
     stream changes_;
+    query_changes query_changes_{config_, filter_};  // used with deletes_unmatched
+    document judged_event_;                          // the last one from there
     document_reader reader_{host_, config_};
     debezium_format debezium_{host_, config_};
     std::string event_text_;  // the payload in the format change_event

@@ -86,12 +86,10 @@ void change_mapper::check_collection(const std::string& collection) {
             "`collection` omits the source's schema, so tables with one name in two schemas would overwrite each other; add "
             "${metadata:cdc.schema} if the capture has several");
     const std::string& first = entry->second;
-    if (first == table) return;
-    const std::string problem =
-        "changes of several tables are applied to one collection, where they can overwrite or delete each other's documents; "
-        "use a template in `collection`";
-    if (config_.mirror) throw sdk::rejected(problem, " that tells ", first, " from ", table);
-    warn_once(problem);
+    // A template may include the table, but a mirror also applies truncates.
+    if (first == table || (config_.key.is(sdk::json_kind::number) && !config_.mirror)) return;
+    throw sdk::rejected("changes of several tables would overwrite or delete each other's documents; use a template in `collection`",
+                        config_.mirror ? "" : " or `key`", " that tells ", first, " from ", table);
 }
 
 // The rows of SQL tables are plain JSON, in which {"$date": …} is data.

@@ -58,7 +58,7 @@ struct config : broker::settings {
     json_style extended_json;
     duplicates on_duplicate;
     lost_history on_gap;
-    bool change_stream, report_outcome, shared, pending_first, mirror, connect_schema, overwrite_id;
+    bool change_stream, report_outcome, shared, pending_first, mirror, connect_schema, overwrite_id, deletes_unmatched;
     bool flattened, decode_values;
     int poll_interval_ms, reply_polling_ms;
     std::chrono::seconds lease;
@@ -85,6 +85,11 @@ struct config : broker::settings {
                 .consumer_only()
                 .doc("Whether a captured delete becomes a message with a payload, a tombstone or both. The default is `event`, or `both` "
                      "with `format: debezium`."),
+            option("deletes_unmatched", &config::deletes_unmatched)
+                .by_default(false)
+                .consumer_only()
+                .doc("Set by the host if the output applies deletes. An update of a document that does not match `receive_query` is then "
+                     "delivered as a delete. A route file may not contain it."),
             option("mirror", &config::mirror)
                 .by_default(false)
                 .publisher_only()

@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "capture.hpp"
+#include "collection_limits.hpp"
 #include "queue.hpp"
 
 #include <mqb/sdk/broker/destination.hpp>
@@ -8,7 +9,9 @@
 
 namespace mqb::mongodb {
 
-consumer::consumer(const sdk::context& made, const config& with) : broker::consumer<receipt>(made), config_(with.in_route(made)) {
+consumer::consumer(const sdk::context& made, const config& with)
+    : broker::consumer<receipt>(made), config_(with.in_route(made)),
+      reports_limits_(made.requires_at_least_once() && with.reading() == mode::queue) {
     if (config_.reading() == mode::queue)
         source_ = std::make_unique<queue>(made, config_);
     else
@@ -44,6 +47,7 @@ void consumer::open() {
     if (is_missing) try_query();  // a collection is also not listed for a user who may not read it
     source_->open(*client_);
     if (is_missing) report_missing_source();
+    if (reports_limits_ && !has_looked_for_source_) report_collection_limits(host(), *client_, config_, config_.collection);
     has_looked_for_source_ = true;
 }
 

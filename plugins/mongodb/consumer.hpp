@@ -36,6 +36,7 @@ private:
     void write_replies();
 
     config config_;
+    const bool reports_limits_;
     std::optional<client> client_;
     std::unique_ptr<source> source_;
     bool has_looked_for_source_ = false;

@@ -1,6 +1,7 @@
 // parsed_json: Extended JSON v2 into BSON. Not by the reader of libbson 1.23, which crashes on some objects and makes 1 of 2^64 + 1.
 #include "extended_json.hpp"
 
+#include "exact_number.hpp"
 #include "json/document.hpp"
 
 #include <mqb/base/time_scanner.hpp>
@@ -14,7 +15,7 @@ using element = const json::node&;
 
 struct wrong_form {};
 
-void add_element(document& to, std::string_view key, element from, int depth);
+void add_element(document& to, std::string_view key, element from, fractions numbers, int depth);
 
 void require_form(bool holds) {
     if (!holds) throw wrong_form();
@@ -59,13 +60,13 @@ value decimal(const std::string& text) {
 
 value real(double number) { return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}}; }
 
-value number_in_json(element from) {
-    const json::machine_number number = machine_number_of(from);
-    if (const auto* const integer = std::get_if<std::int64_t>(&number))
-        return std::in_range<std::int32_t>(*integer) ? value(static_cast<std::int32_t>(*integer)) : value(*integer);
-    if (std::holds_alternative<std::uint64_t>(number)) return decimal(std::string(from.raw));
-    if (std::holds_alternative<double>(number)) return real(std::get<double>(number));
-    throw sdk::rejected("it is not valid Extended JSON: a number has more than 64 bits");
+value number_in_json(element from, fractions numbers) {
+    if (numbers == fractions::doubles)
+        if (const json::machine_number number = machine_number_of(from); std::holds_alternative<double>(number))
+            return real(std::get<double>(number));
+    const value exact = exact_number(from.raw);
+    if (numbers == fractions::exact_doubles && exact.is(BSON_TYPE_DECIMAL128)) throw sdk::rejected("a number needs a BSON decimal");
+    return exact;
 }
 
 // What {name: inside} stands for, in the memory of `texts`. None: it is an object like any other, such as an operator of a query.
@@ -110,7 +111,7 @@ value wrapped(std::string_view name, element inside, std::string (&texts)[2]) {
     return require_form(inside.raw == "1"), bson_value_t{name == "$minKey" ? BSON_TYPE_MINKEY : BSON_TYPE_MAXKEY, 0, {}};
 }
 
-void add_object(document& to, std::string_view key, element from, int depth) {
+void add_object(document& to, std::string_view key, element from, fractions numbers, int depth) {
     const json::node inside = from.first_child();
     const std::string_view first = inside.name;
     try {
@@ -124,7 +125,7 @@ void add_object(document& to, std::string_view key, element from, int depth) {
     document inner;
     for (element member : from) {
         if (member.name.find('\0') != member.name.npos) throw sdk::rejected("BSON does not allow U+0000 in a key");
-        add_element(inner, member.name, member, depth + 1);
+        add_element(inner, member.name, member, numbers, depth + 1);
     }
     if (first != "$code" || from.size() != 2 || !inner["$code"].is(BSON_TYPE_UTF8) || !inner["$scope"].is(BSON_TYPE_DOCUMENT))
         return (void)to.add(key, inner);
@@ -132,17 +133,17 @@ void add_object(document& to, std::string_view key, element from, int depth) {
                                 document::copy_of(inner["$scope"]).get());
 }
 
-void add_element(document& to, std::string_view key, element from, int depth) {
+void add_element(document& to, std::string_view key, element from, fractions numbers, int depth) {
     constexpr int deepest_stored = 180;  // the server refuses a whole command for more than 200
     if (depth > deepest_stored) throw sdk::rejected("it is nested more than ", deepest_stored, " levels deep");
     switch (from.kind) {
-        case sdk::json_kind::object: return add_object(to, key, from, depth);
+        case sdk::json_kind::object: return add_object(to, key, from, numbers, depth);
         case sdk::json_kind::array: {
             document items = document::array();
-            for (std::size_t i = 0; element item : from) add_element(items, std::to_string(i++), item, depth + 1);
+            for (std::size_t i = 0; element item : from) add_element(items, std::to_string(i++), item, numbers, depth + 1);
             return (void)to.add(key, items);
         }
-        case sdk::json_kind::number: return (void)to.add(key, number_in_json(from));
+        case sdk::json_kind::number: return (void)to.add(key, number_in_json(from, numbers));
         case sdk::json_kind::text: return (void)to.add(key, from.text);
         case sdk::json_kind::boolean: return (void)to.add(key, from.raw == "true");
         default: to.add(key, nullptr);
@@ -151,12 +152,12 @@ void add_element(document& to, std::string_view key, element from, int depth) {
 
 }  // namespace
 
-parsed_json::parsed_json(std::string_view text) {
+parsed_json::parsed_json(std::string_view text, fractions numbers) {
     // A document of 16 MiB has fewer values, at three bytes each. libbson aborts if it lacks memory.
     thread_local json::document parser({.max_values = (16 << 20) / 3});
     const json::node root = parser.try_read(text);
     if (!root.exists()) throw sdk::rejected("it is not valid Extended JSON: ", parser.fault());
-    add_element(around_, "v", root, 0);
+    add_element(around_, "v", root, numbers, 0);
     parser.clear();
 }
 

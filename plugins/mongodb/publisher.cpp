@@ -1,6 +1,7 @@
 #include "publisher.hpp"
 
 #include "changes/markers.hpp"
+#include "collection_limits.hpp"
 #include "upsert.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
@@ -53,6 +54,7 @@ void publisher::open() {
 }
 
 void publisher::prepare_collection(const std::string& name) {
+    if (reports_limits_) report_collection_limits(host(), server(), config_, name);
     if (config_.time_series) {
         if (series_.prepare(server(), name)) report_created(sdk::join("the time-series collection '", config_.database, '.', name, '\''));
         return;
@@ -63,6 +65,7 @@ void publisher::prepare_collection(const std::string& name) {
         if (failed.code != codes::namespace_exists) throw;
         check_existing_cap(name);
     }
+    if (only_checks_) return;  // the server would start to delete old documents
     if (config_.ttl) server().create_index(name, {{"created_at", 1}}, config_.ttl->count());
     if (!config_.request_reply) return;
     server().create_index(replies_, {{"metadata.correlation_id", 1}});
@@ -100,7 +103,8 @@ void publisher::try_permissions() {
     if (collections_.is_templated()) return;
     if (config_.applies_changes() && !config_.time_series) server().require_actions(config_.collection, {"find", "update", "remove"});
     if (config::is_set(config_.update)) server().require_actions(config_.collection, {"insert", "update"});
-    if (config_.request_reply) server().require_actions(replies_, {"find", "remove"});
+    if (config_.ttl && !config_.time_series) server().require_actions(config_.collection, {"createIndex"});
+    if (config_.request_reply) server().require_actions(replies_, {"find", "remove", "createIndex"});
     server().require_actions(config_.collection, {config_.looks_up() ? "find" : "insert"});
 }
 
@@ -110,16 +114,6 @@ void publisher::end_turn() noexcept {
     bytes_ = 0;
     questions_ = {};
     client_.reset();
-}
-
-// A request or response needs its metadata, for which a raw document has no place.
-void publisher::warn_of_wrapping(sdk::message_view message) {
-    if (config_.format != form::raw || config_.request_reply || config_.time_series || has_warned_of_wrapping_) return;
-    if (!message.metadata().get(broker::keys::correlation_id) && !message.metadata().get(broker::keys::reply_to)) return;
-    has_warned_of_wrapping_ = true;
-    host().warn(
-        "a message with the metadata correlation_id or reply_to is stored as {payload, metadata} despite format: raw; remove both with the "
-        "`metadata` step to store its fields");
 }
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
@@ -143,7 +137,6 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (config_.looks_up()) return look_up(number, message), true;
     std::optional<broker::addressing> address;
     if (config_.request_reply) address = {replies_, correlation_of(number)};
-    warn_of_wrapping(message);
     const value stored = document_of(message, address ? &*address : nullptr);
     const std::string& collection = collection_of(message);
     if (keeps_order_ && !bulks_.empty() && !bulks_.contains(collection)) {
@@ -223,6 +216,7 @@ void publisher::write_changes() {
 
 void publisher::report_unmatched_updates(std::int64_t count) {
     host().count("changes_not_applied", count);
+    host().count("messages_lost", count);
     if (!std::exchange(has_warned_of_changes_, true))
         host().warn(
             "an update was not applied, because its document does not exist; set full_document: lookup on the capture. Further ones are "
@@ -318,6 +312,7 @@ void publisher::report_unapplied_change(sdk::message_view duplicate) {
     if (!operation) operation = duplicate.metadata().get("mysql.operation");
     if (!operation || operation->value() == "insert") return;
     host().count("changes_not_applied", 1);
+    if (config_.on_duplicate == duplicates::automatic) host().count("messages_lost", 1);
     if (!std::exchange(has_warned_of_changes_, true))
         host().warn(
             "a captured update or delete was discarded as a duplicate, because this output only inserts; set mirror: true to apply "

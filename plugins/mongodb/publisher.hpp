@@ -7,6 +7,7 @@
 #include "connect_mapper.hpp"
 #include "joint_query.hpp"
 #include "stored_form.hpp"
+#include "support/connect_check.hpp"
 #include "support/ordered_publisher.hpp"
 #include "time_series.hpp"
 
@@ -17,7 +18,8 @@ class publisher final : public support::ordered_publisher {
 public:
     publisher(const sdk::context& made, const config& with)
         : ordered_publisher(made, with), config_(with.in_route(made)),
-          keeps_order_(made.requires_ordered_retry() || with.applies_changes()) {}
+          keeps_order_(made.requires_ordered_retry() || with.applies_changes()), only_checks_(support::is_connect_check(made)),
+          reports_limits_(made.requires_at_least_once() && !with.looks_up()) {}
     ~publisher() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -52,7 +54,6 @@ private:
     void report_unmatched_updates(std::int64_t count);
     void refuse_change(broker::ticket number, std::string_view reason);
     void report_unapplied_change(sdk::message_view duplicate);
-    void warn_of_wrapping(sdk::message_view message);
     void written(broker::ticket number, bool is_new);
     void look_up(broker::ticket number, sdk::message_view message);
     void answer_with(broker::ticket number, value found, std::uint64_t as = MQB_DELIVERED);
@@ -61,9 +62,9 @@ private:
                  std::uint64_t as = MQB_DELIVERED);
 
     config config_;
-    const bool keeps_order_;
+    const bool keeps_order_, only_checks_, reports_limits_;
     changes::placeholder_watch placeholders_;  // for the writes that `mapper_` does not see
-    bool has_warned_of_changes_ = false, has_warned_of_wrapping_ = false, has_warned_of_cap_ = false;
+    bool has_warned_of_changes_ = false, has_warned_of_cap_ = false;
     broker::destination collections_{host(), "collection", config_.collection};
     broker::destination_cache<bool> prepared_{config_.max_destinations};
     const std::string replies_ = config_.collection + "_replies";

@@ -1,34 +1,11 @@
 #include "row_document.hpp"
 
+#include "exact_number.hpp"
 #include "extended_json.hpp"
-
-#include <mqb/sdk/broker/values.hpp>
 
 namespace mqb::mongodb {
 
 namespace {
-
-std::string significant_digits(std::string_view number) {
-    std::string digits(number.substr(0, number.find_first_of("eE")));
-    std::erase(digits, '.');
-    digits.erase(0, digits.find_first_not_of("-0"));
-    digits.erase(digits.find_last_not_of('0') + 1);
-    return digits;
-}
-
-value exact_number(std::string_view text) {
-    constexpr std::size_t decimal_digits = 34, max_decimal_text = 100;
-    if (const auto small = broker::number_in<std::int32_t>(text)) return small.value();
-    if (const auto large = broker::number_in<std::int64_t>(text)) return large.value();
-    const std::string digits = significant_digits(text);
-    double number = 0;
-    const bool is_in_range = std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
-    if (is_in_range && significant_digits(sdk::join(number)) == digits) return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}};
-    bson_value_t result{BSON_TYPE_DECIMAL128, 0, {}};
-    const bool may_fit = is_in_range && digits.size() <= decimal_digits && text.size() <= max_decimal_text;
-    if (may_fit && bson_decimal128_from_string(std::string(text).c_str(), &result.value.v_decimal128)) return result;
-    return text;
-}
 
 value scalar_of_node(const json::node& node) {
     if (node.is_null()) return nullptr;
@@ -84,6 +61,6 @@ document document_of_row(json::document_pool& json, std::string_view row) {
     return document_of_node(root, 0);
 }
 
-document document_of_legacy_json(std::string_view text) { return without_legacy_forms(parsed_json(text).object()); }
+document document_of_legacy_json(std::string_view text) { return without_legacy_forms(parsed_json(text, fractions::doubles).object()); }
 
 }  // namespace mqb::mongodb

@@ -6,7 +6,7 @@
 
 namespace mqb::mongodb {
 
-// From plain JSON. A number becomes the first of int32, int64, double, decimal and string that keeps its digits.
+// From plain JSON. Each number is an exact_number.
 document document_of_row(json::document_pool& json, std::string_view row);
 // From Extended JSON that may have the version 1 forms of binary data and regular expressions, as Debezium writes them.
 document document_of_legacy_json(std::string_view text);

@@ -23,25 +23,25 @@ void require_size(std::size_t bytes, std::size_t limit) {
     if (bytes > limit) throw sdk::rejected(bytes, " bytes exceed the document limit of ", largest_document);
 }
 
+// Nothing if the text is not JSON, or has a number that would be read back as {"$numberDecimal": …}.
+std::optional<parsed_json> as_stored_json(std::string_view text) try {
+    return parsed_json(text, fractions::exact_doubles);
+} catch (const sdk::failure&) { return std::nullopt; }
+
 }  // namespace
 
 value document_writer::of(sdk::message_view message, const broker::addressing* address) {
-    const auto is_addressed = [&] { return message.metadata().get(keys::correlation_id) || message.metadata().get(keys::reply_to); };
-    const bool is_bare = config_.format == form::raw && !address && (config_.time_series || !is_addressed());
+    const bool is_bare = config_.format == form::raw && !address;  // a request or a reply needs its metadata
     const bool needs_json = is_bare || config_.key.is(sdk::json_kind::text);
     if (needs_json && broker::is_tombstone(message))
         throw sdk::rejected("the message is a tombstone; with format: raw, set on_delete to delete or ignore");
     require_size(message.payload().size(), 8 * largest_document);  // JSON may be that much longer
     std::optional<parsed_json> parsed;
-    try {
-        if (needs_json || config_.format == form::envelope_json) parsed.emplace(message.text());
-    } catch (const sdk::failure&) {
-        if (needs_json) throw;
-    }
+    if (needs_json) parsed.emplace(message.text());
     whole_.clear();
     add_id(message, parsed);
     if (!is_bare) {
-        wrap(message, address, parsed);
+        wrap(message, address);
     } else if (whole_.is_empty()) {
         whole_.add_members(parsed->object());
     } else {
@@ -92,11 +92,12 @@ std::optional<std::string> document_writer::add_metadata(sdk::message_view messa
     return type;
 }
 
-void document_writer::wrap(sdk::message_view message, const broker::addressing* address, const std::optional<parsed_json>& parsed) {
+void document_writer::wrap(sdk::message_view message, const broker::addressing* address) {
     const std::optional<std::string> type = add_metadata(message, address);
     // The `type` of a message stays. What would be read back as something else beside it is stored as bytes.
     value payload = value::binary(message.payload());
-    if (config_.format == form::envelope_json && parsed && !parsed->get().is(BSON_TYPE_BINARY)) {
+    const std::optional<parsed_json> parsed = config_.format == form::envelope_json ? as_stored_json(message.text()) : std::nullopt;
+    if (parsed && !parsed->get().is(BSON_TYPE_BINARY)) {
         if (!type) metadata_.add(keys::type, "json");
         if (!type || type == "json" || !parsed->get().is(BSON_TYPE_UTF8)) payload = parsed->get();
     } else if (config_.format == form::envelope_text && sdk::is_utf8(message.text())) {

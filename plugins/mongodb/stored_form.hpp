@@ -18,7 +18,7 @@ public:
 private:
     void add_id(sdk::message_view message, const std::optional<parsed_json>& parsed);
     std::optional<std::string> add_metadata(sdk::message_view message, const broker::addressing* address);
-    void wrap(sdk::message_view message, const broker::addressing* address, const std::optional<parsed_json>& parsed);
+    void wrap(sdk::message_view message, const broker::addressing* address);
 
     const sdk::host_ref host_;
     const config& config_;

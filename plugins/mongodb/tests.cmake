@@ -10,6 +10,7 @@ mqb_add_python_test(e2e.checkpoint_mongodb brokers/checkpoint_test.py MongoDb PL
 mqb_add_python_test(e2e.mongodb_changes mongodb_changes_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.mongodb_debezium mongodb_debezium_test.py PLUGINS mongodb kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.deletions deletions_test.py PLUGINS mongodb sqlx kafka mqtt cache redis_streams SHARED kafka)
+mqb_add_python_test(e2e.change_operations operations_test.py PLUGINS mongodb sqlx)
 mqb_add_python_test(e2e.connect_mongodb brokers/connect_sinks_test.py MongoDb PLUGINS mongodb kafka connect SHARED kafka)
 mqb_add_python_test(e2e.connect_mongodb_peer brokers/connect_sinks_test.py MongoDbPeer PLUGINS mongodb kafka connect SHARED kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.mongodb_defaults mongodb_defaults_test.py PLUGINS mongodb)

@@ -40,18 +40,11 @@ class Order(Case):
         for number, operation in enumerate(("insert", "insert", "update", "delete"), 1):
             self.append([json.dumps({"message_id": number, "metadata": {"mongodb.operation": operation}, "payload": '{"_id":1}'})])
         running = self.drain(
-            file("in", format="envelope_text"), self.server.output(self.name, format="raw", key="_id", on_duplicate="ignore")
+            file("in", format="envelope_text"), self.server.output(self.name, format="raw", key="_id", on_duplicate="ignore"), 3
         )
-        self.assertEqual(self.counts(running).get("changes_not_applied"), 2)
+        self.assertEqual(self.counts(running).get("changes_not_applied"), 1)
+        self.assertIn("would write a captured delete", self.dead_letters(running)[0]["error"])
         self.assertIn("discarded as a duplicate", running.text)
-
-    def test_a_raw_message_that_is_stored_with_its_metadata_is_reported(self):
-        self.append([json.dumps({"message_id": 1, "metadata": {"correlation_id": "a"}, "payload": '{"n":1}'})])
-        source, target = file("in", format="envelope_text"), self.server.output(self.name, format="raw")
-        self.assertIn("despite format: raw", self.drain(source, target).text)
-        remedy = {"steps": [{"metadata": {"remove": ["correlation_id", "reply_to"]}}]}
-        self.assertNotIn("despite format: raw", self.drain(source, target | remedy).text)
-        self.assertEqual(self.collection.count_documents({"n": 1}), 1)
 
     def test_an_older_version_or_a_replay_never_wins(self):
         update = '{"$set": {"state": "${payload:state}", "v": ${payload:v}}, "$inc": {"writes": 1}}'

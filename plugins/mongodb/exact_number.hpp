@@ -1,0 +1,11 @@
+// Converts a JSON number to the BSON type that keeps its value.
+#pragma once
+
+#include "document.hpp"
+
+namespace mqb::mongodb {
+
+// The first of int32, int64, double and decimal that reads back with the same digits. Throws rejected if none does.
+value exact_number(std::string_view text);
+
+}  // namespace mqb::mongodb

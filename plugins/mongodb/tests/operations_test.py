@@ -1,0 +1,167 @@
+"""A captured change keeps its operation on the way through a filter and into an output."""
+
+import json
+
+import bridge
+import databases
+import pymongo
+import servers
+from database_options import Case
+from routes import file
+
+BINLOG = "--log-bin=HOME/data/bin --binlog-format=ROW --binlog-row-metadata=FULL --server-id=1"
+PAID = [{"filter": "state == 'paid'"}]
+FIRST_ROWS = "INSERT INTO {t} VALUES (1, 'paid'), (2, 'paid'), (3, 'paid'), (4, 'new'), (5, 'paid')"
+CHANGES = (
+    "DELETE FROM {t} WHERE id = 1",
+    "UPDATE {t} SET state = 'refunded' WHERE id = 2",
+    "UPDATE {t} SET state = 'paid' WHERE id = 4",
+    "UPDATE {t} SET id = 6, state = 'refunded' WHERE id = 5",
+)
+KEPT = [(3, "paid"), (4, "paid")]
+
+
+def change(operation, key, state=None, table="t"):
+    metadata = {"postgres.operation": operation, "postgres.table": table, "postgres.key": json.dumps({"id": key})}
+    return {"payload": json.dumps({"id": key} | ({"state": state} if state else {})), "metadata": metadata}
+
+
+class Operations(Case):
+    @classmethod
+    def setUpClass(cls):
+        cls.postgres = cls.enterClassContext(databases.Postgres())
+        cls.sqlite = cls.enterClassContext(databases.Sqlite())
+        cls.mongodb = cls.enterClassContext(servers.MongoDb())
+        cls.documents = cls.enterClassContext(pymongo.MongoClient(cls.mongodb.url(), w="majority")).d
+
+    def setUp(self):
+        super().setUp()
+        self.sqlite.sql(f"CREATE TABLE {self.name} (id INTEGER PRIMARY KEY, state TEXT)")
+        self.copy = self.sqlite.table(self.name, key="id")
+
+    def copied_rows(self):
+        return self.sqlite.sql(f"SELECT * FROM {self.name} ORDER BY id")
+
+    def capture(self, **options):
+        return {"postgres_cdc": {"url": self.postgres.url(), "tables": [self.name]} | options}
+
+    def collection(self, name=None, **options):
+        return {"mongodb": {"url": self.mongodb.url(), "database": "d", "collection": name or self.name} | options}
+
+    def follow(self, server, source, target, key="PRIMARY KEY", changes=CHANGES, **options):
+        """Drains the route after the first rows, and again after the changes."""
+        server.sql(f"CREATE TABLE {self.name} (id int {key}, state text)", FIRST_ROWS.format(t=self.name))
+        if not key:
+            server.sql(f"ALTER TABLE {self.name} REPLICA IDENTITY FULL")
+        path = self.route_file(source, target, self.name, **options)
+        self.run_file(path)
+        server.sql(*(statement.format(t=self.name) for statement in changes))
+        return self.run_file(path)
+
+    def follow_documents(self, source, target, **options):
+        collection = self.documents[self.name]
+        collection.insert_many({"_id": n, "state": "new" if n == 4 else "paid"} for n in range(1, 6))
+        path = self.route_file(source, target, **options)
+        self.run_file(path)
+        collection.delete_one({"_id": 1})
+        collection.update_one({"_id": 2}, {"$set": {"state": "refunded"}})
+        collection.update_one({"_id": 4}, {"$set": {"state": "paid"}})
+        collection.replace_one({"_id": 5}, {"state": "refunded"})
+        self.run_file(path)
+        return [(document["_id"], document["state"]) for document in self.documents[self.name + "c"].find().sort("_id")]
+
+    def replay(self, changes, target, code=0, **options):
+        """The changes come from a broker or a file, so `check` cannot know of them."""
+        self.write("in", "".join(json.dumps(one | {"message_id": number}) + "\n" for number, one in enumerate(changes, 1)))
+        return self.drain(file("in", format="envelope_text"), target, code, **options)
+
+    def test_a_filtered_table_loses_the_rows_that_stop_matching(self):
+        self.follow(self.postgres, self.capture(), self.copy, steps=PAID)
+        self.assertEqual(self.copied_rows(), KEPT)
+
+    def test_a_filtered_copy_of_mysql_does_too(self):
+        server = self.enterContext(databases.MariaDb(BINLOG))
+        self.follow(server, {"mysql_cdc": {"url": server.url(), "tables": [self.name]}}, self.copy, steps=PAID)
+        self.assertEqual(self.copied_rows(), KEPT)
+
+    def test_a_filtered_mirror_of_a_table_without_a_key_does_too(self):
+        target = self.postgres.table("m" + self.name, mirror=True, create=True)
+        self.follow(self.postgres, self.capture(), target, key="", steps=PAID)
+        self.assertEqual(self.postgres.sql(f"SELECT * FROM m{self.name} ORDER BY id"), KEPT)
+
+    def test_a_filter_of_debezium_events_does_too(self):
+        target = self.sqlite.table(self.name, key="id", format="debezium")
+        self.follow(self.postgres, self.capture(format="debezium"), target, steps=[{"filter": "after.state == 'paid'"}])
+        self.assertEqual(self.copied_rows(), KEPT)
+
+    def test_a_filtered_collection_does_too(self):
+        self.assertEqual(self.follow_documents(self.collection(), self.collection(self.name + "c"), steps=PAID), KEPT)
+
+    def test_a_collection_that_a_query_selects_does_too(self):
+        source = self.collection(receive_query='{"state": "paid"}')
+        self.assertEqual(self.follow_documents(source, self.collection(self.name + "c")), KEPT)
+
+    def test_a_query_of_ids_deletes_no_document_of_another_route(self):
+        self.documents[self.name + "c"].insert_one({"_id": 5, "state": "other"})
+        source = self.collection(receive_query='{"_id": {"$lt": 5}, "state": "paid"}')
+        self.assertEqual(self.follow_documents(source, self.collection(self.name + "c")), [*KEPT, (5, "other")])
+
+    def test_a_filter_deletes_no_row_that_its_key_or_metadata_excludes(self):
+        changes = [change("delete", 1), change("update", 2, "refunded"), change("delete", 3, table="u"), change("update", 4, "new", "u")]
+        for condition, left in (
+            ("meta['postgres.table'] == 't' and state == 'paid'", [3, 4]),
+            ("not (meta['postgres.table'] != 't' or id == 1 or state != 'paid')", [1, 3, 4]),
+            ("meta['postgres.operation'] != 'delete' and state == 'paid'", [1, 2, 3, 4]),
+            ("meta['postgres.operation'] == 'insert' and state == 'paid'", [1, 2, 3, 4]),
+            ("id > 10", [1, 2, 3, 4]),
+        ):
+            with self.subTest(condition):
+                self.sqlite.sql(f"REPLACE INTO {self.name} VALUES (1, 'paid'), (2, 'paid'), (3, 'paid'), (4, 'paid')")
+                self.replay(changes, self.copy, steps=[{"filter": condition}])
+                self.assertEqual(self.copied_rows(), [(key, "paid") for key in left])
+
+    def test_a_filter_in_another_branch_turns_nothing_into_a_delete(self):
+        log = file("out", format="envelope_text") | {"steps": PAID}
+        self.replay([change("update", 1, "new"), change("delete", 2)], {"fanout": [self.copy, log]})
+        self.assertEqual((self.copied_rows(), self.lines()), ([(1, "new")], []))
+
+    def test_check_refuses_an_output_that_cannot_represent_a_delete(self):
+        files = [{"file": {"path": "out." + extension}} for extension in ("jsonl", "csv")]
+        for source in (self.capture(), self.collection(), {"mysql_cdc": {"url": "mysql://u@127.0.0.1/d", "tables": ["t"]}}):
+            for target in (*files, {"fanout": [self.copy, self.sqlite.table("plain")]}):
+                with self.subTest(source=source, target=target):
+                    self.assert_check(self.route_file(source, target), "format: debezium")
+        self.assert_check(self.route_file(self.capture(), self.sqlite.table("plain")), "set key or mirror: true")
+
+    def test_check_accepts_a_route_that_says_what_a_delete_means(self):
+        target = {"file": {"path": "out.jsonl"}}
+        for step in (
+            {"filter": "meta['postgres.operation'] != 'delete' and state == 'paid'"},
+            {"metadata": {"remove": ["postgres.*"]}},
+            {"transform": {"expression": "merge($root, {op: meta['postgres.operation']})"}},
+        ):
+            self.assert_check(self.route_file(self.capture(), target, steps=[step]))
+        self.assert_check(self.route_file(self.capture(consume="snapshot"), target))
+
+    def test_check_refuses_a_filter_that_would_hide_deletes_from_a_reader(self):
+        self.assert_check(self.route_file(self.capture(), file("out", format="envelope"), steps=PAID), "test the operation")
+
+    def test_a_delete_that_check_cannot_foresee_fails(self):
+        changes = [change("insert", 1, "paid"), change("delete", 1), change("truncate", 1)]
+        for target in (file("out", format="jsonl"), self.sqlite.table(self.name)):
+            errors = [letter["error"] for letter in self.dead_letters(self.replay(changes, target, code=3))]
+            self.assertEqual(["format: debezium" in error for error in errors], [True, True])
+        self.assertEqual((len(self.lines()), self.copied_rows()), (1, [(1, "paid")]))
+
+    def test_a_file_records_debezium_events_without_tombstones(self):
+        events = self.follow(self.postgres, self.capture(format="debezium"), file("out", format="jsonl"), changes=CHANGES[:2])
+        self.assertEqual([event["op"] for event in events], ["d", "u"])
+
+    def test_two_tables_do_not_overwrite_each_other_in_one_collection(self):
+        running = self.replay([change("insert", 1, "a"), change("insert", 1, "b", "u")], self.collection(key="id"), code=3)
+        self.assertIn("several tables", self.dead_letters(running)[0]["error"])
+        self.assertEqual(self.documents[self.name].distinct("state"), ["a"])
+
+
+if __name__ == "__main__":
+    bridge.main()
