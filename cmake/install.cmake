@@ -32,7 +32,7 @@ endfunction()
 function(mqb_install_sdk_components)
     set(root "${PROJECT_SOURCE_DIR}/sdk/lib")
     set(patterns codec/* conversion/* formats/* formats/*/* http_client/* http_sink/* json/* payload/* tcp/* types/*
-        net/client_socket net/credential_names net/file_watch net/headers net/secret_watch net/settings net/tls)
+        net/client_socket net/credential_names net/file_watch net/headers net/revocation net/secret_watch net/settings net/tls)
     list(TRANSFORM patterns PREPEND "${root}/")
     list(TRANSFORM patterns APPEND ".[ch]pp")
     file(GLOB files RELATIVE "${root}" ${patterns})

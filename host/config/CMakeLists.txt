@@ -88,6 +88,7 @@ add_library(mqb_config STATIC
     tree_builder.cpp
     type_warnings.cpp
     uri_text.cpp
+    url_password.cpp
     validation.cpp
     variables.cpp
     yaml_reader.cpp

@@ -76,7 +76,7 @@ void collect_password(std::string_view text, std::vector<std::string>& into) {
     }
     for (std::size_t scheme = text.find("://"); scheme != std::string_view::npos; scheme = text.find("://", scheme + 3)) {
         std::string_view authority = text.substr(scheme + 3);
-        authority = authority.substr(0, authority.find_first_of("/?#"));
+        authority = authority.substr(0, authority.find_first_of("/?"));
         const std::size_t at = authority.rfind('@');
         if (at == std::string_view::npos) continue;
         const std::string_view user = authority.substr(0, at);
@@ -85,6 +85,16 @@ void collect_password(std::string_view text, std::vector<std::string>& into) {
         const std::string_view password = colon == std::string_view::npos ? user : user.substr(colon + 1);
         if (!password.empty()) into.emplace_back(password);
     }
+}
+
+// A short password would be found in any text, so it is looked for together with what stands around it.
+void collect_login(std::string_view address, std::vector<std::string>& into) {
+    constexpr std::size_t min_secret_bytes = 6;
+    const std::size_t at = address.rfind('@');
+    const std::size_t colon = address.substr(0, at).find(':');
+    if (at == std::string_view::npos || colon == std::string_view::npos || address.contains("://")) return;
+    const std::string_view password = address.substr(colon + 1, at - colon - 1);
+    into.emplace_back(password.size() >= min_secret_bytes ? password : at >= min_secret_bytes ? address.substr(0, at) : address);
 }
 
 }  // namespace mqb::config

@@ -15,5 +15,7 @@ namespace mqb::config {
 [[nodiscard]] core::result<std::string> read_secret_file(const std::string& path, std::size_t largest);
 // Appends the passwords of the URLs in `text`.
 void collect_password(std::string_view text, std::vector<std::string>& into);
+// The same for USER:PASSWORD@HOST without a scheme.
+void collect_login(std::string_view address, std::vector<std::string>& into);
 
 }  // namespace mqb::config

@@ -1,6 +1,7 @@
 #include "host/config/uri_text.hpp"
 
 #include "core/templates/expression_token.hpp"
+#include "host/config/url_password.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -136,6 +137,7 @@ bool uri_endpoint::has_user() const noexcept {
 }
 
 core::result<uri_text> split_uri(std::string_view text) {
+    if (config::has_cut_password(text)) return bad(std::string{config::cut_password_error});
     uri_text out;
     const std::vector<std::string_view> parts = split(text, '|');
     auto endpoint = read_endpoint(parts.front());

@@ -321,6 +321,7 @@ std::string validation::pairs(const node& map, const schema& against, const plac
 
 std::string validation::scalar(const node& value, const schema& against, const place& where) {
     collect_password(value.text, secrets_);
+    if (against.uri == "authority" || against.uri == "driver" || where.pointer.ends_with("url")) collect_login(value.text, secrets_);
     if (!value.files.empty()) append(secret_files_, member(where.pointer, parts_json(value)));
     const bool is_option = where.side != 3;  // of an endpoint or middleware, not of the route
     if (is_option && !against.is_template && !against.has_own_tokens && !value.is_secret && has_tokens(value.text))

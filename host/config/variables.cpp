@@ -4,6 +4,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/config/secret_file.hpp"
+#include "host/config/url_password.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -173,13 +174,25 @@ private:
                     return from;
                 }
                 at = dollar + end + 1;
-                is_good &= put(read_reference(rest.substr(2, end - 2)), rest.substr(0, end + 1), *made, path);
+                const reference named = read_reference(rest.substr(2, end - 2));
+                if (may_be_in_password(text, dollar) && would_reveal_password(named, text.substr(0, dollar), text.substr(at)))
+                    is_good = fail(*from, path,
+                                   "the password in the URL refers to a variable that is not set; export it, or write a literal $ as %24");
+                else
+                    is_good &= put(named, rest.substr(0, end + 1), *made, path);
             } else {
                 made->text += '$';
                 warn_of(name_at(rest.substr(1)), *from, path);
             }
         }
         return is_good ? node_ptr{made} : from;
+    }
+
+    // The error about a missing variable names it. That is safe only where it is the whole password, and is spelled as variables are.
+    [[nodiscard]] bool would_reveal_password(const reference& what, std::string_view before, std::string_view after) const {
+        if (!what.space.empty() || (what.is_valid && (what.standard || is_set(what.name)))) return false;
+        const bool is_whole = (before.ends_with(':') && after.starts_with('@')) || before.ends_with("assword=");
+        return !is_whole || !what.is_valid || what.name.find_first_of("abcdefghijklmnopqrstuvwxyz") != std::string_view::npos;
     }
 
     // False: an error was told.

@@ -31,7 +31,7 @@ void check_connection(const config& of) {
     if (of.bindings && tls.is_on()) throw sdk::bad_config("tls: cannot be combined with bindings, which use no channel");
     if (of.ccdt_url && (tls.required || tls.cipher_spec || tls.peer_name))
         throw sdk::bad_config(
-            "tls: required, cipher_spec and peer_name cannot be set with ccdt_url, because the channel table defines them");
+            "tls: with ccdt_url, the channel table decides on TLS; write required: false, and set neither cipher_spec nor peer_name");
     check_length("url", of.connection_name(), sizeof(MQCD::ConnectionName));
     check_length("channel", of.channel, sizeof(MQCD::ChannelName));
     check_length("queue_manager", of.queue_manager, sizeof(MQCD::QMgrName));

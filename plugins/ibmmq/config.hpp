@@ -28,7 +28,7 @@ struct channel_tls {
         using self = channel_tls;
         using sdk::option;
         return sdk::options(
-            option("required", &self::required).by_default(false).doc("Enables TLS. Setting any other TLS option also enables it."),
+            option("required", &self::required).doc("Any `tls` map enables TLS. Write `false` with `ccdt_url`, whose table decides."),
             option("cipher_spec", &self::cipher_spec)
                 .not_empty()
                 .doc("The cipher specification, which must match the channel's SSLCIPH. The default is ANY_TLS12_OR_HIGHER."),

@@ -90,6 +90,7 @@ public:
     explicit coordinator(config with) : config_(std::move(with)), client_(client_options_of(config_)) {
         if (config_.url && !config_.url->starts_with("https://") && !config_.url->starts_with("http://"))
             throw sdk::bad_config("url: expected a URL such as https://kubernetes.example:6443");
+        if (config_.url && config_.url->starts_with("http://") && config_.ca_file) throw sdk::bad_config("url: ca_file needs https://");
     }
 
     std::optional<std::string> hold(const mqb_claim& claim, lease& state) {

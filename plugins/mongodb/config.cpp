@@ -4,6 +4,7 @@
 #include "change_event_format.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/url.hpp>
 #include <mqb/sdk/source_metadata.hpp>
 
 namespace mqb::mongodb {
@@ -150,7 +151,10 @@ void config::check(std::uint32_t side) const {
 config config::in_route(const sdk::context& made) const {
     config out = *this;
     out.source_metadata = source_metadata || sdk::environment_asks_for_source();
-    warn_of_exposure(made.host(), "the server", broker::encryption_if(tls.is_on() || asks_for_tls(url)), false);
+    const base::url_parts parts = base::split_url(url);
+    const bool is_socket = parts.host.ends_with(".sock");
+    const bool sends_secret = !is_socket && (password || parts.user_info.contains(':'));
+    warn_of_exposure(made.host(), parts.host, broker::encryption_if(tls.is_on() || asks_for_tls(url)), sends_secret);
     return out;
 }
 

@@ -89,6 +89,8 @@ destination config::where(std::vector<std::string>& warnings) const {
     if (url && !is_http_url(*url)) throw sdk::bad_config("url: must begin with http:// or https://");
     out.url = url ? traces_url(*url) : url_from_environment(warnings);
     if (out.url.empty()) return out;
+    if ((tls.required || ca_file) && out.url.starts_with("http://"))
+        throw sdk::bad_config("tls is configured, but the collector's URL has no TLS scheme; use https://");
     out.ca_file = tls.ca_file.value_or(ca_file.value_or(exporter_setting("CERTIFICATE")));
     if (!read_pairs(headers.value_or(exporter_setting("HEADERS")), out.headers)) {
         if (headers) throw sdk::bad_config("headers: must have the form NAME=VALUE,NAME=VALUE");

@@ -22,12 +22,15 @@ struct sampler {
 };
 
 struct tls_settings {
+    bool required = false;
     std::optional<std::string> ca_file;
 
     static constexpr auto options() {
-        return sdk::options(sdk::option("ca_file", &tls_settings::ca_file)
-                                .not_empty()
-                                .doc("A PEM file with the CA certificates that verify the collector."));
+        return sdk::options(
+            sdk::option("required", &tls_settings::required).doc("Any `tls` map requires an https URL. `false` lifts that."),
+            sdk::option("ca_file", &tls_settings::ca_file)
+                .not_empty()
+                .doc("A PEM file with the CA certificates that verify the collector."));
     }
 };
 
@@ -51,7 +54,7 @@ struct config {
             option("ca_file", &config::ca_file)
                 .not_empty()
                 .doc("A PEM file with the CA certificates that verify the collector. The default is the system's trust store."),
-            option("tls", &config::tls).doc("TLS settings, of which there is only `ca_file`. The scheme of `url` enables TLS."),
+            option("tls", &config::tls).doc("TLS settings: `required` and `ca_file`. They need a `url` that begins with `https://`."),
             option("sample_ratio", &config::sample_ratio)
                 .at_least(0)
                 .at_most(1)

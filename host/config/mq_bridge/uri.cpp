@@ -5,6 +5,7 @@
 #include "host/config/mq_bridge/table.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/surface/option_tree.hpp"
+#include "host/config/url_password.hpp"
 
 #include <mqb/base/url.hpp>
 
@@ -86,6 +87,7 @@ public:
     uri_parser(const node& uri, const plugin_uri_reader& of_plugin, findings& to) : uri_(uri), of_plugin_(of_plugin), to_(to) {}
 
     node_ptr endpoint(std::string_view text, core::side side) {
+        if (has_cut_password(text)) return fail(std::string{cut_password_error});
         const std::size_t bar = text.find('|');
         const node_ptr leaf = leaf_endpoint(text.substr(0, bar), side);
         if (!leaf || bar == std::string_view::npos) return leaf;

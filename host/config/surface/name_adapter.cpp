@@ -150,7 +150,7 @@ private:
         if (against_.find("tls")) return;
         if (against_.takes_others || (!against_.find("ca_file") && !against_.find("cert_file"))) return;
         erase_entry(result_, "tls");
-        if (tls.value->what != shape::map)
+        if (tls.value->what != shape::map || tls.value->entries.empty())
             return refuse(tls, "must be a map with the certificate files; a client uses TLS if its URL says so");
         for (const entry& file : tls.value->entries)
             if (is_free(tls, file.key)) put_entry(result_, file.key, {{}, file.at, file.value, "tls." + file.key});

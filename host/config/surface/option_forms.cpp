@@ -9,12 +9,19 @@ namespace mqb::config {
 
 namespace {
 
-// `tls: true` stands for `tls: {required: true}`.
-void expand_tls_flag(node& map, const schema& against) {
+// `tls: true`, and any `tls` map that does not say otherwise, has `required: true`.
+void expand_tls(node& map, const schema& against) {
     const entry* const given = map.find("tls");
     const property* const option = against.find("tls");
     if (!given || !option || option->what.takes(is_bool) || !option->what.find("required")) return;
     const entry flag = *given;
+    if (flag.value->what == shape::map) {
+        const entry* const required = flag.value->find("required");
+        const bool is_unset = !required || required->value->what == shape::null;
+        if (is_unset && option->what.find("required")->what.takes(is_bool))
+            put_entry(map, "tls.required", {{}, flag.at, scalar_node("true", flag.at)});
+        return;
+    }
     const std::optional<bool> is_on = read_bool(flag.value->text);
     if (!is_on) return;
     erase_entry(map, "tls");
@@ -59,7 +66,7 @@ private:
                 member.value = value(member.value, *inner, here, parents + member.key + '.');
             result.entries.push_back(std::move(member));
         }
-        expand_tls_flag(result, against);
+        expand_tls(result, against);
         return result;
     }
 

@@ -5,7 +5,7 @@
 namespace mqb::http {
 
 access_check::access_check(config settings, std::function<void(std::string_view)> warn)
-    : settings_(std::move(settings)), warn_(std::move(warn)), secrets_(settings_.secret_files) {
+    : settings_(std::move(settings)), warn_(std::move(warn)), secrets_(settings_.secret_files, net::secret_watch::role::listener) {
     apply_settings();
 }
 
@@ -22,13 +22,16 @@ bool access_check::refresh() {
 bool access_check::authorizes(sdk::metadata_view headers) {
     if (!requires_authorization()) return true;
     const std::string_view authorization = net::value_of(headers, "authorization");
-    if (net::is_authorized(authorization, authorizations_)) return true;
+    const auto is_accepted = [&] { return !secrets_.is_revoked() && net::is_authorized(authorization, authorizations_); };
+    if (is_accepted()) return true;
     refresh();
-    return net::is_authorized(authorization, authorizations_);
+    return is_accepted();
 }
 
 std::string_view access_check::verify_signature(sdk::metadata_view headers, std::string_view body) {
     if (!signatures_) return {};
+    if (secrets_.is_revoked()) refresh();
+    if (secrets_.is_revoked()) return "The signature cannot be verified";
     const auto now = std::chrono::system_clock::now();
     const std::string_view reason = signatures_->verify(headers, body, now);
     if (reason.empty() || !refresh()) return reason;

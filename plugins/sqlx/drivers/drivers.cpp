@@ -5,7 +5,36 @@
 #include <mqb/base/url.hpp>
 #include <mqb/sdk/broker/failover.hpp>
 
+#include <cstdlib>
+
 namespace mqb::sqlx {
+
+namespace {
+
+// Empty if the URL sends no password, or names only this machine.
+std::string remote_login_server(const server_settings& settings) {
+    for (const std::string& url : broker::split_servers(settings.url)) {
+        const base::url_parts parts = base::split_url(url);
+        const bool has_password = settings.password || parts.user_info.contains(':') || parts.query.contains("password=");
+        const bool is_socket = parts.host.empty() || lower_case(parts.host).starts_with("%2f") || parts.query.contains("socket=");
+        if (has_password && !is_socket && !broker::is_local_server(parts.host)) return std::string(parts.host);
+    }
+    return {};
+}
+
+// The mode of libpq or of the MySQL client, in lower case. Empty if it is left to their default.
+std::string tls_mode_of(const std::string& url) {
+    const std::string query = lower_case(base::split_url(url).query);
+    for (const std::string_view parameter : {"sslmode=", "ssl-mode=", "ssl_mode="})
+        if (const std::size_t start = query.find(parameter); start != std::string::npos) {
+            const std::string rest = query.substr(start + parameter.size());
+            return rest.substr(0, rest.find('&'));
+        }
+    const char* const inherited = dialect_of(url) == postgres_dialect() ? std::getenv("PGSSLMODE") : nullptr;
+    return inherited != nullptr ? inherited : "";
+}
+
+}  // namespace
 
 void server_settings::check_server() const {
     check_shared();
@@ -24,8 +53,12 @@ void server_settings::check_server() const {
 
 void server_settings::warn_of_server_risks(sdk::host_ref host) const {
     const auto has = [text = lower_case(url)](std::string_view part) { return text.find(part) != std::string::npos; };
-    const bool requires_tls = tls.is_on() || has("mode=require") || has("mode=verify");
+    const std::string mode = tls_mode_of(url);
+    const bool requires_tls = tls.is_on() || mode.starts_with("require") || mode.starts_with("verify");
     warn_of_exposure(host, "the database", requires_tls ? sdk::broker::encryption::on : sdk::broker::encryption::optional, false);
+    if (const std::string server = requires_tls ? "" : remote_login_server(*this); !server.empty())
+        host.warning("credentials are sent to ", server, " without TLS", mode.starts_with("disable") ? "" : " unless the server offers it",
+                     "; set tls: true to encrypt them and to verify the server");
     if (dialect_of(url) != mariadb_dialect() || tls.is_on()) return;
     if ((has("ssl-ca=") || has("sslca=")) && !has("mode=verify_"))
         host.warning("url: ssl-ca has no effect, so the server is not verified; add ssl-mode=verify_ca or ssl-mode=verify_identity");

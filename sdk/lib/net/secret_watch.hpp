@@ -2,20 +2,24 @@
 #pragma once
 
 #include "net/file_watch.hpp"
+#include "net/revocation.hpp"
 
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::net {
 
 // A file that is missing, empty or invalid leaves the previous value in use, so a half-finished rotation never removes a credential.
-// Threads: one at a time.
+// If the file stays so, a listener stops accepting the credential: see is_revoked(). Threads: one at a time.
 class secret_watch {
 public:
+    enum class role { client, listener };
+
     // Takes the member `secret_files` of a configuration.
-    explicit secret_watch(const sdk::json_value& secret_files) {
+    explicit secret_watch(const sdk::json_value& secret_files, role owner = role::client) {
         for (const sdk::json_member& member : secret_files.members) {
             watched_option& option = options_.emplace_back();
             option.pointer = member.name;
+            option.admits_callers = owner == role::listener && is_credential(member.name);
             for (const sdk::json_value& item : member.value.items) {
                 if (const sdk::json_value* const file = item.find("file")) {
                     option.parts.push_back({file->text, {}});
@@ -33,7 +37,10 @@ public:
     bool refresh(Config& config, const auto& check, const auto& warn) {
         bool has_changed = false;
         for (watched_option& option : options_) {
-            if (!option.files.poll()) continue;
+            const bool is_new = option.files.poll();
+            // A failure to open the file may pass without any change to it.
+            if (!is_new && !option.unusable_since) continue;
+            const auto unusable_since = std::exchange(option.unusable_since, std::nullopt);
             try {
                 std::vector<part> parts = read(option.parts);
                 if (parts == option.parts) continue;
@@ -44,9 +51,19 @@ public:
                 if (option.first_parts.empty()) option.first_parts = parts;
                 option.parts = std::move(parts);
                 has_changed = true;
-            } catch (const sdk::failure& error) { warn(sdk::join(error.what(), "; the previous secret stays in use")); }
+            } catch (const sdk::failure& error) {
+                if (option.admits_callers) option.unusable_since = unusable_since.value_or(std::chrono::steady_clock::now());
+                if (is_new) warn(sdk::join(error.what(), option.admits_callers ? revocation_notice : "; the previous secret stays in use"));
+            }
         }
         return has_changed;
+    }
+
+    // Whether a listener must refuse all callers, because the file of a credential has been unusable for longer than the grace period.
+    [[nodiscard]] bool is_revoked() const noexcept {
+        return std::ranges::any_of(options_, [](const watched_option& option) {
+            return option.unusable_since && std::chrono::steady_clock::now() - *option.unusable_since >= revocation_grace;
+        });
     }
 
     // The host renders a template with the secrets that it read at the start. This replaces them with the current ones, and
@@ -75,7 +92,14 @@ private:
         std::string pointer;
         std::vector<part> parts, first_parts;
         file_watch files;
+        bool admits_callers = false;
+        std::optional<std::chrono::steady_clock::time_point> unusable_since;  // only if it admits callers
     };
+
+    static bool is_credential(std::string_view pointer) {
+        constexpr std::string_view credentials[] = {"/token", "/username", "/password", "/basic_auth", "/hmac", "/api_key"};
+        return std::ranges::any_of(credentials, [&](std::string_view option) { return pointer.starts_with(option); });
+    }
 
     static std::vector<part> read(std::vector<part> parts) {
         for (part& file : parts) {

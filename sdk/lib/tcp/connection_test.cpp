@@ -149,7 +149,7 @@ TEST_CASE("the url has a default port, may enable TLS, and has no other parts") 
     CHECK(server_of(R"({"url":"localhost","tls":{"ca_file":"ca.pem"}})").has_tls);
     CHECK_THROWS_WITH(server_of(R"({"url":"user:secret@localhost"})"), "url: expected only a host and a port, such as localhost:7400");
     CHECK_THROWS_WITH(server_of(R"({"url":"localhost","tls":{"accept_invalid_certs":true}})"),
-                      "tls.accept_invalid_certs does not enable TLS; also set tls.required");
+                      "tls.accept_invalid_certs has no effect without TLS; remove tls.required: false");
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ struct connection_settings : sdk::broker::settings {
             throw sdk::bad_config("url: expected only a host and a port, such as localhost:", default_port);
         parsed.has_tls = uses_tls(parsed);
         if (tls.accept_invalid_certs && !parsed.has_tls)
-            throw sdk::bad_config("tls.accept_invalid_certs does not enable TLS; also set tls.required");
+            throw sdk::bad_config("tls.accept_invalid_certs has no effect without TLS; remove tls.required: false");
         return parsed;
     }
 };

@@ -20,7 +20,10 @@ void add_mq_tls(connector& subject, node& endpoint) {
     const auto suite = config.take("mq.ssl.cipher.suite", "");
     if (!suite.empty() || (endpoint.find("ccdt_url") != nullptr && config.has("mq.ssl.truststore.location"))) {
         node& tls = endpoint["tls"];
-        if (!suite.empty()) tls["cipher_spec"] = cipher_spec(suite);
+        if (suite.empty())
+            tls["required"] = false;  // the channel table decides
+        else
+            tls["cipher_spec"] = cipher_spec(suite);
         tls["key_repository"] = subject.variable("key_repository", "an MQ key repository with the certificates of the Java stores");
         if (const auto peer = config.take("mq.ssl.peer.name", ""); !peer.empty()) tls["peer_name"] = literal(peer);
         config.accept({"mq.ssl.keystore.*", "mq.ssl.truststore.*"});
