@@ -48,7 +48,8 @@ struct endpoint_definition {
     std::string path;                                // "input" or "output"
     std::vector<middleware_definition> middlewares;  // as in the route file: a message passes them from the bottom up
     std::vector<nested_definition> nested;
-    bool refuses_deletes = false;  // the output would write a captured delete like a row, and nothing in the route tells them apart
+    // The metadata keys of the captures whose deletes this output would write like rows, because nothing in the route reads them.
+    std::vector<std::string> refused_deletes = {};
 };
 
 // An endpoint or a store inside a configuration, at `where` (a JSON pointer).

@@ -5,19 +5,23 @@
 #include "core/table_marker.hpp"
 #include "core/tombstone.hpp"
 
+#include <algorithm>
+
 namespace mqb::core {
 
 namespace {
 
-// A tombstone differs from a row by its payload, so the output decides about it.
-bool is_hidden_delete(const message& outgoing) noexcept {
-    return operation_in(outgoing.metadata).removes_rows() && !is_tombstone(outgoing.payload, outgoing.metadata) &&
-           !is_table_marker(outgoing);
-}
-
 class delete_screen final : public screening_publisher {
 public:
-    using screening_publisher::screening_publisher;
+    delete_screen(std::unique_ptr<publisher> output, std::vector<std::string> keys)
+        : screening_publisher(std::move(output)), keys_(std::move(keys)) {}
+
+    // A tombstone differs from a row by its payload, so the output decides about it.
+    [[nodiscard]] bool is_hidden_delete(const message& outgoing) const noexcept {
+        const captured_operation operation = operation_in(outgoing.metadata);
+        return operation.removes_rows() && std::ranges::contains(keys_, operation.key) &&
+               !is_tombstone(outgoing.payload, outgoing.metadata) && !is_table_marker(outgoing);
+    }
 
 private:
     verdict screen(const message& outgoing) override {
@@ -26,17 +30,20 @@ private:
                     "this output would write a captured delete or truncate like a row; use one that applies deletes or keeps metadata, set "
                     "format: debezium on the capture, or test the operation in a filter (see docs/deletions.md)"};
     }
+
+    const std::vector<std::string> keys_;
 };
 
 // Most routes never see a delete, so a send without one is not copied.
 class delete_guard final : public publisher {
 public:
-    explicit delete_guard(std::unique_ptr<publisher> output) : output_(*output), screen_(std::move(output)) {}
+    delete_guard(std::unique_ptr<publisher> output, std::vector<std::string> keys)
+        : output_(*output), screen_(std::move(output), std::move(keys)) {}
 
     status connect(call& request) override { return screen_.connect(request); }
     status send(send_call& request) override {
         for (std::uint32_t index = 0; index < request.messages.count; ++index)
-            if (is_hidden_delete(request.messages.copy(index))) return screen_.send(request);
+            if (screen_.is_hidden_delete(request.messages.copy(index))) return screen_.send(request);
         return output_.send(request);
     }
     status control(control_call& request) override { return screen_.control(request); }
@@ -51,6 +58,8 @@ private:
 
 }  // namespace
 
-std::unique_ptr<publisher> refusing_deletes(std::unique_ptr<publisher> output) { return std::make_unique<delete_guard>(std::move(output)); }
+std::unique_ptr<publisher> refusing_deletes(std::unique_ptr<publisher> output, std::vector<std::string> keys) {
+    return std::make_unique<delete_guard>(std::move(output), std::move(keys));
+}
 
 }  // namespace mqb::core

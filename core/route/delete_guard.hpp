@@ -4,9 +4,12 @@
 #include "core/publisher.hpp"
 
 #include <memory>
+#include <string>
+#include <vector>
 
 namespace mqb::core {
 
-[[nodiscard]] std::unique_ptr<publisher> refusing_deletes(std::unique_ptr<publisher> output);
+// `keys` are the operation_keys of the captures concerned.
+[[nodiscard]] std::unique_ptr<publisher> refusing_deletes(std::unique_ptr<publisher> output, std::vector<std::string> keys);
 
 }  // namespace mqb::core

@@ -365,7 +365,7 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
     else if (parts.definition.sends_requests && e.nested.empty() && promised->has(promises::responds))
         *leaf = std::make_unique<request_deadlines>(std::move(*leaf), parts.clock, parts.links ? &parts.links->expired : nullptr);
     if (e.nested.empty()) *leaf = with_isolation(std::move(*leaf), *promised, parts, e);
-    if (e.refuses_deletes) *leaf = refusing_deletes(std::move(*leaf));
+    if (!e.refused_deletes.empty()) *leaf = refusing_deletes(std::move(*leaf), e.refused_deletes);
     if (is_destination_of(parts.definition.output, e))
         if (const auto max_age_ms = declared_duration_ms(parts.definition.input, parts.endpoints, &component_description::max_age_option))
             *leaf = std::make_unique<message_expiry>(std::move(*leaf), *max_age_ms, parts.clock);

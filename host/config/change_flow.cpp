@@ -18,31 +18,39 @@ namespace mqb::config {
 
 namespace {
 
-// What the components before some place have done to a change.
-struct upstream {
-    bool handles_operation = false;  // one of them reads or removes it, so the route has chosen what a delete means
-    bool has_captured_rows = false;  // the messages are known to be those of a capture
+// The operation keys that no component before some place reads or removes. One that does has chosen what a delete means.
+struct unhandled_keys {
+    std::vector<std::string> possible;  // a message may have them
+    std::vector<std::string> certain;   // those of them that the route's input sets
+
+    void remove_if(const auto& is_handled) {
+        std::erase_if(possible, is_handled);
+        std::erase_if(certain, is_handled);
+    }
 };
 
-bool mentions_operation(std::string_view text) {
-    return std::ranges::any_of(core::operation_keys, [&](std::string_view key) { return text.contains(key); });
-}
-
-bool removes_operation(const core::middleware_definition& step) {
+bool removes(const core::middleware_definition& step, std::string_view key) {
     if (step.type != "metadata") return false;
-    return std::ranges::any_of(core::lenient::texts(core::lenient::parse(step.config), "remove"), [](std::string_view pattern) {
-        if (!pattern.ends_with('*')) return false;
-        pattern.remove_suffix(1);
-        return std::ranges::any_of(core::operation_keys, [&](std::string_view key) { return key.starts_with(pattern); });
+    return std::ranges::any_of(core::lenient::texts(core::lenient::parse(step.config), "remove"), [key](std::string_view pattern) {
+        return pattern.ends_with('*') && key.starts_with(pattern.substr(0, pattern.size() - 1));
     });
 }
 
-// `$meta` gives an expression all entries.
-bool handles_operation(const core::middleware_definition& step) {
+// A handler and `$meta` see all entries.
+bool handles(const core::middleware_definition& step, std::string_view key) {
     const bool is_handler = step.made_by != nullptr;
-    return is_handler || mentions_operation(step.config) || step.config.contains("$meta") || mentions_operation(step.when) ||
-           removes_operation(step);
+    return is_handler || step.config.contains(key) || step.config.contains("$meta") || step.when.contains(key) || removes(step, key);
 }
+
+// The options of a `switch` include those of its branches, which are followed one by one.
+bool handles(const core::endpoint_definition& output, std::string_view key) {
+    if (output.nested.empty()) return output.config.contains(key);
+    const boost::json::value options = core::lenient::parse(output.config);
+    const auto tests_it = [key](const boost::json::value& branch) { return core::lenient::text(branch, "if").contains(key); };
+    return core::lenient::text(options, "metadata_key") == key || std::ranges::any_of(core::lenient::items(options, "when"), tests_it);
+}
+
+std::string without_deletes(const std::string& key) { return "meta[\"" + key + R"("] not in ["delete", "truncate"])"; }
 
 // The configuration in the form of a map. A filter can also be just its expression.
 boost::json::object filter_options(const core::middleware_definition& filter) {
@@ -59,9 +67,7 @@ class change_flow {
 public:
     change_flow(const planned_ends& ends, const known_types& types, findings& to) : ends_(ends), types_(types), to_(to) {}
 
-    void follow(core::route_definition& route, bool has_captured_rows) {
-        follow_output(steps_of(route.input), route.output, {.has_captured_rows = has_captured_rows});
-    }
+    void follow(core::route_definition& route, unhandled_keys keys) { follow_output(steps_of(route.input), route.output, std::move(keys)); }
 
 private:
     static std::vector<core::middleware_definition*> steps_of(core::endpoint_definition& endpoint) {
@@ -81,16 +87,17 @@ private:
     }
 
     // Returns the format in which a step or an output from here on applies deletes. It is empty if none does.
-    std::string follow_output(std::vector<core::middleware_definition*> steps, core::endpoint_definition& output, upstream before) {
+    std::string follow_output(std::vector<core::middleware_definition*> steps, core::endpoint_definition& output, unhandled_keys keys) {
         steps.append_range(steps_of(output));
-        std::vector<upstream> states;
+        std::vector<unhandled_keys> states;
         for (const core::middleware_definition* step : steps) {
-            before.handles_operation |= handles_operation(*step);
-            states.push_back(before);
+            keys.remove_if([step](const std::string& key) { return handles(*step, key); });
+            states.push_back(keys);
             const core::component_traits traits = core::step_traits(*step, types_.middlewares);
-            before.has_captured_rows &= traits.keeps_payload || !traits.in_comparison.empty();
+            const bool may_replace_messages = !traits.keeps_payload && traits.in_comparison.empty();
+            if (may_replace_messages) keys.certain.clear();
         }
-        std::string format = follow_endpoint(output, before);
+        std::string format = follow_endpoint(output, std::move(keys));
         for (const auto [step, state] : std::views::zip(steps, states) | std::views::reverse) {
             if (format.empty() && has_fact(step->path, "applies_deletes")) format = "row";
             if (step->type == "filter") plan_filter(*step, format, state);
@@ -98,28 +105,21 @@ private:
         return format;
     }
 
-    std::string follow_endpoint(core::endpoint_definition& output, upstream before) {
-        const boost::json::value options = core::lenient::parse(output.config);
-        // The options of a `switch` include those of its branches, which are followed one by one.
-        before.handles_operation |= output.nested.empty() ? mentions_operation(output.config) : chooses_by_operation(options);
-        if (has_fact(output.path, "applies_deletes")) return core::lenient::text(options, "format") == "debezium" ? "debezium" : "row";
+    std::string follow_endpoint(core::endpoint_definition& output, unhandled_keys keys) {
+        keys.remove_if([&output](const std::string& key) { return handles(output, key); });
+        if (has_fact(output.path, "applies_deletes"))
+            return core::lenient::text(core::lenient::parse(output.config), "format") == "debezium" ? "debezium" : "row";
         if (is_buffer_of_copy(output)) return "row";
 
         std::string format;
         const bool has_branches = output.type == "fanout" || output.type == "switch";
         for (core::nested_definition& branch : output.nested) {
             if (!has_branches || branch.store) continue;
-            const std::string own = follow_output({}, branch.endpoint, before);
+            const std::string own = follow_output({}, branch.endpoint, keys);
             if (format.empty()) format = own;
         }
-        if (!before.handles_operation && writes_only_payload(output)) guard(output, before);
+        if (writes_only_payload(output)) guard(output, keys);
         return format;
-    }
-
-    static bool chooses_by_operation(const boost::json::value& options) {
-        const auto tests_it = [](const boost::json::value& branch) { return mentions_operation(core::lenient::text(branch, "if")); };
-        return mentions_operation(core::lenient::text(options, "metadata_key")) ||
-               std::ranges::any_of(core::lenient::items(options, "when"), tests_it);
     }
 
     // The output behind a buffer is planned as a route of its own, but its facts count for this route too.
@@ -144,17 +144,18 @@ private:
         return {};
     }
 
-    void guard(core::endpoint_definition& output, upstream before) {
-        output.refuses_deletes = true;
+    void guard(core::endpoint_definition& output, const unhandled_keys& keys) {
+        output.refused_deletes = keys.possible;
         const typed_config* const component = component_at(output.path);
-        if (!before.has_captured_rows || component == nullptr) return;
+        if (keys.certain.empty() || component == nullptr) return;
         to_.error(component->at, component->path,
                   "would write a captured delete like a row. " + own_remedy(*component) +
                       "To record each change with its operation, set format: debezium on the capture. To read the rows once, set "
-                      "consume: snapshot there. To leave out deletes, test the operation in a filter (see docs/deletions.md)");
+                      "consume: snapshot there. To leave out deletes, add the step filter: " +
+                      without_deletes(keys.certain.front()) + " (see docs/deletions.md)");
     }
 
-    void plan_filter(core::middleware_definition& filter, const std::string& format, upstream before) {
+    void plan_filter(core::middleware_definition& filter, const std::string& format, const unhandled_keys& keys) {
         boost::json::object options = filter_options(filter);
         if (!reads_fields(options)) return;
         if (!format.empty()) {
@@ -163,11 +164,11 @@ private:
             return;
         }
         const typed_config* const component = component_at(filter.path);
-        if (!before.has_captured_rows || before.handles_operation || component == nullptr) return;
+        if (keys.certain.empty() || component == nullptr) return;
         to_.error(component->at, component->path,
                   "cannot judge a captured delete, which has only its key, or tell a reader that a row has stopped matching. To keep a "
-                  "filtered copy, move the filter to the route that writes the copy. Otherwise test the operation too (see "
-                  "docs/deletions.md)");
+                  "filtered copy, move the filter to the route that writes the copy. Otherwise test the operation too, as in " +
+                      without_deletes(keys.certain.front()) + " and … (see docs/deletions.md)");
     }
 
     const planned_ends& ends_;
@@ -177,10 +178,16 @@ private:
 
 }  // namespace
 
-// A transfer usually ends before its source deletes anything, so there only the delete itself fails.
 void plan_change_flow(const route_shape& route, core::route_definition& definition, const planned_ends& ends, const known_types& types,
                       findings& to) {
-    change_flow{ends, types, to}.follow(definition, ends.facts.input.contains("row_changes") && !route.is_copy);
+    // A transfer usually ends before its source deletes anything, so there only the delete itself fails.
+    const bool may_refuse = !route.is_copy && definition.output.type != "null" && definition.output.type != "response";
+    unhandled_keys keys;
+    for (const std::string_view key : core::operation_keys) {
+        keys.possible.emplace_back(key);
+        if (may_refuse && ends.facts.input.contains(keys.possible.back())) keys.certain.emplace_back(key);
+    }
+    change_flow{ends, types, to}.follow(definition, std::move(keys));
 }
 
 }  // namespace mqb::config

@@ -167,12 +167,23 @@ std::optional<std::string> starter_side(const new_route_options& options, core::
     return example_yaml("      ", type, *example) + fmt::format("        # More options: mqbridge describe {} --{}\n", type, side);
 }
 
+loaded_routes load_text(const std::string& text, const plugin_options& plugins) {
+    load_options source;
+    source.texts.emplace_back("new.yaml", text);
+    return load_routes_with({}, plugins, source);
+}
+
+// Behind a capture, a file of payloads is refused, because it cannot mark a delete.
+std::string with_fitting_format(const std::string& route, const new_route_options& options) {
+    if (options.to != "file" || !load_text(route, options.plugins).found.has_errors()) return route;
+    const std::string with_metadata = route + "        format: envelope_json              # keeps the operation of each change\n";
+    return load_text(with_metadata, options.plugins).found.has_errors() ? route : with_metadata;
+}
+
 // A route that can lose messages says so.
 std::string route_file_text(const std::string& route, const plugin_options& plugins) {
     std::string text = route;
-    load_options source;
-    source.texts.emplace_back("new.yaml", text);
-    const loaded_routes loaded = load_routes_with({}, plugins, source);
+    const loaded_routes loaded = load_text(text, plugins);
     const std::optional<config::guarantee> guarantee = loaded.routes.empty() ? std::nullopt : loaded.routes.front().has;
     if (guarantee && guarantee->how == config::delivery::at_most_once)
         text += fmt::format("    # A crash can lose messages: {}.\n    require: [at_most_once]\n", guarantee->weakness);
@@ -193,7 +204,7 @@ int new_route(const new_route_options& options) {
     const std::optional<std::string> output = starter_side(options, core::publisher_side, catalogue);
     if (!output) return exit_bad_input;
     const std::string route = fmt::format("routes:\n  {}:\n    input:\n{}{}    output:\n{}", options.name, *input, starter_steps, *output);
-    const std::string text = route_file_text(route, options.plugins);
+    const std::string text = route_file_text(with_fitting_format(route, options), options.plugins);
     const std::string file = options.file.empty() ? options.name + ".yaml" : options.file;
     if (std::error_code unknown; std::filesystem::exists(file, unknown))
         return std::cerr << file << ": already exists and was not changed\n", exit_failed;
