@@ -15,6 +15,7 @@ from pathlib import Path
 from page_blocks import ROOT, Block, PageError, manual_pages, parse_page, save_file
 
 SIDES = {"input": "input: {file: {path: in.jsonl}}\n", "output": "output: {file: {path: out.jsonl}}\n"}
+CAPTURE_OUTPUT = "output: {file: {path: out.jsonl, format: envelope}}\n"  # it must be able to mark a delete
 SECRET_PATH = re.compile(r"(\$\{file:|\b(?:ca|cert|\w*key|\w*token)_file: \"?)/?(\w[\w./-]*)")
 SECRET = base64.b64encode(bytes(range(32))).decode()  # also valid as an encryption key
 MAX_WORDS_BEFORE_EXAMPLE = 80
@@ -25,7 +26,8 @@ def top_level_keys(text: str) -> set[str]:
 
 
 def file_with_route(route: str) -> str:
-    missing = [text for side, text in SIDES.items() if side not in top_level_keys(route)]
+    sides = SIDES | {"output": CAPTURE_OUTPUT} if re.search(r"(?m)^input:.*\n?\s*(\w+_cdc|mongodb):", route) else SIDES
+    missing = [text for side, text in sides.items() if side not in top_level_keys(route)]
     return "routes:\n  example:\n" + textwrap.indent(route + "".join(missing), "    ")
 
 

@@ -8,7 +8,7 @@ import unittest
 import bridge
 import databases
 import routes
-from routes import LONG, file, route
+from routes import LONG, WITHOUT_OPERATION, file, route
 
 SEED = int(os.environ.get("MQB_SEED", random.randrange(1 << 32)))
 MESSAGES, KILLS, RESTARTS = (200_000, 50, 5) if LONG else (4000, 3, 1)
@@ -114,7 +114,7 @@ class Capture(Chaos):
             f"INSERT INTO source SELECT n, n, {large} FROM generate_series(0, {existing - 1}) n; CREATE PUBLICATION p FOR TABLE source",
         )
         source = {"postgres_cdc": {"url": server.url(), "publication": "p"}}
-        target = {"fanout": [server.table("mirror", key="id"), file("out")]}
+        target = {"fanout": [server.table("mirror", key="id"), file("out") | {"steps": [WITHOUT_OPERATION]}]}
         self.finish(source, target)
         server.sql(
             f"""DO $$ DECLARE k INT; BEGIN

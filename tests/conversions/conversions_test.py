@@ -16,6 +16,7 @@ import bridge
 import clickhouse_server
 import databases
 from parquet_oracles import duckdb
+from routes import WITHOUT_DELETES, is_capture
 from schema_registry_test import Registry, avro, framed, logical, record
 
 FILTERED_ID = 0
@@ -90,7 +91,10 @@ class Conversions(bridge.Case):
     def drain(self, source, endpoint):
         members = renamed({name: name for name in columns_of(source)})
         rename = "{" + ", ".join(f"{new}: {old}" for new, old in members.items()) + "}"
-        shared = {"input": endpoint, "steps": [{"filter": f"id != {FILTERED_ID}"}, {"transform": rename}]}
+        keeps = f"id != {FILTERED_ID}"
+        if is_capture(endpoint):
+            keeps += " and " + WITHOUT_DELETES["filter"]
+        shared = {"input": endpoint, "steps": [{"filter": keeps}, {"transform": rename}]}
         routes = {self.path_of(target).name: shared | {"output": target.output(self.path_of(target))} for target in self.targets}
         host = self.start("run", self.write("routes.json", json.dumps({"routes": routes})), "--drain")
         host.end()

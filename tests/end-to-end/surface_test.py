@@ -124,6 +124,8 @@ class Surface(bridge.Case):
             route = example + "  file: {path: other.jsonl}\n" + OPPOSITES[side]
         elif component["name"] in ("reader", "response"):  # their input must take replies
             route = example + "input: {http: {listen: '127.0.0.1:8080'}}\n"
+        elif side == "input" and re.search(r"cdc|mongo", component["name"]):  # their output must be able to mark a delete
+            route = example + "output: {file: {path: opposite.jsonl, format: envelope}}\n"
         else:
             route = example + OPPOSITES[side]
         self.write("example.yaml", "routes:\n  example:\n" + textwrap.indent(route, "    "))

@@ -41,13 +41,13 @@ class Check(routes.Case):
     def test_mysql_cdc_needs_a_position_that_outlives_the_host_and_the_name(self):
         name, store = {"group": "c"}, {"checkpoint_store": "shared/positions.json"}
         for options in ({}, name, store):
-            self.assertRegex(self.check(2, r=once({"mysql_cdc": CAPTURE | options})), "needs a group, a checkpoint_store.* start: latest")
-        self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | name | store})), "limit: .*another checkpoint_store")
+            self.assertRegex(self.check(2, r=once({"mysql_cdc": CAPTURE | options}, table(key="id"))), "needs a group, a checkpoint_store.* start: latest")
+        self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | name | store}, table(key="id"))), "limit: .*another checkpoint_store")
 
     def test_an_exclusive_mysql_cdc_route_warns_of_a_local_position(self):
         coordinator = {"etcd": {"url": "http://127.0.0.1:2379"}}
         for options, place in (({}, "the state directory"), ({"checkpoint_store": "./p.json"}, "a file")):
-            definition = route({"mysql_cdc": CAPTURE | options}, table(), exclusive=True)
+            definition = route({"mysql_cdc": CAPTURE | options}, table(key="id"), exclusive=True)
             self.assertIn(f"the position is saved in {place}", self.check(0, settings={"coordinator": coordinator}, r=definition))
 
     def test_refusals_name_the_option(self):

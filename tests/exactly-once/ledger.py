@@ -11,6 +11,7 @@ import databases
 import ends
 import promise
 import yaml
+from routes import WITHOUT_DELETES, is_capture
 
 EXAMPLE = promise.ROOT / "examples/gallery/ledger"
 TABLES = ("balances", "mqb_exactly_once", "mqb_exactly_once_ids")
@@ -57,6 +58,7 @@ class Ledger:
         document = yaml.safe_load((EXAMPLE / "routes.yaml").read_text())
         route = document["routes"].pop("ledger")
         route["input"] = {name: options | self.input_options for name, options in self.input().items()}
+        route["steps"] += [WITHOUT_DELETES] if is_capture(route["input"]) else []
         route["steps"].append({"filter": "cents != 0"})
         route["output"]["postgres"] |= {"url": ",".join(self.sink.urls)} | self.output_options
         document["routes"]["r"] = route | {"batch_size": self.batch_size}

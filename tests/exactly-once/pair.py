@@ -20,6 +20,7 @@ from cell import SEED, Cell
 from commit_link import CommitLink, Trap
 from endpoint import FIRST_PASSWORD
 from link import Link
+from routes import WITHOUT_DELETES, is_capture
 
 
 class Side:
@@ -78,6 +79,8 @@ class Harness(bridge.Case):
 
     def route(self):
         route = {"input": self.source.input(), "output": self.sink.output(), "batch_size": self.batch_size, "reconnect_interval": "300ms"}
+        if is_capture(route["input"]):
+            route["steps"] = [WITHOUT_DELETES]  # the outputs have no key
         return route | {"require": ["exactly_once"] if self.is_exactly_once else []} | self.options
 
     def route_file(self):

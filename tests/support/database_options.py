@@ -11,7 +11,7 @@ TARGET = routes.file("out")
 
 class Case(routes.Case):
     def route_file(self, source=SOURCE, target=TARGET, name="r", **options):
-        entries = {"input": source, "output": target} | options
+        entries = {"input": source, "output": routes.payloads_of(source, target)} | options
         lines = ["routes:", f"  {name}:", *(f"    {key}: {json.dumps(value)}" for key, value in entries.items())]
         return self.write("routes.yaml", "\n".join(lines) + "\n")
 

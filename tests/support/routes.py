@@ -13,6 +13,8 @@ import bridge
 import servers
 
 LONG = bool(os.environ.get("MQB_LONG"))
+WITHOUT_OPERATION = {"metadata": {"remove": ["postgres.operation", "mysql.operation", "mongodb.operation"]}}
+WITHOUT_DELETES = {"filter": "(meta['postgres.operation'] ?? meta['mysql.operation']) != 'delete'"}
 only_current = unittest.skipUnless(servers.CURRENT, "runs in ./dev ci current")
 
 
@@ -24,7 +26,24 @@ def file(path, **more):
     return {"file": {"path": str(path), "format": "lines"} | more}
 
 
+def is_capture(source):
+    """Of changes, by the type and the options of an input."""
+    inputs = {name: options for name, options in source.items() if isinstance(options, dict)} if isinstance(source, dict) else {}
+    return any(
+        (name in ("postgres_cdc", "mysql_cdc", "mongodb") or "publication" in options) and not options.get("consume")
+        for name, options in inputs.items()
+    )
+
+
+def payloads_of(source, target):
+    """A test that reads a capture into a file of lines wants each change as its payload, which a route has to ask for."""
+    if not is_capture(source) or not target or target.get("file", {}).get("format") != "lines":
+        return target
+    return target | {"steps": [*target.get("steps", []), WITHOUT_OPERATION]}
+
+
 def route(source, target, **more):
+    target = payloads_of(source, target)
     return {"input": source, "output": {"null": {}} if target is None else target, "reconnect_interval": "1s"} | more
 
 

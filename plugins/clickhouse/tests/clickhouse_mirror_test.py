@@ -8,6 +8,7 @@ import binlog_servers
 import bridge
 import clickhouse_server
 import databases
+from routes import WITHOUT_DELETES
 
 LARGE = "(SELECT string_agg(md5(n::text), '') FROM generate_series({0}, {0} + 300) n)"
 ENGINE = "version UInt64, gone UInt8) ENGINE = ReplacingMergeTree(version, gone)"
@@ -75,7 +76,7 @@ class Mirror(clickhouse_server.Case):
     def test_an_output_without_mirror_ignores_markers(self):
         self.fill()
         self.sql("CREATE TABLE t (id Nullable(Int32)) ENGINE = MergeTree ORDER BY tuple()")
-        self.configure({"repair": True}, table="t", mirror=None, create=None, columns={"id": "${payload:id}"})
+        self.configure({"repair": True}, steps=[WITHOUT_DELETES], table="t", mirror=None, create=None, columns={"id": "${payload:id}"})
         self.follow()
         self.assertEqual((self.sql("SELECT count() FROM t"), self.reasons()), ([(20,)], []))
 

@@ -194,7 +194,7 @@ class FromMySql(Mirror):
         self.assertEqual(self.mirrored(second), self.mirrored())
 
     def test_it_stops_if_another_output_would_get_repeats(self):
-        self.other_outputs = [routes.file("out")]
+        self.other_outputs = [routes.file("out", format="envelope")]
         self.lose_changes()
         self.assert_stops_before_writing("would get them twice")
         self.assertEqual(len(self.lines()), self.written)

@@ -62,9 +62,9 @@ class Options(Case):
         ]
         self.assert_defaults("input", rows)
         self.assert_defaults("input", [(postgres_cdc(tables=["t"]), {"group": "mqb_a_b_b05dd069"})], name="A-b")
-        self.assert_defaults("input", [(mysql_cdc(), {"column_types": True})], target=table(create=True))
+        self.assert_defaults("input", [(mysql_cdc(), {"column_types": True})], target=table(create=True, key="id"))
         rows = [(postgres_cdc(tables=["t"]), "start: latest"), (postgres_cdc(tables=["t"], start="latest"), {"repair": False})]
-        self.assert_defaults("input", rows, target=table(table="u"), require=["exactly_once"])
+        self.assert_defaults("input", rows, target=table(table="u", key="id"), require=["exactly_once"])
 
     def test_outputs(self):
         rows = [

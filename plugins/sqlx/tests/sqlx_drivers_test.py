@@ -11,14 +11,14 @@ import tempfile
 
 import bridge
 import databases
-from routes import Case, file, numbers, route
+from routes import WITHOUT_OPERATION, Case, file, numbers, route
 
 POSTGRES_SETTINGS = """timezone='Asia/Kathmandu' datestyle='SQL,DMY' intervalstyle=sql_standard bytea_output=escape extra_float_digits=-3
     xmloption=document array_nulls=off default_transaction_isolation=serializable""".replace(" ", "\n")
 
 
 def printed(case, source):
-    routes = case.write("print.json", json.dumps({"routes": {"r": {"input": source, "output": {"stdout": {}}}}}))
+    routes = case.write("print.json", json.dumps({"routes": {"r": {"input": source, "output": {"stdout": {}, "steps": [WITHOUT_OPERATION]}}}}))
     done = case.bridge("run", routes, "--drain", "--state-dir", f"state{next(case.hosts)}")
     case.assertEqual(done.returncode, 0, done.stderr)
     return done.stdout

@@ -119,7 +119,7 @@ class Command(Mirror):
         self.assertEqual(self.server.sql(f"SELECT count(*) FROM {self.copy}"), [(10,)])
 
     def test_another_branch_gets_no_markers(self):
-        self.define(output={"fanout": [self.mirror, file("out")]})
+        self.define(output={"fanout": [self.mirror, file("out", format="envelope")]})
         ledger = self.drained_ledger()
         self.assert_delivered(ledger, 10)
 
@@ -147,7 +147,7 @@ class Command(Mirror):
         self.assertIn("absent", self.command(1, "verify", "--table", "absent").stderr)
         for change, text in (
             ({"input": file("in")}, "its input (file) is not a change capture"),
-            ({"output": file("out")}, "its output (file) is not a mirror"),
+            ({"output": file("out", format="envelope")}, "its output (file) is not a mirror"),
             ({"steps": [{"transform": "{id: id, at: now()}"}]}, "steps[0] (transform) prevents a comparison: it uses the clock"),
             ({"steps": [{"metadata": {"set": {"a": "${gen:uuid}"}}}]}, "(metadata) prevents a comparison: it uses the clock"),
             ({"steps": [{"filter": "meta['postgres.operation'] != 'delete'"}]}, "it depends on the kind or the position of a change"),
