@@ -40,21 +40,19 @@ std::string change_mapper::source_table() const {
 }
 
 bool change_mapper::read(sdk::message_view message) {
+    follows_delete_ = change_.action == changes::operation::remove;
     change_ = reader_.read(message);
     if (change_.action == changes::operation::none || (config_.mirror && change_.table.starts_with("mqb_"))) return false;
     check_source(message);
     if (change_.action == changes::operation::tombstone) return admits_tombstone();
     if (change_.action == changes::operation::truncate) return admits_truncate();
-    if (change_.action != changes::operation::remove) return true;
-    has_seen_delete_ = true;
-    return config_.on_delete != "ignore";
+    return change_.action != changes::operation::remove || config_.on_delete != "ignore";
 }
 
-bool change_mapper::admits_tombstone() {
+bool change_mapper::admits_tombstone() const {
     if (config_.on_delete) return config_.on_delete == "delete";
     if (config_.format != form::debezium) throw sdk::rejected("the message is a tombstone; set on_delete to delete or ignore");
-    if (!has_seen_delete_) warn_once("a tombstone without a delete event was skipped; set on_delete: delete to delete its document");
-    return false;
+    return !follows_delete_;  // in a compacted topic, only the tombstone may be left
 }
 
 bool change_mapper::admits_truncate() const {

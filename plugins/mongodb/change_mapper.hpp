@@ -29,7 +29,7 @@ public:
     std::vector<change_write> writes(sdk::message_view message, const std::string& collection, const finder& find);
 
 private:
-    bool admits_tombstone();
+    bool admits_tombstone() const;
     bool admits_truncate() const;
     void check_source(sdk::message_view message);
     document parse(std::string_view json);
@@ -57,7 +57,7 @@ private:
     std::string moved_table_;
     std::map<std::string, std::string> source_tables_;  // by collection
     std::set<std::string> warnings_;
-    bool has_seen_delete_ = false;
+    bool follows_delete_ = false;
 };
 
 }  // namespace mqb::mongodb

@@ -101,7 +101,7 @@ struct config : broker::settings {
                 .value("ignore")
                 .publisher_only()
                 .doc("Whether a captured delete removes its document or is ignored. Setting this option also makes every other message "
-                     "replace its document. A tombstone removes a document only if this is `delete`."),
+                     "replace its document. A tombstone removes a document if this is `delete`, or unset with `format: debezium`."),
             option("on_truncate", &config::on_truncate)
                 .value("reject")
                 .value("delete")

@@ -94,15 +94,6 @@ void publisher::escape_prefix() {
     }
 }
 
-void publisher::report_dropped_key(sdk::message_view message) {
-    const std::optional<sdk::metadata_entry> key = message.metadata().get("key");
-    if (!key || key->is_null()) return;
-    has_reported_key_ = true;
-    host().warn(
-        "the objects hold only payloads, so the keys and headers of messages are dropped; set `format: envelope` to keep them, "
-        "or `format: jsonl` to confirm this");
-}
-
 void publisher::report_date_fields(std::string_view record) try {
     const bool has_dates = config_.date_partition_time || (config_.date_partition && !config_.names_by_position());
     if (has_reported_date_field_ || !has_dates || config_.date_partition_style != "hive" || formats::is_envelope(config_.format)) return;
@@ -268,7 +259,6 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
         object.newest_ms = std::max(object.newest_ms, at->created_ms);
     }
     if (object.tickets.empty() && !object.positions.empty()) object.takeover_ms = takeover_ms_;
-    if (config_.format.is_default() && !has_reported_key_) report_dropped_key(message);
     if (object.tickets.empty()) report_date_fields(message.text());
     object.index = index_;
     object.tickets.push_back(number);

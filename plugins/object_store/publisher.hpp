@@ -58,7 +58,6 @@ private:
 
     void set_prefix(sdk::message_view message);
     void escape_prefix();
-    void report_dropped_key(sdk::message_view message);
     void report_date_fields(std::string_view record);
     std::int64_t event_time_of(sdk::message_view message);
     std::optional<formats::source_position> position_of(sdk::message_view message);
@@ -112,7 +111,7 @@ private:
     std::optional<std::int64_t> takeover_ms_;
     std::size_t held_bytes_ = 0, gaps_ = 0;
     bool uses_positions_, has_reported_duplicate_ = false, has_reported_limit_ = false;
-    bool has_reported_escape_ = false, has_reported_date_field_ = false, has_reported_key_ = false;
+    bool has_reported_escape_ = false, has_reported_date_field_ = false;
 };
 
 }  // namespace mqb::object_store

@@ -207,15 +207,14 @@ class EverydayTasks(web.Case):
     def test_archive_a_topic_in_s3(self):
         minio = server(databases.Minio)
         self.produce(ORDERS)
-        self.define(self.topic(), {"s3": {"url": "s3://bucket/archive/"} | minio.service_options()})
+        self.define(self.topic(), {"s3": {"url": "s3://bucket/archive/", "format": "jsonl"} | minio.service_options()})
         self.run_to_end()
         self.assertCountEqual(parsed(b"".join(minio.objects("archive").values()).splitlines()), ORDERS)
 
-    def test_an_archive_without_a_format_warns_once_of_dropped_keys(self):
-        self.produce(ORDERS, key="k")
+    def test_an_archive_of_a_topic_must_say_whether_it_keeps_keys(self):
         self.define(self.topic(), {"object_store": {"url": f"file://{self.folder}/archive/"}})
-        done = self.bridge("run", "--drain", "routes.json")
-        self.assertEqual((done.returncode, done.stderr.count("the keys and headers of messages are dropped")), (0, 1), done.stderr)
+        done = self.bridge("check", "routes.json")
+        self.assertEqual((done.returncode, "write envelope to keep the keys" in done.stderr), (2, True), done.stderr)
 
     def test_route_by_content_with_a_copy_in_a_file(self):
         redis = server(databases.Redis)

@@ -102,7 +102,7 @@ struct config : http_sink::settings {
                 .value("delete")
                 .value("ignore")
                 .doc("What happens to captured deletes and to tombstones. `delete` applies both, and `ignore` skips both. Without `key` or "
-                     "`mirror`, the default applies only deletes."),
+                     "`mirror`, the default applies deletes, and the tombstones of `format: debezium`."),
             option("on_truncate", &config::on_truncate)
                 .value("reject")
                 .value("delete")

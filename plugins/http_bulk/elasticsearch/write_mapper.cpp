@@ -65,6 +65,7 @@ void write_mapper::render(std::string_view option, const sdk::name_field& field,
 }
 
 const document_write& write_mapper::map(sdk::message_view message) {
+    follows_delete_ = change_.action == changes::operation::remove;
     change_ = reader_.read(message);
     if (config_.operation.is_set()) apply_operation_option(message);
     write_.kind = effect_of_change();
@@ -94,16 +95,16 @@ effect write_mapper::effect_of_change() {
         case changes::operation::none: return effect::none;
         case changes::operation::truncate: return admits_truncate() ? effect::truncate : effect::none;
         case changes::operation::tombstone: return admits_tombstone() ? effect::remove : effect::none;
-        case changes::operation::remove: has_seen_delete_ = true; return config_.on_delete == "ignore" ? effect::none : effect::remove;
+        case changes::operation::remove: return config_.on_delete == "ignore" ? effect::none : effect::remove;
         default: return effect::store;
     }
 }
 
-bool write_mapper::admits_tombstone() {
+bool write_mapper::admits_tombstone() const {
     if (config_.on_delete) return config_.on_delete == "delete";
     if (config_.format != changes::format::debezium) throw sdk::rejected("the message is a tombstone; set on_delete to delete or ignore");
-    if (!has_seen_delete_) warn_once("a tombstone without a delete event was skipped; set on_delete: delete to delete its document");
-    return false;
+    // In a compacted topic, only the tombstone may be left. It has no version, and no generated id.
+    return !follows_delete_ && !config_.version_field.is_set() && !config_.generate_ids;
 }
 
 bool write_mapper::admits_truncate() const {

@@ -43,7 +43,7 @@ public:
 private:
     void apply_operation_option(sdk::message_view message);
     document_write::effect effect_of_change();
-    bool admits_tombstone();
+    bool admits_tombstone() const;
     bool admits_truncate() const;
     void check_source_table(sdk::message_view message);
     void map_document(sdk::message_view message);
@@ -72,7 +72,7 @@ private:
     changes::change change_;
     document_write write_;
     std::string operation_, stripped_, old_name_;
-    bool has_seen_delete_ = false;
+    bool follows_delete_ = false;
 };
 
 }  // namespace mqb::elasticsearch

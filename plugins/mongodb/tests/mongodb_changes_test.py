@@ -83,12 +83,15 @@ class Changes(Case):
         self.assertEqual(self.documents(), [{"_id": 1, "txt": "long", "n": 2}])
         self.assertIn("flattened: true", self.apply([message({"schema": None, "payload": rows[1]})], format="connect").text)
 
+    def test_a_tombstone_of_debezium_deletes_if_its_event_is_gone(self):
+        self.apply([event("c", 1, {"v": 1}), event("c", 2, {"v": 2}), message(None, key={"id": 1})], format="debezium")
+        self.assertEqual(self.documents(), [{"_id": 2, "v": 2}])
+
     def test_a_tombstone_deletes_only_with_on_delete(self):
         self.collection.insert_many({"_id": key} for key in (1, 2, "3", "a", {"a": 1, "b": 2}, "kept"))
         tombstones = [message(None, key=key) for key in ({"id": 1}, "2", "3", "a", {"b": 2, "a": 1}, {"id": {"$ne": 0}})]
         self.assertIn("set on_delete", json.dumps(self.dead_letters(self.apply(tombstones, format="raw"))))
         self.assertIn("set on_delete", self.apply(tombstones, code=1, mirror=True, on_delete=None).text)
-        self.assertIn("set on_delete", self.apply(tombstones, format="debezium").text)
         self.apply([*tombstones, change("delete", 1)], format="raw", on_delete="ignore")
         self.assertEqual(len(self.documents()), 6)
         running = self.apply([*tombstones, message(None), message(None, key={})], format="raw", on_delete="delete")
