@@ -16,12 +16,7 @@ public:
         const built_in_format* const entry = find_built_in(name);
         name_ = name;
         kind_ = entry ? entry->kind : record_format::plugin;
-        is_default_ = false;
         return *this;
-    }
-    void set_default(std::string_view name) {
-        *this = name;
-        is_default_ = true;
     }
 
     operator record_format() const noexcept { return kind_; }
@@ -37,13 +32,10 @@ public:
         }
     }
     bool is_plugin() const noexcept { return kind_ == record_format::plugin; }
-    // Whether the configuration has no format.
-    bool is_default() const noexcept { return is_default_; }
 
 private:
     std::string name_ = "envelope";
     record_format kind_ = record_format::envelope;
-    bool is_default_ = true;
 };
 
 namespace detail {
