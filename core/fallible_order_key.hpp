@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/message.hpp"
+#include "core/text/quotations.hpp"
 
 #include <functional>
 #include <string>
@@ -17,7 +18,8 @@ struct fallible_order_key {
         std::string error;
         const std::uint64_t key = compute(subject, error);
         if (!error.empty() && warn) {
-            warn(error + "; such messages share one ordering key, and further cases are not logged");
+            warn(mark_quotations(error, subject.payload.text()) +
+                 "; such messages share one ordering key, and further cases are not logged");
             warn = nullptr;
         }
         return key;

@@ -78,6 +78,15 @@ nesting nesting_of(const nested_value& endpoint, const typed_config& parent, con
 // A response confirms its request.
 bool may_lose(const core::promises& output) { return output.has(core::promises::unconfirmed) && !output.has(core::promises::responds); }
 
+// A worker has its own copy of a step, and of the endpoints inside it with their steps.
+bool needs_single_instance(const core::middleware_definition& step, const core::CustomMiddlewareFactory& types) {
+    const auto has_such_step = [&](this const auto& self, const core::nested_definition& part) -> bool {
+        const auto is_single = [&](const core::middleware_definition& inner) { return needs_single_instance(inner, types); };
+        return std::ranges::any_of(part.endpoint.middlewares, is_single) || std::ranges::any_of(part.endpoint.nested, self);
+    };
+    return core::step_traits(step, types).single_instance || std::ranges::any_of(step.nested, has_such_step);
+}
+
 core::promises everything() {
     core::promises out;
     out.flags = core::promises::all_flags &
@@ -296,6 +305,7 @@ void endpoint_planner::plan_middlewares(const endpoint_shape& shape, core::side 
         inside nested = plan_nested(what, which, open, depth, factory->asks() ? owner::asks : owner::puts_aside);
         if (core::step_traits(what.type, types_.middlewares).takes_failures) note_unconfirmed(nested);
         made.nested = std::move(nested.definitions);
+        into.one_for_all_workers |= which == core::publisher_side && needs_single_instance(made, types_.middlewares);
         note_options(what, factory->schema(), which, made.path);
         if (may_ask(what, before)) refuse_shared_keys(what, made);
         // Where nobody can say what it stands on, it stands on everything that there is: its own mistakes are told all the same.

@@ -103,7 +103,6 @@ void weaken_by_pipes(const planned_ends& ends, guarantee& has) {
                               : ends.output_chain.front().name + " writes to a pipe, which does not confirm delivery";
 }
 
-// Released hosts accepted `require` on such a route, so it still starts.
 void weaken_by_nested(const route_options& options, const planned_ends& ends, guarantee& has, findings& to) {
     if (has.how == delivery::at_most_once || ends.nested_loss.empty()) return;
     has.how = delivery::at_most_once;
@@ -111,9 +110,7 @@ void weaken_by_nested(const route_options& options, const planned_ends& ends, gu
     has.weakness = ends.nested_loss;
     for (const requirement& wanted : options.require)
         if (wanted.what != "at_most_once" && wanted.what != "ordered")
-            to.warning(
-                wanted.at, wanted.path,
-                "requires " + wanted.what + ", but the route is at most once: " + has.weakness + ". It starts, but can lose messages");
+            to.error(wanted.at, wanted.path, "requires " + wanted.what + ", but the route is at most once: " + has.weakness);
 }
 
 // Such an output needs its sends in order, and therefore promises `ordered`.

@@ -51,9 +51,9 @@ void report_sharing(const position_user& first, const reader_position& second, b
                     sharing + ", but selects " + second.selection + " instead of " + other.selection +
                         ", so each would discard the messages of the other" + advice);
     else if (second.is_default || other.is_default)
-        found.warning(second.at, second.path,
-                      sharing + " by default, so each gets only a part of the messages" + advice +
-                          ", or write this name in both if that is intended");
+        found.error(second.at, second.path,
+                    sharing + " by default, so each would get only a part of the messages" + advice +
+                        ", or write this name in both if that is intended");
 }
 
 }  // namespace

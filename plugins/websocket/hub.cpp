@@ -7,8 +7,9 @@ namespace mqb::websocket {
 
 hub::hub(sdk::host_ref host, config with, bool with_server)
     : log_(host), settings_(std::move(with)), is_server_(with_server), authorizations_(settings_.accepted_authorizations()),
-      secrets_(settings_.secret_files), acceptor_(loop_.context(), {[this](net::tcp_socket socket) { accept(std::move(socket)); },
-                                                                    [this](std::string_view text) { warn(text); }}) {
+      secrets_(settings_.secret_files, with_server ? net::secret_watch::role::listener : net::secret_watch::role::client),
+      acceptor_(loop_.context(),
+                {[this](net::tcp_socket socket) { accept(std::move(socket)); }, [this](std::string_view text) { warn(text); }}) {
     if (is_server_) {
         path_ = settings_.local().path;
         if (authorizations_.empty() && !settings_.tls.ca_file) net::warn_of_open_address(host, settings_.local());
@@ -104,7 +105,7 @@ std::optional<refusal> hub::on_handshake(channel& of, const handshake& request) 
     refresh_secrets();
     const sdk::metadata_view headers = request.headers.view();
     if (!net::matches_path(path_, request.path)) return refusal{404, "No route has this path", ""};
-    if (!net::is_authorized(net::value_of(headers, "authorization"), authorizations_))
+    if (secrets_.is_revoked() || !net::is_authorized(net::value_of(headers, "authorization"), authorizations_))
         return refusal{401, "The credentials are missing or wrong",
                        sdk::join("www-authenticate: ", net::challenge_for(authorizations_), "\r\n")};
     if (!net::has_allowed_origin(headers, settings_.allowed_origins)) return refusal{403, "This origin is not allowed", ""};

@@ -1,6 +1,7 @@
 #include "consumer.hpp"
 
 #include "stateful/duration.hpp"
+#include "support/quotations.hpp"
 
 #include <mqb/sdk/message_id.hpp>
 
@@ -166,7 +167,9 @@ stateful::settlement consumer::count_event(sdk::message_view message, std::int64
     table_.add(incoming);
     absent_fields_.observe(incoming);
     return {message.index(), MQB_ACK, {}};
-} catch (const sdk::failure& error) { return refuse(message.index(), config_.on_error, error.what(), has_warned_of_error_); }
+} catch (const sdk::failure& error) {
+    return refuse(message.index(), config_.on_error, support::mark_quotations(error.what(), message.text()), has_warned_of_error_);
+}
 
 stateful::settlement consumer::refuse(std::uint32_t index, policy action, std::string_view reason, bool& has_warned) {
     if (action == policy::fail) return {index, MQB_REJECT, sdk::join("window: ", reason)};

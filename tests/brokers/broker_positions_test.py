@@ -61,9 +61,9 @@ class NamedByRoute(Positions):
 
 class Streams(NamedByRoute):
     def test_routes_share_a_position_only_if_they_ask_for_it(self):
-        self.assertRegex(
-            self.bridge("check", self.define("a", "b", group=None)).stderr, "warning: .*shares the position .* with the route a"
-        )
+        refused = self.bridge("check", self.define("a", "b", group=None))
+        self.assertEqual(refused.returncode, 2, refused.stderr)
+        self.assertRegex(refused.stderr, "shares the position .* with the route a")
         self.assertEqual(self.bridge("check", self.define("a", "b", group="both")).stderr, "")
         self.publish(numbers(1000))
         self.define("a.b", "a_b")

@@ -27,6 +27,9 @@ OUTPUTS = {
     "zeromq": lambda address: {"url": f"tcp://{address}"},
 }
 WITHOUT_PLAIN_FORM = {"socket", "zeromq"}  # any TLS option of `socket` enables TLS, and ZeroMQ has none
+TLS_BY_SCHEME = {"aws", "clickhouse", "http", "object_store", "websocket"}  # they refuse `tls` beside a URL that asks for plain text
+TLS_HANDSHAKE = b"\x16\x03"
+POSTGRES_TLS_REQUEST = bytes.fromhex("0000000804d2162f")
 
 
 class Connections(bridge.Case):
@@ -54,8 +57,43 @@ class Connections(bridge.Case):
 
     def test_accepting_invalid_certificates_without_tls_warns_that_nothing_is_encrypted(self):
         for name in OUTPUTS.keys() - WITHOUT_PLAIN_FORM:
-            options = OUTPUTS[name](self.address) | {"tls": {"accept_invalid_certs": True}}
+            options = OUTPUTS[name](self.address) | {"tls": {"required": False, "accept_invalid_certs": True}}
             self.assert_logged(name, options, "accept_invalid_certs does not enable TLS, so the connection to .* is not encrypted")
+
+    def test_any_tls_map_enables_tls_or_is_refused(self):
+        for name in OUTPUTS.keys() - {"zeromq"}:
+            with self.subTest(name), socket.create_server(("127.0.0.1", 0)) as server:
+                server.settimeout(bridge.PATIENCE)
+                running = self.run_output(name, OUTPUTS[name](f"127.0.0.1:{server.getsockname()[1]}") | {"tls": {}})
+                if name in TLS_BY_SCHEME:
+                    self.assertTrue(running.wait_for("https://|TLS scheme"), running.text)
+                    self.assertEqual(running.end(), 2, running.text)
+                    continue
+                with server.accept()[0] as link:
+                    link.settimeout(bridge.PATIENCE)
+                    link.sendall(b'INFO {"tls_required":false,"tls_available":true}\r\n' if name == "nats" else b"")
+                    start = POSTGRES_TLS_REQUEST if name == "sqlx" else TLS_HANDSHAKE
+                    self.assertEqual(link.recv(len(start), socket.MSG_WAITALL), start)
+                    if name == "sqlx":
+                        link.sendall(b"N")
+                        self.assertTrue(running.wait_for("SSL was required"), running.text)
+                running.close()
+
+    def test_a_password_is_masked_in_an_address_without_a_scheme(self):
+        for password in ("hunter2pw", "pw1"):
+            route = {"input": {"static": "{}"}, "output": {"kafka": OUTPUTS["kafka"](f"bob:{password}@{self.address}")}}
+            done = self.bridge("explain", self.write("routes.json", json.dumps({"routes": {"r": route}})))
+            self.assertIn(f"***@{self.address}", done.stdout + done.stderr)
+            self.assertNotIn(password, done.stdout + done.stderr)
+
+    def test_a_remote_database_login_without_tls_warns(self):
+        address = self.address.replace("127.0.0.1", "0x7f000001")  # loopback, in a spelling that counts as a remote name
+        for name, options in (
+            ("sqlx", {"url": f"postgres://u:p@{address}/d", "table": "t"}),
+            ("sqlx", {"url": f"mysql://u:p@{address}/d?ssl-mode=disabled", "table": "t"}),
+            ("mongodb", OUTPUTS["mongodb"](f"u:p@{address}")),
+        ):
+            self.assert_logged(name, options, f"credentials are sent to {address} without TLS")
 
     def test_accepting_invalid_certificates_with_tls_warns_of_impersonation(self):
         for name in ("amqp", "amqp1", "kafka", "mongodb", "mqtt", "nats", "redis_streams", "socket", "sqlx"):

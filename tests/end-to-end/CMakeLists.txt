@@ -34,6 +34,7 @@ foreach(entry IN ITEMS
         filter_transform
         getting_started
         handler
+        log_payloads
         named_mistakes
         nested_endpoint
         new_plugin

@@ -88,8 +88,8 @@ pull:
                 done = self.check(route, "--json", "--strict")
                 self.assertEqual((done.returncode, json.loads(done.stdout)["routes"][0]["delivery"]), (0, "at most once"), done.stdout)
                 done = self.check(route | {"require": ["at_least_once"]})
-                self.assertEqual(done.returncode, 0, done.stderr)
-                self.assertRegex(done.stderr, f"warning: .*requires at_least_once, but the route is at most once: .*{cause}")
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertRegex(done.stderr, f"requires at_least_once, but the route is at most once: .*{cause}")
 
     def test_a_broken_record_refuses_its_message_and_is_passed_over(self):
         ledgers = self.pull(3, [b"short", b"x" * 100, b"last"], options="format: lines, max_message_bytes: 50")

@@ -352,6 +352,17 @@ class Transfer(bridge.Case):
                 self.assertTrue(done.stderr)
                 self.assertNotIn(b"pw1", done.stdout + done.stderr)
 
+    def test_no_part_of_a_password_with_an_unescaped_character_is_told(self):
+        cut = ("head?tail", "head|tail", "he@ad?tail", "123?tail", "head?tail=x", "head|tail?x=y", "head${tail}", "${tail}")
+        for command, passwords in (("transfer", cut), ("copy", (*cut, "head$tail", "$tail", "head$TAIL"))):
+            for password in passwords:
+                with self.subTest(f"{command} {password}"):
+                    done = self.bridge(command, "file:in.txt", f"mqtt://me:{password}@127.0.0.1:1/q")
+                    self.assertNotEqual(done.returncode, 0)
+                    self.assertRegex(done.stderr, "password.*(%3F|%24)")
+                    self.assertNotRegex(done.stderr, "(?i)head|tail")
+            self.assertIn("variable MQB_NOT_SET is not set", self.bridge(command, "file:in.txt", "mqtt://me:${MQB_NOT_SET}@127.0.0.1:1/q").stderr)
+
     def transfer_on_terminal(self, *words):
         """Runs with a terminal for standard error; what it showed."""
         ours, theirs = pty.openpty()

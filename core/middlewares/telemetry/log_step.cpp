@@ -4,6 +4,7 @@
 #include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/telemetry/telemetry_factory.hpp"
 #include "core/table_marker.hpp"
+#include "core/text/quotations.hpp"
 
 namespace mqb::core {
 
@@ -60,8 +61,9 @@ public:
         const templates::rendering rendered = reporter_.render(line, options_.line, content);
         reporter_.write(options_.level, reporter_.safe_text(line, max_line_bytes));
         if (!rendered.is_whole() && !std::exchange(has_warned_, true))
-            reporter_.warn("log: the line is incomplete: " + templates::why_not(options_.line, rendered) +
-                           "; further cases are not reported");
+            reporter_.warn(
+                "log: the line is incomplete: " + mark_quotations(templates::why_not(options_.line, rendered), content.payload.text()) +
+                "; further cases are not reported");
         return staged::passes;
     }
     void end_batch() noexcept override { reporter_.trim(); }

@@ -5,6 +5,7 @@
 #include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/telemetry/telemetry_factory.hpp"
 #include "core/table_marker.hpp"
+#include "core/text/quotations.hpp"
 
 namespace mqb::core {
 
@@ -27,9 +28,9 @@ public:
         document_->pin(content.payload.text());
         std::string value_text;
         const templates::rendering rendered = reporter_.render(value_text, options_.value, content);
-        if (!rendered.is_whole()) return skip(templates::why_not(options_.value, rendered));
+        if (!rendered.is_whole()) return skip(templates::why_not(options_.value, rendered), content);
         const result<double> value = read_metric_value(value_text, options_.definition);
-        if (!value) return skip("the value \"" + reporter_.safe_text(value_text, max_label_bytes) + "\" " + value.error().text);
+        if (!value) return skip("its value " + value.error().text, content);
 
         render_labels(content);
         // Known keys are safe, so labels that match one need no cleaning.
@@ -42,10 +43,11 @@ public:
 private:
     static constexpr std::size_t max_label_bytes = 128;
 
-    staged skip(const std::string& reason) {
+    staged skip(const std::string& reason, const message& content) {
         family_->count_error();
         if (!std::exchange(has_warned_of_value_, true))
-            warn("is not updated: " + reason + "; mqbridge_metric_errors_total counts further cases");
+            warn("is not updated: " + mark_quotations(reason, content.payload.text()) +
+                 "; mqbridge_metric_errors_total counts further cases");
         return staged::passes;
     }
 
@@ -54,7 +56,8 @@ private:
             labels_[i].clear();
             const templates::rendering rendered = reporter_.render(labels_[i], options_.labels[i], content);
             if (rendered.is_whole() || std::exchange(has_warned_of_label_, true)) continue;
-            warn("lacks a value for the label " + options_.definition.labels[i] + ": " + templates::why_not(options_.labels[i], rendered) +
+            warn("lacks a value for the label " + options_.definition.labels[i] + ": " +
+                 mark_quotations(templates::why_not(options_.labels[i], rendered), content.payload.text()) +
                  "; further cases are not reported");
         }
     }

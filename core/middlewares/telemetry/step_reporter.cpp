@@ -2,6 +2,7 @@
 
 #include "core/masked_metadata.hpp"
 #include "core/text/controls.hpp"
+#include "core/text/quotations.hpp"
 
 #include <algorithm>
 
@@ -46,7 +47,7 @@ std::string step_reporter::safe_text(std::string_view text, std::size_t max_byte
 
 void step_reporter::warn(std::string_view text) const {
     constexpr std::size_t max_warning_bytes = 1000;
-    log_.write(log_level::warning, route_, path_, safe_text(text, max_warning_bytes));
+    log_.write(log_level::warning, route_, path_, safe_text(hide_quotations(text), max_warning_bytes));
 }
 
 }  // namespace mqb::core

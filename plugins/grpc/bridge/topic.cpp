@@ -12,7 +12,7 @@ std::string_view topic_name(std::string_view given) noexcept {
 
 topic::topic(sdk::host_ref log, const config& settings, std::vector<std::string> durable_names)
     : host(log), name(topic_name(settings.topic)), timeout(settings.request_timeout()), subscribers(log, std::move(durable_names)),
-      settings_(settings), secrets_(settings.secret_files) {
+      settings_(settings), secrets_(settings.secret_files, net::secret_watch::role::listener) {
     if (!settings.token && !settings.api_key && !settings.tls.ca_file) net::warn_of_open_address(log, settings.local());
 }
 
@@ -22,6 +22,7 @@ bool topic::admits(const header_list& headers) const {
             if (net::equals_ignoring_case(key, wanted)) return value;
         return {};
     };
+    if (secrets_.is_revoked()) return false;
     if (settings_.api_key && !net::equals_secret(value_of(settings_.api_key_name), settings_.api_key.value())) return false;
     return !settings_.token || net::is_authorized(value_of("authorization"), {"Bearer " + settings_.token.value()});
 }

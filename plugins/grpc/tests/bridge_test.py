@@ -142,6 +142,8 @@ class ServerInput(Case):
         self.send(["x"], self.remote(token="new"))
         self.assert_fails(Code.UNAUTHENTICATED, self.caller(metadata=[("authorization", "Bearer old")]).publish, "y")
         self.assertEqual(self.lines(), ["x"])
+        (self.folder / "secret").unlink()
+        self.until(lambda: "UNAUTHENTICATED" in self.check({"static": "x"}, self.remote(token="new"), "--connect").stdout)
 
     def test_endpoints_on_one_port_must_agree(self):
         for options, text in (({}, "set another topic"), ({"topic": "s", "max_message_bytes": 9}, "make them equal")):

@@ -2,6 +2,8 @@
 
 import base64
 import hmac
+import json
+import re
 
 import bridge
 import servers
@@ -55,6 +57,13 @@ class Clients(web.Case):
             for text in (*texts, running.text):
                 self.assertIn("<***>", text)
                 self.assertNotIn("renewed", text)
+
+    def test_a_payload_that_the_server_quotes_is_only_in_the_dead_letter(self):
+        stub = self.stub(lambda h: h.reply(400, b"cannot take " + h.seen.body))
+        running = self.drain(self.append(['{"card":4111111111111111,"name":"Ada"}']), {"http": {"url": stub.url}}, 3)
+        self.assertIn("status 400: cannot take", running.text)
+        self.assertNotRegex(running.text, "4111|Ada")
+        self.assertIn("Ada", self.bridge("dlq", "list", "--state-dir", running.state).stdout)
 
     def test_a_key_in_the_url(self):
         for path in ("/hooks/", "/${payload:n}?key="):
@@ -115,10 +124,28 @@ class Listeners(web.Case):
             self.assertEqual(status("old-key"), 200)
             self.secret("new-key")
             self.assertEqual((status("new-key"), status("old-key")), (200, 401))
-            self.secret("")
-            self.assertEqual((status(""), status("new-key")), (401, 200))
-            self.assertTrue(running.wait_for("is empty; the previous secret stays in use"))
             self.stop(running)
+
+    def test_an_emptied_or_deleted_file_revokes_its_credential(self):
+        def statuses(key):
+            headers = {"authorization": f"Bearer {key}", "x-hub-signature-256": hmac.digest(key.encode(), b"x", "sha256").hex()}
+            return [self.post(b"x", headers, target).status for target in ("/token", "/hmac")]
+
+        token = self.listener(path="/token", token=self.secret("old-key", "token"))
+        signed = self.listener(path="/hmac", hmac={"secret": self.secret("old-key", "hmac")})
+        definition = {"routes": {"r": route(token, ECHO), "s": route(signed, ECHO)}}
+        running = self.start("run", self.write("routes.json", re.sub(r"\$(?!\{file:)", "$$", json.dumps(definition))), "--state-dir", "state")
+        running.state = "state"
+        self.until_state(self.until_state(running), name="s")
+        self.assertEqual(statuses("old-key"), [200, 200])
+        self.secret("", "token")
+        (self.folder / "hmac").unlink()
+        self.assertEqual(statuses(""), [401, 401])
+        self.until(lambda: statuses("old-key") == [401, 401])
+        self.assertTrue(running.wait_for("is empty; after 3 seconds, callers are refused"), running.text)
+        for name in ("token", "hmac"):
+            self.secret("old-key", name)
+        self.assertEqual(statuses("old-key"), [200, 200])
 
     def test_the_password_of_a_key(self):
         def subject():
@@ -140,6 +167,16 @@ class WebSockets(websocket_test.Case):
         self.secret("new-key")
         self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Bearer old-key"})
         self.assertEqual(self.ask(self.dial(extra_headers={"authorization": "Bearer new-key"}), "x"), "x")
+
+        def is_refused():
+            try:
+                self.wait(self.dial(extra_headers={"authorization": "Bearer new-key"}).close)
+            except websockets.InvalidStatusCode as refusal:
+                return refusal.status_code == 401
+            return False
+
+        self.secret("")
+        self.until(is_refused)
 
     def test_a_client_waits_for_the_key_of_its_new_certificate(self):
         links = []

@@ -117,13 +117,13 @@ class Changes(Case):
             running.close()
 
     def test_the_same_consumer_name_in_two_domains_is_no_shared_position(self) -> None:
-        def check(*domains: str) -> str:
+        def check(*domains: str, code: int = 0) -> str:
             both = {
                 f"r{n}": {"input": {"nats": self.source(domain=one, group=None)}, "output": routes.file(n)} for n, one in enumerate(domains)
             }
-            return self.finish(self.bridge("check", self.write("two.json", json.dumps({"routes": both}))), 0)
+            return self.finish(self.bridge("check", self.write("two.json", json.dumps({"routes": both}))), code)
 
-        self.assertIn("shares the position", check("hub", "hub"))
+        self.assertIn("shares the position", check("hub", "hub", code=2))
         self.assertNotIn("shares the position", check("hub", "edge"))
 
     def test_bad_prefixes_are_refused(self) -> None:

@@ -24,6 +24,23 @@ record broken_record(std::string_view json, std::string_view reason) {
     return result;
 }
 
+// An error shows the names of a page's fields, and not their values, which belong to messages.
+std::string top_level_names(const json::node& root) {
+    constexpr std::size_t max_bytes = 200;
+    std::string names;
+    if (!root.is_object()) return names;
+    for (const json::node member : root)
+        if (names.size() < max_bytes) names += (names.empty() ? ", and has the fields " : ", ") + sdk::broker::quoted(member.name);
+    return names;
+}
+
+// An error page or a login form shows what went wrong, while damaged JSON would show messages.
+std::string start_unless_json(std::string_view body) {
+    const std::size_t start = body.find_first_not_of(" \t\r\n");
+    const bool is_json = start != std::string_view::npos && (body[start] == '{' || body[start] == '[');
+    return is_json ? std::string{} : ": " + sdk::broker::quoted(body);
+}
+
 }  // namespace
 
 std::string item_cursor(const listing& plan, const json::node& element) {
@@ -42,8 +59,7 @@ page::page(const listing& plan, const http_client::response& response) : plan_(p
     const json::node list = find(plan.items.value());
     const bool is_empty = list.is_null() && plan.empty_when_missing;
     if (!list.is_array() && !is_empty)
-        throw sdk::rejected(plan.block, ".items: the response has no array at \"", plan.items.value(),
-                            "\": ", sdk::broker::quoted(response.body),
+        throw sdk::rejected(plan.block, ".items: the response has no array at \"", plan.items.value(), '"', top_level_names(root_),
                             "; correct the pointer, or set empty_when_missing if the API omits an empty array or sends null");
     items_ = children_of(list);
 }
@@ -60,8 +76,7 @@ json::node page::find(std::string_view pointer) {
             masked_body_ = mask_non_finite(body);
             root_ = parser_.try_read(masked_body_);
         }
-        if (!root_.exists())
-            throw sdk::rejected("the response is not complete JSON: ", parser_.fault(), ": ", sdk::broker::quoted(response_.body));
+        if (!root_.exists()) throw sdk::rejected("the response is not complete JSON: ", parser_.fault(), start_unless_json(response_.body));
     }
     return value_at(root_, pointer);
 }

@@ -150,7 +150,7 @@ private:
     void return_unsent(const batch& failed, std::string reason);
     void note_success(const batch& finished);
     void note_failure(const batch& failed, bool blames_server);
-    void back_off(const batch& failed, std::string reason);
+    void back_off(const batch& failed, std::string_view reason);
     void report_disconnected(int status, std::string_view reason);
     bool needs_failure(const batch& failed) const noexcept;
     bool is_proxied(const batch& request) const noexcept;

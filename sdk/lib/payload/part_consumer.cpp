@@ -1,10 +1,21 @@
 #include "payload/part_consumer.hpp"
 
+#include "support/quotations.hpp"
+
 #include <algorithm>
 #include <new>
 #include <utility>
 
 namespace mqb::payload {
+
+namespace {
+
+std::string with_marked_quotations(std::string_view reason, const source_batch& from, std::uint32_t index) {
+    const mqb_buffer& payload = mqb_message_at(&from.messages, index)->payload;
+    return support::mark_quotations(reason, {reinterpret_cast<const char*>(payload.data), payload.size});
+}
+
+}  // namespace
 
 using sdk::status;
 
@@ -39,10 +50,11 @@ bool part_consumer::leave_out_failed(const source_batch& from, std::vector<left_
         out.push_back(refused(from.next, failure.reason));
     } else if (!retries_.retries_in_place()) {
         if (!retries_.passes_failures() && !std::exchange(has_warned_of_retry_, true))
-            host().warning(reason, "; the message is retried, as often as max_deliveries allows");
+            host().warning(with_marked_quotations(reason, from, from.next), "; the message is retried, as often as max_deliveries allows");
         out.push_back({from.next, MQB_NACK, std::move(reason), {}});
     } else if (retries_.allows_another_attempt(*mqb_message_at(&from.messages, from.next))) {
-        retry_error_ = reason + "; later messages wait for this one, unless max_deliveries gives it up";
+        retry_error_ =
+            with_marked_quotations(reason, from, from.next) + "; later messages wait for this one, unless max_deliveries gives it up";
         return false;
     } else {
         out.push_back({from.next, MQB_REJECT, std::move(reason), {}});
@@ -138,7 +150,7 @@ void part_consumer::settle_left_out(source_batch& from, const std::vector<left_o
         entries[k].index = out[k].index;
         entries[k].disposition = out[k].disposition;
         entries[k].reason = sdk::text_of(out[k].reason);
-        if (told.empty()) told = out[k].told;
+        if (told.empty() && !has_told_ && !out[k].told.empty()) told = with_marked_quotations(out[k].told, from, out[k].index);
     }
     settle_inner(from.batch, mqb_list_of(entries.data(), static_cast<std::uint32_t>(entries.size()), sizeof(mqb_entry)),
                  mqb_list_of(outcomes.data(), static_cast<std::uint32_t>(outcomes.size()), sizeof(mqb_outcome)));

@@ -2,6 +2,7 @@
 
 #include "payload/markers.hpp"
 #include "payload/step_failure.hpp"
+#include "support/quotations.hpp"
 
 #include <utility>
 
@@ -55,7 +56,8 @@ void selective_publisher::change(one_send& s) {
         s.given.done(i);
         s.given.outcome(i).number = MQB_DISCARDED;
         if (!std::exchange(has_warned_, true))
-            host().log(MQB_LOG_WARNING, reason + "; the message is discarded, and further cases are only counted");
+            host().warning(support::mark_quotations(reason, s.given[i].text()),
+                           "; the message is discarded, and further cases are only counted");
     }
     const auto count = static_cast<std::uint32_t>(part.valid.size());
     part.outcomes.assign(count, mqb_outcome{});
