@@ -1,5 +1,7 @@
 #include "host/config/planned_text.hpp"
 
+#include <format>
+
 namespace {
 
 using namespace mqb::config;

@@ -90,7 +90,7 @@ bool has_tokens(const std::string& text) {
 
 // Empty unless the template has a token whose unknown prefix resembles a known one.
 std::string mistyped_token_warning(std::string_view text) {
-    const std::vector<std::string> known{"payload", "metadata", "message", "gen", "env", "expr"};
+    const std::array<std::string, 6> known{"payload", "metadata", "message", "gen", "env", "expr"};
     for (std::size_t at = text.find("${"); at != text.npos; at = text.find("${", at + 2)) {
         const std::size_t colon = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz", at + 2);
         if (colon == text.npos || text[colon] != ':' || text.substr(0, at).ends_with('$')) continue;

@@ -108,6 +108,7 @@ const component* find_component(const component_map& all, std::string_view name)
 
 std::vector<std::string> component::names() const {
     std::vector<std::string> all;
+    all.reserve(options.size());
     for (const option& known : options) all.push_back(known.name);
     return all;
 }

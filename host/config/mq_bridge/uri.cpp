@@ -89,7 +89,7 @@ public:
     node_ptr endpoint(std::string_view text, core::side side) {
         if (has_cut_password(text)) return fail(std::string{cut_password_error});
         const std::size_t bar = text.find('|');
-        const node_ptr leaf = leaf_endpoint(text.substr(0, bar), side);
+        node_ptr leaf = leaf_endpoint(text.substr(0, bar), side);
         if (!leaf || bar == std::string_view::npos) return leaf;
         node middlewares = collection(shape::list);
         for (const auto specification : std::views::split(text.substr(bar + 1), '|'))

@@ -40,7 +40,8 @@ void add_option_rows(const config::schema& map, const std::string& path, const s
         for (const std::string& alias : option.value.aliases) {
             if (!has_own_row(alias, option.value, map, side)) continue;
             option_row row = rows.back();
-            row.name = path + separator + alias;
+            row.name = path + separator;
+            row.name += alias;
             row.option.name = alias;
             row.option.value.aliases.clear();
             row.option.value.description = fmt::format("Another name for `{}`.", option.name);

@@ -64,7 +64,7 @@ private:
         std::erase_if(scope->entries, [](const config::entry& member) { return member.key != "env_vars" && member.key != "envVars"; });
         scope->entries.push_back({"value", scalar->at, scalar});
         config::findings of_expansion;
-        const node_ptr value = config::expand_variables(scope, root_path_, variables_, of_expansion, secrets_)->entries.back().value;
+        node_ptr value = config::expand_variables(scope, root_path_, variables_, of_expansion, secrets_)->entries.back().value;
         if (value == scalar && of_expansion.has_errors()) {
             found_.error(scalar->at, path, "the translation depends on this value; set its variables for the import, or write the value");
             return nullptr;
