@@ -33,7 +33,6 @@ struct typed_config {
     std::string rule_fault = {};              // to report if the configuration is valid
     std::vector<finding> rule_warnings = {};  // likewise
     std::vector<std::string> facts = {};      // its own part of the route's facts
-    std::vector<std::string> facts = {};
 
     written_step_keys keys = {};
 };

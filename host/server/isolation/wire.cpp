@@ -24,7 +24,7 @@ namespace json = boost::json;
         return std::tie(__VA_ARGS__); \
     }
 MQB_WIRE_MEMBERS(core::middleware_definition, type, config, path, nested, made_by, name, when, on_error, file, line)
-MQB_WIRE_MEMBERS(core::endpoint_definition, type, config, path, middlewares, nested)
+MQB_WIRE_MEMBERS(core::endpoint_definition, type, config, path, middlewares, nested, refused_deletes)
 MQB_WIRE_MEMBERS(core::nested_definition, where, endpoint, store)
 MQB_WIRE_MEMBERS(core::dead_letters_definition, endpoint, max_bytes, stop_after, replays_to_failed_branches, discards_unstored)
 MQB_WIRE_MEMBERS(core::trace_definition, journal_bytes, journal_age_ms, key, otel_config, input_gives_source)
