@@ -1,4 +1,5 @@
 // Prints the resolved options without their secrets, with sorted keys and one value on each line, so that two outputs can be compared.
+#include "core/middlewares/changes/change_rules.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/exit_code.hpp"
