@@ -79,13 +79,6 @@ class Connections(bridge.Case):
                         self.assertTrue(running.wait_for("SSL was required"), running.text)
                 running.close()
 
-    def test_a_password_is_masked_in_an_address_without_a_scheme(self):
-        for password in ("hunter2pw", "pw1"):
-            route = {"input": {"static": "{}"}, "output": {"kafka": OUTPUTS["kafka"](f"bob:{password}@{self.address}")}}
-            done = self.bridge("explain", self.write("routes.json", json.dumps({"routes": {"r": route}})))
-            self.assertIn(f"***@{self.address}", done.stdout + done.stderr)
-            self.assertNotIn(password, done.stdout + done.stderr)
-
     def test_a_remote_database_login_without_tls_warns(self):
         address = self.address.replace("127.0.0.1", "0x7f000001")  # loopback, in a spelling that counts as a remote name
         for name, options in (

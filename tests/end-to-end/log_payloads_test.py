@@ -28,7 +28,7 @@ class LogPayloads(routes.Case):
                 log, letters = self.fail_on(name, text, **options)
                 self.assertNotIn(CARD, log)
                 self.assertRegex(log, logged)
-                error = json.loads(letters.splitlines()[0])["error"]
+                error = json.loads(letters)[0]["error"]
                 self.assertIn(CARD, error)
                 self.assertTrue(error.isprintable(), error)
 

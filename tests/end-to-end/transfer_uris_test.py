@@ -5,6 +5,7 @@ import os
 import pty
 import re
 import signal
+import socket
 import subprocess
 import time
 
@@ -236,12 +237,9 @@ class Transfer(bridge.Case):
         self.assert_delivered(running.ledgers()["copy"], 3, "stopped")
 
     def test_a_signal_before_the_end_of_the_data_is_a_failure(self):
-        running = bridge.Running(self.folder, ["transfer", "-", "-"], stdin=subprocess.PIPE)
-        self.addCleanup(running.close)
-        self.addCleanup(running.process.stdin.close)
-        running.process.stdin.write(b"a\n")
-        running.process.stdin.flush()
-        self.assertTrue(running.wait_until(lambda: running.output_size == 2))
+        self.write("in.txt", "a\n" * 100_000)
+        running = self.start("transfer", "in.txt", "-?format=lines|limiter?messages_per_second=100", "--batch-size", 1)
+        self.assertTrue(running.wait_until(lambda: running.output_size))
         running.process.send_signal(signal.SIGTERM)
         self.assertEqual(running.end(), 1, running.text)
         self.assertIn("the target is incomplete", running.text)
@@ -353,15 +351,19 @@ class Transfer(bridge.Case):
                 self.assertNotIn(b"pw1", done.stdout + done.stderr)
 
     def test_no_part_of_a_password_with_an_unescaped_character_is_told(self):
+        closed = self.enterContext(socket.socket())
+        closed.bind(("127.0.0.1", 0))
+        address = f"127.0.0.1:{closed.getsockname()[1]}"
         cut = ("head?tail", "head|tail", "he@ad?tail", "123?tail", "head?tail=x", "head|tail?x=y", "head${tail}", "${tail}")
         for command, passwords in (("transfer", cut), ("copy", (*cut, "head$tail", "$tail", "head$TAIL"))):
             for password in passwords:
                 with self.subTest(f"{command} {password}"):
-                    done = self.bridge(command, "file:in.txt", f"mqtt://me:{password}@127.0.0.1:1/q")
+                    done = self.bridge(command, "file:in.txt", f"mqtt://me:{password}@{address}/q")
                     self.assertNotEqual(done.returncode, 0)
                     self.assertRegex(done.stderr, "password.*(%3F|%24)")
                     self.assertNotRegex(done.stderr, "(?i)head|tail")
-            self.assertIn("variable MQB_NOT_SET is not set", self.bridge(command, "file:in.txt", "mqtt://me:${MQB_NOT_SET}@127.0.0.1:1/q").stderr)
+            done = self.bridge(command, "file:in.txt", f"mqtt://me:${{MQB_NOT_SET}}@{address}/q")
+            self.assertIn("variable MQB_NOT_SET is not set", done.stderr)
 
     def transfer_on_terminal(self, *words):
         """Runs with a terminal for standard error; what it showed."""

@@ -22,6 +22,15 @@ def blocks(language):
 
 NEW, _, COPY, RUN, CONFORMANCE = blocks("sh")[0].splitlines()
 QUEUE, _, STEP = blocks("python")
+UNREACHABLE = """
+import mqbridge
+
+class Output:
+    def __init__(self, route_name, config):
+        raise ConnectionError("cannot connect to " + config["url"])
+
+mqbridge.serve(output=Output)
+"""
 
 
 class PythonPlugin(bridge.Case):
@@ -53,6 +62,15 @@ class PythonPlugin(bridge.Case):
         self.assertEqual([path for path in self.folder.rglob("*") if path.is_symlink()], [])
         for name in ("_errors.py", "_json.py", "_message.py"):
             self.assertEqual((self.folder / "jobs/mqbridge" / name).read_text(), (binding / name).read_text())
+
+    def test_the_password_in_the_authority_of_a_uri_is_masked(self):
+        self.declare(schema={"type": "object", "properties": {"url": {"type": "string", "x-mqb-uri": "authority"}}})
+        self.write("jobs/__main__.py", UNREACHABLE)
+        for password in ("hunter2pw", "pw1"):
+            running = self.start("transfer", "in.txt", f"jobs://bob:{password}@127.0.0.1:4730", "--plugin", "jobs.plugin.json")
+            self.assertTrue(running.wait_for(r"cannot connect to .*@127\.0\.0\.1:4730"), running.text)
+            self.assertNotIn(password, running.text)
+            running.close()
 
     def test_acknowledged_messages_are_not_read_again(self):
         self.succeed(COPY)
