@@ -147,7 +147,7 @@ class Connection(mqtt_case.Case):
     def test_bad_input(self) -> None:
         self.assert_refused(
             [
-                ("input", {"tls": {"alpn": "mqtt"}}, "tls.alpn: has no effect without TLS"),
+                ("input", {"tls": {"required": False, "alpn": "mqtt"}}, "tls.alpn: has no effect without TLS"),
                 ("input", {"tls": {"required": True, "alpn": "x" * 300}}, "at most 254 bytes"),
                 ("input", {"url": "ws://127.0.0.1/a b"}, "write it as an escape"),
                 ("input", {"url": "wss://127.0.0.1", "psk": "00", "psk_identity": "a"}, "not supported over WebSocket"),
