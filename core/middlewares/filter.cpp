@@ -36,7 +36,7 @@ public:
 
     staged apply(message& m, std::vector<counted_block>& blocks, std::string& why) override {
         if (is_table_marker(m)) return mark_as_filtered(m, blocks);
-        if (const auto decided = changes_ ? changes_->decide_without_row(m) : std::nullopt) return *decided;
+        if (const auto decided = changes_ ? changes_->decide_without_row(m, blocks) : std::nullopt) return *decided;
         if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
         if (watch_) watch_->observe(m);
         const auto holds = evaluator_.holds(condition_, m);

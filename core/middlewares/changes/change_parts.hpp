@@ -2,7 +2,7 @@
 #pragma once
 
 #include "core/expressions/code.hpp"
-#include "core/metadata_edit.hpp"
+#include "core/middlewares/stage/message_stage.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <algorithm>
@@ -17,6 +17,20 @@ namespace mqb::core {
 
 [[nodiscard]] inline bool has_member(const boost::json::value& object, std::string_view name) {
     return object.is_object() && object.get_object().contains(name);
+}
+
+// False if the metadata has no room for the result.
+inline bool edit_metadata(message& subject, std::span<const text_edit> edits, std::vector<counted_block>& blocks) {
+    counted_block block = edited(subject.metadata, edits);
+    if (block.get().is_null()) return false;
+    subject.metadata = blocks.emplace_back(std::move(block)).get();
+    return true;
+}
+
+// An output can take the delete of a key change for a move to the key in `entry`. If that key is not this route's, the row must go.
+inline staged without_new_key(message& removal, std::string_view entry, std::vector<counted_block>& blocks) {
+    const text_edit edits[] = {{entry}};
+    return edit_metadata(removal, edits, blocks) ? staged::changed : staged::passes;
 }
 
 inline void replace_payload(message& subject, std::string_view payload, std::vector<counted_block>& blocks) {

@@ -19,7 +19,7 @@ class change_rules {
 public:
     virtual ~change_rules() = default;
     // The fate of a message that has no row to test, such as a delete. Nothing for any other message.
-    [[nodiscard]] virtual std::optional<staged> decide_without_row(const message& subject) = 0;
+    [[nodiscard]] virtual std::optional<staged> decide_without_row(message& subject, std::vector<counted_block>& blocks) = 0;
     [[nodiscard]] virtual staged after_match(message& subject, std::vector<counted_block>& blocks) = 0;
     [[nodiscard]] virtual staged after_mismatch(message& subject, std::vector<counted_block>& blocks) = 0;
     virtual void trim() noexcept = 0;

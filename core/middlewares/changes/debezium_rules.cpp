@@ -7,6 +7,9 @@ namespace mqb::core {
 
 namespace {
 
+// The two halves of a key change name each other.
+constexpr std::string_view new_key_entry = "__debezium.newkey", old_key_entry = "__debezium.oldkey";
+
 expressions::program compiled(const std::string& source) { return *expressions::compile(source, expressions::purpose::transform); }
 
 // An expression that edits the event, with or without the {schema, payload} around it. `changes` calls the event `event`.
@@ -27,21 +30,26 @@ class rules final : public change_rules {
 public:
     explicit rules(const expressions::program& condition) : condition_(condition) {}
 
-    std::optional<staged> decide_without_row(const message& subject) override {
+    std::optional<staged> decide_without_row(message& subject, std::vector<counted_block>& blocks) override {
         if (is_tombstone(subject.payload, subject.metadata)) {
             // A tombstone names neither its table nor its operation. It follows the event of its delete, which does.
             const bool can_judge = condition_.reads_only(is_in_row);
-            return can_judge && may_hold(subject, event_of_key(subject)) ? staged::passes : staged::filtered;
+            return can_judge && may_hold(subject, event_of_key(subject, "key")) ? staged::passes : staged::filtered;
         }
         const std::string operation = operation_of(subject);
         if (operation != "d" && operation != "t") return std::nullopt;
-        return may_hold(subject, result_of(with_old_row_, subject)) ? staged::passes : staged::filtered;
+        if (!may_hold(subject, result_of(with_old_row_, subject))) return staged::filtered;
+        if (!has_key(subject.metadata, new_key_entry)) return staged::passes;
+        const bool keeps_new_key = may_hold(subject, event_of_key(subject, new_key_entry), /*has_only_row=*/true);
+        return keeps_new_key ? staged::passes : without_new_key(subject, new_key_entry, blocks);
     }
 
     staged after_match(message&, std::vector<counted_block>&) override { return staged::passes; }
 
     staged after_mismatch(message& subject, std::vector<counted_block>& blocks) override {
-        if (operation_of(subject) != "u" || !may_hold(subject, subject.payload.text())) return staged::filtered;
+        // The output may have moved the row to its new key already.
+        const bool may_be_stored = has_key(subject.metadata, old_key_entry) || operation_of(subject) == "u";
+        if (!may_be_stored || !may_hold(subject, subject.payload.text())) return staged::filtered;
         const std::string event = result_of(as_delete_, subject);
         if (event.empty()) return staged::filtered;
         message removal = subject;
@@ -64,21 +72,22 @@ private:
     }
     std::string operation_of(const message& subject) { return result_of(operation_, subject); }
 
-    // The key of a tombstone in both places where a condition may look for it.
-    std::string event_of_key(const message& tombstone) {
-        message key = tombstone;
-        const std::string_view text = last_entry(tombstone.metadata, "key").value;
+    // The key from that metadata entry, in both places where a condition may look for it.
+    std::string event_of_key(const message& subject, std::string_view entry) {
+        message key = subject;
+        const std::string_view text = last_entry(subject.metadata, entry).value;
         key.payload = {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
         return result_of(key_as_event_, key);
     }
 
     // Of the row, only the columns of the key are known.
-    bool may_hold(const message& subject, std::string_view event) {
+    bool may_hold(const message& subject, std::string_view event, bool has_only_row = false) {
         const boost::json::value record = lenient::parse(last_entry(subject.metadata, "key").value);
         const boost::json::value& key = has_member(record, "schema") ? lenient::member(record, "payload") : record;
         return condition_.may_hold(subject, event, [&](const expressions::path& field) {
             const std::size_t level = event_level(field);
-            return !is_in_row(field) || (name_at(field, level) == "after" && has_member(key, name_at(field, level + 1)));
+            if (!is_in_row(field)) return !has_only_row;
+            return name_at(field, level) == "after" && has_member(key, name_at(field, level + 1));
         });
     }
 

@@ -29,25 +29,21 @@ private:
     const buffer metadata_;
 };
 
-bool edit_metadata(message& subject, std::span<const text_edit> edits, std::vector<counted_block>& blocks) {
-    counted_block block = edited(subject.metadata, edits);
-    if (block.get().is_null()) return false;
-    subject.metadata = blocks.emplace_back(std::move(block)).get();
-    return true;
-}
-
 class rules final : public change_rules {
 public:
     explicit rules(const expressions::program& condition) : condition_(condition) {}
 
-    std::optional<staged> decide_without_row(const message& subject) override {
+    std::optional<staged> decide_without_row(message& subject, std::vector<counted_block>& blocks) override {
         const row_change change{subject.metadata};
         const bool has_only_key = is_tombstone(subject.payload, subject.metadata);
         if (!has_only_key && !change.operation.removes_rows() && change.operation.name != "alter") return std::nullopt;
         const std::string key = change.row_key();
         const std::string_view row = has_only_key ? key : subject.payload.text();
         // Without a key, the whole row identifies itself.
-        return may_hold(subject, row, key.empty() ? row : key) ? staged::passes : staged::filtered;
+        if (!may_hold(subject, row, key.empty() ? row : key)) return staged::filtered;
+        const std::string_view new_key = change.entry("new_key");
+        return new_key.empty() || may_hold(subject, new_key, new_key) ? staged::passes
+                                                                      : without_new_key(subject, change.key_of("new_key"), blocks);
     }
 
     // An output finds a row without a key by its old values, so it cannot update one that it has never stored.
@@ -65,7 +61,9 @@ public:
         const row_change change{subject.metadata};
         if (!change.operation.is_update()) return staged::filtered;
         const std::string key = change.row_key();
-        const std::string_view old_identity = change.entry(key.empty() ? "old_row" : "old_key");
+        // If the delete of the old key has been sent separately, the output may have taken it for a move, so the new key is deleted.
+        const std::string_view old_identity =
+            change.entry("old_key_deleted").empty() ? change.entry(key.empty() ? "old_row" : "old_key") : "";
         const std::string_view old_values = old_identity.empty() ? subject.payload.text() : old_identity;
         const std::string_view known = key.empty() ? old_identity : key;
         if (!may_hold(subject, old_values, known)) return staged::filtered;
@@ -87,12 +85,11 @@ private:
     }
 
     // The row stays as the payload, because an earlier step may have renamed its key, and a later one may need other fields.
-    // If the delete of the old key has been sent separately, the output may have taken it for a move, so the new key is deleted.
     static bool make_delete(message& update, const row_change& change, std::string_view old_identity, std::vector<counted_block>& blocks) {
         const std::string key = change.key_of("key"), old_key = change.key_of("old_key"), unchanged = change.key_of("unchanged");
         const std::string old_key_deleted = change.key_of("old_key_deleted");
         std::vector<text_edit> edits{{change.operation.key, "delete"}, {old_key}, {old_key_deleted}, {unchanged}};
-        if (!old_identity.empty() && change.entry("old_key_deleted").empty()) {
+        if (!old_identity.empty()) {
             replace_payload(update, old_identity, blocks);
             const std::string_view json_nulls = text_of(update.metadata, "cdc.old_json_nulls");
             edits.push_back({"cdc.json_nulls", json_nulls.empty() ? std::string_view{} : json_nulls});

@@ -135,6 +135,13 @@ void note_sources(const optional_expression& expression, surface_rule& rule) {
     }
 }
 
+// The facts of the input are known before those of the output.
+bool reads_only_earlier_facts(const surface_rule& rule) {
+    if (rule.sides != core::publisher_side || !rule.condition) return false;
+    const auto is_known = [](const std::string& path) { return path == "route.input" || !path.starts_with("route."); };
+    return std::ranges::all_of(rule.condition->payload_paths(), is_known);
+}
+
 surface_rule read_surface_rule(const keyword_reader& from, const schema& options, const surface& names) {
     surface_rule rule;
     rule.option = from.text("option");
@@ -154,7 +161,8 @@ surface_rule read_surface_rule(const keyword_reader& from, const schema& options
     for (const std::string& source : rule.sources)
         if (source != "route" && source != "place" && !options.find(source) && !names.find(source, 3))
             refuse_surface("a rule reads the unknown option " + source);
-    if (rule.what == surface_rule::action::fact && rule.reads_route) refuse_surface("the fact " + rule.text + " depends on other facts");
+    if (rule.what == surface_rule::action::fact && rule.reads_route && !reads_only_earlier_facts(rule))
+        refuse_surface("the fact " + rule.text + " depends on other facts");
     return rule;
 }
 

@@ -94,6 +94,11 @@ class Operations(Case):
         self.follow(self.postgres, self.capture(format="debezium"), target, steps=[{"filter": "after.state == 'paid'"}])
         self.assertEqual(self.copied_rows(), KEPT)
 
+    def test_a_row_leaves_the_copy_if_its_new_key_is_excluded(self):
+        target = self.sqlite.table(self.name, key="id", format="debezium")
+        self.follow(self.postgres, self.capture(format="debezium"), target, steps=[{"filter": "after.id in [1, 3, 5]"}])
+        self.assertEqual(self.copied_rows(), [(3, "paid")])
+
     def test_a_filtered_collection_does_too(self):
         self.assertEqual(self.follow_documents(self.collection(), self.collection(self.name + "c"), steps=PAID), KEPT)
 
