@@ -102,7 +102,7 @@ class OnServer:
 
     def test_transfer_only_reads_a_table_with_the_columns_of_a_queue(self):
         self.server.sql(f"ALTER TABLE {self.name} ADD locked_until TIMESTAMP NULL")
-        self.server.sql(f"INSERT INTO {self.name} VALUES (1, NULL), (2, '2037-01-01 00:00:00')")
+        self.server.sql(f"INSERT INTO {self.name} VALUES (1, NULL), (2, '2037-06-01 00:00:00')")
         before = self.server.sql(f"SELECT * FROM {self.name} ORDER BY id")
         done = self.bridge("transfer", f"{self.server.url()}?table={self.name}", "users.jsonl", "--drain")
         self.assertEqual(self.server.sql(f"SELECT * FROM {self.name} ORDER BY id"), before)
