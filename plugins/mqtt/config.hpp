@@ -92,9 +92,9 @@ struct config : broker::settings, broker::header_settings {
                        .destination("/")
                        .uri_path()
                        .address("name /+#")
-                       .warns(R"([{"limit":true,"matches":"$share/*","sides":["consumer"],"with":{"protocol":"v5","resume":"true"},)"
-                              R"("without":["session_expiry"],"text":"a session with a shared subscription expires after an hour, )"
-                              R"(with its messages; for longer outages, set session_expiry"}])")
+                       .warns(R"([{"limit":true,"matches":"$share/*","sides":["consumer"],"without":["session_expiry","resume"],"text":)"
+                              R"("with MQTT 5, a session with a shared subscription expires after an hour, with its messages; )"
+                              R"(for longer outages, set session_expiry"}])")
                        .doc("The topic. On an output, it can be a template. On an input, it is a filter or a list of filters, which can "
                             "use `+`, `#` and `$share/GROUP/…`, and a message's topic is in the metadata `mqb.src.topic`."),
                    option("client_id", &config::client_id)

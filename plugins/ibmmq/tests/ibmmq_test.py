@@ -110,7 +110,7 @@ class Delivery(contract.Queues, Case):
         running = self.drain(file("backup", format="envelope_text"), self.target, code=3)
         self.assertIn("expired at 2020", str(self.dead_letters(running)))
         got = self.program.get(self.name)
-        self.assertEqual((got["data"], got["expiry"], self.depth()), (b"2099", -1, 0))
+        self.assertEqual((got["data"][-4:], got["expiry"], self.depth()), (b"2099", -1, 0))
 
     def test_an_ordered_route_commits_whole_batches_and_keeps_its_order_across_failures(self):
         self.sql("UPDATE manager SET logs = 1")

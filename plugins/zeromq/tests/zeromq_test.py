@@ -193,7 +193,8 @@ class ZeroMq(Case):
                 definition = route(self.append(jobs), self.at("push", url=url, bind=True, format="plain"), shutdown_timeout="2s", batch_size=10)
                 running = self.host("--drain", r=definition)
                 got = [worker.recv_string() for _ in range(30)]
-                self.until(lambda: self.status(running).get("delivered"))
+                while not self.status(running).get("delivered"):
+                    got.append(worker.recv_string())
                 running.process.terminate()
                 running.end()
                 delivered = running.ledgers()["r"]["delivered"]
