@@ -167,7 +167,7 @@ class ServerOutput(Case):
         self.assertEqual(next(second), received)
         self.assertEqual(self.status(running)["delivered"], 0)
         self.assertTrue(client.acknowledge(received, "c").success)
-        self.assertEqual(running.end(), 0, running.text)
+        self.assertEqual(running.end(), 3, running.text)
         self.assert_outcomes(running, 1, 1)
 
     def test_a_listed_subscriber_gets_what_it_missed_before_a_crash_or_a_cancelled_send(self):

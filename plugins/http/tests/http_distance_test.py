@@ -52,7 +52,7 @@ class LowLoad(web.Case):
 
         for ignores_response in (False, True):
             stub = self.stub(respond)
-            running = self.listen({"http": {"url": stub.url, "ignore_response": ignores_response}})
+            running = self.listen({"http": {"url": stub.url, "forward_method": True, "ignore_response": ignores_response}})
             bodies = ["1", "2", "3", "close", "4", "5", "6"]
             for body in bodies:
                 self.assertLess(self.post(body.encode()).status, 300)

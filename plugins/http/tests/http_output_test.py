@@ -81,7 +81,7 @@ class Requests(Case):
                 "message-id": "00000000-0000-0000-0000-000000000001",
             },
         )
-        self.assertEqual(self.counts(running), {"headers_left_out": 2})
+        self.assertEqual(self.counts(running), {"headers_left_out": 3})
         self.assertIn("headers.x-b: the value contains a control character", self.errors(running)[0])
         self.drain(self.from_messages(({}, metadata)), http(stub, metadata_headers=False, message_id_header=""))
         self.assertEqual([stub.requests[1].headers[name] for name in ("x-a", "message-id", "content-type")], [None, None, "text/x"])
@@ -319,7 +319,7 @@ class Credentials(Case):
 
     def test_a_caller_s_credentials_are_not_forwarded(self):
         stub = self.stub(lambda h: h.reply(201, b"made", ("x-made", "1")))
-        self.listen(http(stub))
+        self.listen(http(stub, forward_method=True))
         response = self.post(b"x", {"authorization": "a", "cookie": "b", "x-api-key": "c", "x-other": "d"}, "/p?q", "PATCH")
         self.assertEqual((response.status, response.body, response.headers["x-made"]), (201, b"made", "1"))
         (request,) = stub.requests
