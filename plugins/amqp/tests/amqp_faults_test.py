@@ -170,7 +170,7 @@ class Rabbit(broker_faults.Case):
         running = self.resume(source)
         self.until_state(running)
         self.until(lambda: self.channel.queue_declare(self.name, passive=True).method.consumer_count == 1)
-        for change in ({"bindings": ["new"]}, {"bindings": ["old"], "resume": False, "queue": None}):
+        for change in ({"bindings": ["new"]}, {"resume": False}):
             done = self.check({"amqp": source["amqp"] | change}, None, "--connect")
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         for key in ("new", "old"):
