@@ -113,6 +113,7 @@ TEST_CASE("a consumer may have steps that keep something") {
     consumer from =
         got(b.open_consumer(channel("consumer_state")
                                 .step(middleware{"deduplication", R"({"store": "memory://", "key": "${message:payload}", "ttl": "1m"})"})
+                                .step(middleware{"metadata", R"({"set": {"g": "all"}})"})
                                 .step(middleware{"weak_join", R"({"group_by": "g", "expected_count": 2, "timeout": "10m"})"})));
     for (const bool works : {false, true}) {
         received_batch batch = got(from.receive_batch(10, long_enough));

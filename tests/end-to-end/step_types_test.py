@@ -180,7 +180,7 @@ class Steps(Case):
 
     def test_a_join_has_the_types_of_its_members(self):
         join = {"group_by": "g", "expected_count": 2, "timeout": "10m"}
-        members = ("{}", HOME, {"b": "home"}), ("{}", {"zip": "string"}, {"b": "*"})
+        members = ("{}", HOME, {"g": "1", "b": "home"}), ("{}", {"zip": "string"}, {"g": "1", "b": "*"})
         self.assertEqual(self.through([{"weak_join": join}], *members)[0][1], [HOME | {"zip": "unknown"}])
         self.assertEqual(self.through([{"weak_join": join | {"branch_by": "b"}}], *members)[0][1], {"home": HOME, "\\*": {"zip": "string"}})
 

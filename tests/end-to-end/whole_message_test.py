@@ -62,10 +62,14 @@ class Transform(Case):
         self.assertEqual(self.drain([("", TOMBSTONE)], {"transform": "[$tombstone]"}), [("[true]", {})])
 
     def test_a_key_built_from_a_missing_field_is_reported(self):
-        for expression, warnings in (("[x, a]", 1), ("sha256(`${a}`)", 1), ("[x, a ?? 0]", 0)):
+        for expression, warnings in (("[x, a]", 1), ("[x, a ?? 0]", 0)):
             step = {"deduplication": {"store": "s", "ttl": "99s", "key": "${expr:" + expression + "}"}}
             self.drain(['{"x":1}', '{"x":2}'], step)
             self.assertEqual(self.log.count("is missing or null"), warnings, self.log)
+
+    def test_a_text_built_from_a_missing_field_fails(self):
+        self.assertEqual(self.drain(['{"x":1}'], {"deduplication": {"store": "s", "ttl": "99s", "key": "${expr:sha256(`${a}`)}"}}), [])
+        self.assertIn('"a" is missing or null', self.errors[0])
 
     def test_a_name_with_a_hyphen_gets_a_hint(self):
         self.drain(['{"ORDER-AMT":9}'], {"filter": "ORDER-AMT > 5"})

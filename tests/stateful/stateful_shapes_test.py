@@ -11,7 +11,8 @@ from stateful import counted, once, through
 COUNT = 240
 WANTED = sorted(f"{n % shape_broker.LANES}:{n // shape_broker.LANES}" for n in range(COUNT))
 AS_JSON = {"lookup": {"from": {"response": {}, "steps": [{"delay": {"delay": "1ms"}}]}, "payload": '{"k":0,"m":"${message:payload}"}', "into": "$"}}
-PAIRS = {"weak_join": {"group_by": "none", "expected_count": 2, "timeout": "300ms"}}
+GROUPED = {"metadata": {"set": {"group": "all"}}}
+PAIRS = {"weak_join": {"group_by": "group", "expected_count": 2, "timeout": "300ms"}}
 
 
 class Shapes(shape_broker.Case, routes.Case):
@@ -63,7 +64,7 @@ class Shapes(shape_broker.Case, routes.Case):
         self.assert_counted_once(self.arrivals(["message", "prefix"], at_output=[AS_JSON, counted("sums")]))
 
     def test_weak_join_over_deduplication_joins_each_message_once(self):
-        for _, got in self.arrivals(set(shape_broker.INPUTS) - {"batch"}, [once("keys"), PAIRS], roams=True):
+        for _, got in self.arrivals(set(shape_broker.INPUTS) - {"batch"}, [once("keys"), GROUPED, PAIRS], roams=True):
             self.assertEqual(sorted(member for line in got for member in json.loads(line)), WANTED)
 
     def test_a_group_that_the_source_cannot_give_out_is_refused(self):
@@ -80,13 +81,14 @@ class Shapes(shape_broker.Case, routes.Case):
     def test_a_stop_gives_open_groups_back_or_sends_what_is_acknowledged(self):
         for ack, code, sent, left in (("on_join", 1, 1, 1), ("on_receive", 0, 2, 0)):
             slow = {"weak_join": PAIRS["weak_join"] | {"timeout": "10m", "ack": ack}}
-            running = self.host(r=route(through(self.source(ack, "message", 3), once(ack + "-keys"), slow), file(ack)))
+            running = self.host(r=route(through(self.source(ack, "message", 3), once(ack + "-keys"), GROUPED, slow), file(ack)))
             self.until(lambda: self.lines(ack) and self.status(running)["received"] == 3)
             self.stop(running, code)
             self.assertEqual((len(self.lines(ack)), running.ledgers()["r"]["returned"]), (sent, left))
 
     def test_a_paused_route_still_sends_what_is_acknowledged_when_it_stops(self):
-        running = self.host(r=route(through(self.append("1"), {"weak_join": PAIRS["weak_join"] | {"timeout": "10m", "ack": "on_receive"}}), file("out")))
+        early = {"weak_join": PAIRS["weak_join"] | {"timeout": "10m", "ack": "on_receive"}}
+        running = self.host(r=route(through(self.append("1"), GROUPED, early), file("out")))
         self.until(lambda: self.status(running).get("received"))
         self.assertEqual(self.bridge("pause", "r", "--state-dir", running.state).returncode, 0)
         self.stop(running)
@@ -94,8 +96,8 @@ class Shapes(shape_broker.Case, routes.Case):
 
     def test_a_join_after_a_filter_continues_after_a_pause(self):
         """A group is larger than the filter's read-ahead, so the pause leaves one open."""
-        join = {"weak_join": {"group_by": "none", "expected_count": 2000, "timeout": "10m"}}
-        source = through(self.append(['{"n":1}'] * 40_000), {"filter": "n == 1"}, join)
+        join = {"weak_join": {"group_by": "group", "expected_count": 2000, "timeout": "10m"}}
+        source = through(self.append(['{"n":1}'] * 40_000), GROUPED, {"filter": "n == 1"}, join)
         running = self.host(r=route(source, through(file("out"), {"delay": {"delay": "100ms"}}), batch_size=64))
         self.until(self.lines)
         self.until_state(running)
@@ -109,7 +111,7 @@ class Shapes(shape_broker.Case, routes.Case):
         service = self.scripted({"response": "1"}, {"answer": "again"}, {"response": "2"})
         service["scripted"]["responds"] = True
         slow = {"weak_join": PAIRS["weak_join"] | {"timeout": "10m"}}
-        self.assertEqual(self.received(through(self.append("ab"), {"lookup": {"from": service, "into": "$"}}, slow)), ["[1,2]"])
+        self.assertEqual(self.received(through(self.append("ab"), {"lookup": {"from": service, "into": "$"}}, GROUPED, slow)), ["[1,2]"])
 
     def packed(self, lines, *later):
         self.send(lines, through(file("packs", format="envelope"), {"pack": {}}))

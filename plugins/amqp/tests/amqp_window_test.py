@@ -183,7 +183,9 @@ class Window(broker_faults.Case):
             result = self.check(joined(source, 101), None)
             self.assertIn("hold more unsettled messages", result.stdout + result.stderr)
         self.fill(300)
-        groups = self.received(joined(self.source(max_in_flight=150), 150, timeout="10m"))
+        source = joined(self.source(max_in_flight=150), 150, timeout="10m")
+        source["steps"].insert(0, {"metadata": {"set": {"key": "all"}}})
+        groups = self.received(source)
         self.assertEqual([len(json.loads(group)) for group in groups], [150, 150])
 
     def test_a_join_warns_if_open_groups_use_up_the_count(self):

@@ -114,14 +114,14 @@ class LargeResults(Case):
     """600 results of 500 kB are 300 MB, under a budget of 8 MiB."""
     LARGE = "x" * 500000
 
-    def assert_bounded(self, middleware, side, payload="{}", count=600):
+    def assert_bounded(self, middleware, side, payload="{}", count=600, before=()):
         self.write("in", (payload + "\n") * count)
         ends = {
             "input": {"file": {"path": "in", "format": "lines", "resume": False}},
             "output": {"null": {}},
             "max_in_flight_bytes": "8MiB",
         }
-        ends[side]["steps"] = [middleware]
+        ends[side]["steps"] = [*before, middleware]
         running = self.start("run", self.write("routes.json", json.dumps({"routes": {"r": ends}})), "--drain")
         peak_kib = 0
         while running.process.poll() is None:
@@ -143,8 +143,8 @@ class LargeResults(Case):
             self.assert_bounded({"aggregate": options}, side, json.dumps({"k": 1, "part": self.LARGE[:5000]}))
 
     def test_weak_join(self):
-        join = {"group_by": "none", "expected_count": 10, "timeout": "1s"}
-        self.assert_bounded({"weak_join": join}, "input", f'"{self.LARGE[:50000]}"', 4000)
+        join = {"group_by": "group", "expected_count": 10, "timeout": "1s"}
+        self.assert_bounded({"weak_join": join}, "input", f'"{self.LARGE[:50000]}"', 4000, [{"metadata": {"set": {"group": "all"}}}])
 
 
 if __name__ == "__main__":
