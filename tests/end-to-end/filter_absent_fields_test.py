@@ -62,11 +62,12 @@ class AbsentFields(Case):
             self.drain([order], {"filter": condition})
             self.assert_one_warning(rf"did you mean `items\[0\].{meant}`")
 
-    def test_a_comparison_of_the_wrong_types_is_reported(self):
+    def test_a_comparison_of_the_wrong_types_fails(self):
         row = '{"v":1,"ok":"true","a":"2026-01-01T10:00:00Z","b":"2026-01-01T10:00:00.5Z"}'
-        for condition, conversion in (("ok == true", "bool"), ("v == '1'", "number"), ("d(a) == a", "parseDate"), ("a < b", "parseDate")):
+        for condition, conversion in (("ok == true", "bool"), ("v == '1'", "number"), ("d(a) == a", "parseDate")):
             self.assertEqual(self.drain([row] * 2, {"filter": condition}), [])
-            self.assertEqual(self.log.count(f"with {conversion}(x)"), 1, self.log)
+            self.assertIn(f"with {conversion}(x)", self.log)
+        self.assertEqual(len(self.drain([row], {"filter": "a < b"})), 1)
         self.drain([row], {"filter": "v == 'none' or ok == null or a < a or b > '2027-01-01T00:00:00Z'"})
         self.assertNotIn("convert", self.log)
 

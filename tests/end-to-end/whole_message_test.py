@@ -77,7 +77,7 @@ class Transform(Case):
 
     def test_unquoted_text_and_a_schema_for_text_are_reported_at_load(self):
         for text in ("007", "2026-10-15"):
-            self.assertIn("is read as a number", self.check({"transform": {"metadata": {"k": text}}}, code=0))
+            self.assertIn("would be read as a number", self.check({"transform": {"metadata": {"k": text}}}))
         self.assertIn("only to JSON", self.check({"transform": {"expression": "a", "format": "text", "schema": {"type": "string"}}}))
 
     def test_an_assigned_content_type_wins_in_every_spelling(self):

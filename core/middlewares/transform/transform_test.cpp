@@ -87,7 +87,7 @@ TEST_CASE("a mapped field that is not there is left out, has its default, or fai
     trial none{R"({"mapping": {"a.b.c": "x", "a.d": "y"}})"};
     CHECK(none(R"({"x":1})") == R"({"a":{"b":{"c":1}}})");
     CHECK(none(R"({"y":1})") == R"({"a":{"d":1}})");
-    CHECK(none("{}") == "{}");
+    CHECK(none("{}").starts_with("failed at $ [missing_required]: the message has none of the mapping's source fields"));
 }
 
 TEST_CASE("payloads that a transform cannot read fail, those of which it wants nothing are not read") {

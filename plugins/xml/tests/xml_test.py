@@ -62,7 +62,7 @@ class Xml(conversion.Case):
         rng = random.Random(1)
         documents = [ElementTree.tostring(random_element(rng), rng.choice(["utf-8", "latin1", "utf-16", "cp1252"])) for _ in range(COUNT)]
         for trim in (False, True):
-            for document, result in zip(documents, self.convert(documents, to="json", trim=trim), strict=True):
+            for document, result in zip(documents, self.convert(documents, to="json", trim=trim, mixed_content="group"), strict=True):
                 self.assertEqual(json.loads(result), as_xmltodict_reads(document, strip_whitespace=trim))
         copies = self.convert(self.convert(documents, to="json", mixed_content="keep"), to="xml")
         for document, copy in zip(documents, copies, strict=True):
@@ -79,7 +79,8 @@ class Xml(conversion.Case):
                 start = rng.randrange(len(document) + 1)
                 document = document[:start] + rng.choice(pieces) + document[start + rng.choice([0, 0, 1, 1, 3, 99]) :]
             documents.append(document.lstrip().encode())
-        for document, result in zip(documents, self.convert(documents, to="json", trim=True, on_error="drop"), strict=True):
+        results = self.convert(documents, to="json", trim=True, mixed_content="group", on_error="drop")
+        for document, result in zip(documents, results, strict=True):
             self.assertEqual(result and json.loads(result), as_xmltodict_reads(document) if is_well_formed(document) else None, document)
 
     def test_an_error_names_its_place_and_cause(self):

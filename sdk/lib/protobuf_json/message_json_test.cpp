@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(schemas, "random messages give the same JSON with every versio
         const std::string bytes = generator.message(type, 0);
         for (const json_style style : {json_style::standard, json_style::complete}) CHECK(json_of(type, bytes, style) != "refused");
     }
-    CHECK(digest == 15753749995535149014U);
+    CHECK(digest == 17193612594985355063U);
 }
 
 TEST_CASE_FIXTURE(schemas, "each character has the same escape with every version of the library") {

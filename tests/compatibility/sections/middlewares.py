@@ -56,7 +56,7 @@ def joined(s, **fields):
 
 def deduplicated(s):
     s.drain(file("in.jsonl", {"deduplication": {"store": "memory://", "ttl_seconds": 60, "key": "${payload:name}"}}), file("out"))
-    return s.lines(), s.ledger(), len(s.warnings())
+    return s.lines(), s.ledger()
 
 
 def physical(s, count, middleware):
@@ -110,7 +110,7 @@ ROWS = [
         differs='the same joins, but bytes ff 00 become `{"payload_base64":"/wA="}`, and the oldest group is flushed first'),
     Row("weak_join branch", lambda s: joined(s, **BY_BRANCH), JOINED_BY_BRANCH),
     Row("weak_join with ack on_receive", lambda s: joined(s, ack="on_receive", **BY_BRANCH), JOINED_BY_BRANCH, differs="the route ends"),
-    Row("deduplication by name", deduplicated, (IN[:4], {"delivered": 4, "duplicate": 1}, 1)),
+    Row("deduplication by name", deduplicated, (IN[:4], {"delivered": 4, "duplicate": 1}), differs="the same rows, without a warning"),
     Row("pack mqb of two", lambda s: physical(s, 2, {"pack": {"format": "mqb"}})[0],
         bytes.fromhex("4d514231 01 00 0300 02") + uuid.UUID(FIRST_ID).bytes[::-1] + PACKED[0] + (2).to_bytes(16, "little") + PACKED[1]),
     Row("pack, drop_message_id", lambda s: physical(s, 2, {"pack": {"drop_message_id": True}})[0],

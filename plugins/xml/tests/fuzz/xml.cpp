@@ -57,7 +57,8 @@ void check_resumption(std::string_view document) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using converter = configured_converter<mqb::xml::config>;
     static const converter decode(R"({"to":"json","mixed_content":"keep"})");
-    static const converter simplify(R"({"to":"json","namespaces":"strip","trim":true,"ignore_doctype":true,"arrays":["a/b"]})");
+    static const converter simplify(
+        R"({"to":"json","mixed_content":"group","namespaces":"strip","trim":true,"ignore_doctype":true,"arrays":["a/b"]})");
     static const converter encode(R"({"to":"xml"})");
     static mqb::json::tree_reader reader;
     const std::string_view payload(reinterpret_cast<const char*>(data), size);
