@@ -394,7 +394,7 @@ class MariaDb(Servers, Case):
         return super().cursor(column, **{"single_writer": True} | more)
 
     def test_a_cursor_is_at_most_once_unless_there_is_a_single_writer(self):
-        self.assertRegex(self.check(self.cursor(single_writer=False), None).stderr, "can lose messages .* on MariaDB a cursor skips")
+        self.assertRegex(self.check(super().cursor(), None).stderr, "can lose messages .* on MariaDB a cursor skips")
         self.assertIn("at least once", self.check(self.cursor(single_writer=True), file("out")).stdout)
 
     def test_a_day_that_does_not_exist_is_a_dead_letter(self):

@@ -205,7 +205,7 @@ class Capture(Case):
         for start in ("latest", "earliest"):
             done = self.check(self.source(start=start), None, "--connect")
             self.assertEqual((done.returncode, self.slots()), (0, []), done.stdout + done.stderr)
-        self.assertEqual(self.check(self.source(publication="none", create_publication=True), None, "--connect").returncode, 0)
+        self.assertEqual(self.check(self.source(publication="none", tables=[self.name]), None, "--connect").returncode, 0)
         self.assert_fails(self.source(publication="none"), None, 'publication "none" does not exist')
         self.assert_fails(self.source(create_slot=False), None, "create_slot is false")
         self.assertEqual(self.slots(), [])

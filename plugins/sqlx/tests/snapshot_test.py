@@ -228,7 +228,7 @@ class Postgres(Snapshots, routes.Case):
         cls.server.sql("CREATE TYPE mood AS ENUM ('sad', 'ok')", "CREATE TYPE pair AS (n int, t text)")
 
     def source(self, *suffixes, **more):
-        options = {"url": self.server.url(), "slot_name": self.name, "publication": self.name}
+        options = {"url": self.server.url(), "slot_name": self.name, "publication": self.name, "publish_keyless_tables": True}
         return {"postgres_cdc": options | {"tables": self.tables(suffixes)} | more}
 
     def publish(self, suffix):
