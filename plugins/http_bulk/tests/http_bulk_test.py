@@ -209,7 +209,8 @@ class Changes(bulk.Case):
     def test_a_change_that_cannot_be_applied_is_a_dead_letter(self):
         stub = self.stub()
         messages = [change("delete", {"id": 1}), change("truncate", {}), change("update", {"id": 1}, unchanged=["text"]), ("", TOMBSTONE)]
-        self.deliver(messages, output(stub), "configure the delete", "on_truncate", "REPLICA IDENTITY", "is a tombstone")
+        self.deliver(messages, output(stub), *["captured delete or truncate"] * 2, "REPLICA IDENTITY", "is a tombstone")
+        self.deliver(messages[:2], output(stub, on_delete="ignore"), "on_truncate")
         self.deliver(messages, output(stub, on_delete="ignore", on_truncate="ignore", update={"path": "/merge"}))
         self.assertEqual(calls(stub), [("POST", "/merge", '{"id":1}\n')])
 

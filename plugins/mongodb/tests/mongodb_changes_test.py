@@ -186,10 +186,12 @@ class Changes(Case):
         self.assertEqual(self.documents(), [{"_id": 1, "v": 2}])
 
     def test_the_values_of_a_row_keep_their_digits(self):
-        row = '{"v":[1.50,9007199254740993,18446744073709551615,0.12345678901234567890,1e999,' + "1" * 35 + '],"j":{"$date":1}}'
+        row = '{"v":[1.50,9007199254740993,18446744073709551615,0.12345678901234567890,1e999],"j":{"$date":1}}'
         self.apply([message(row, **{"mysql.operation": "insert", "mysql.key": {"id": 1}})], mirror=True)
-        decimals = map(bson.Decimal128, ("18446744073709551615", "0.12345678901234567890"))
-        self.assertEqual(self.documents(), [{"_id": 1, "v": [1.5, 9007199254740993, *decimals, "1e999", "1" * 35], "j": {"$date": 1}}])
+        decimals = map(bson.Decimal128, ("18446744073709551615", "0.12345678901234567890", "1e999"))
+        self.assertEqual(self.documents(), [{"_id": 1, "v": [1.5, 9007199254740993, *decimals], "j": {"$date": 1}}])
+        too_long = message('{"v":' + "1" * 35 + "}", **{"mysql.operation": "insert", "mysql.key": {"id": 2}})
+        self.assertIn("make it a string", self.apply([too_long], code=1, mirror=True).text)
 
     def test_a_collection_is_mirrored_in_each_format(self):
         variants = [({}, {}), ({"deletes": "tombstone"}, {})]

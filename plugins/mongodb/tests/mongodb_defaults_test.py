@@ -7,7 +7,7 @@ import pymongo
 import servers
 from bson import Decimal128
 from database_options import Case
-from routes import file
+from routes import file, route
 
 
 class Defaults(Case):
@@ -81,9 +81,11 @@ class Defaults(Case):
         lines = "".join(f'{{"_id":{number},"v":{text}}}\n' for number, text in enumerate(texts))
         for options in ({}, {"key": "_id"}):
             self.collection.delete_many({})
-            running = self.drain(file(self.write("in", lines)), self.endpoint(**options), code=3)
+            running = self.host("--drain", r=route(file(self.write("in", lines)), self.endpoint(**options)))
+            code = running.end()
             stored = [document["v"] for document in self.collection.find().sort("_id")]
             self.assertEqual(stored, [*map(Decimal128, decimals), *map(float, doubles)])
+            self.assertEqual(code, 3, running.text)
             self.assertEqual(["BSON decimal" in letter["error"] for letter in self.dead_letters(running)], [True, True])
 
     def test_an_envelope_returns_a_long_number_unchanged(self):
@@ -100,8 +102,8 @@ class Defaults(Case):
         self.assertNotIn("mqb_cursors_" + self.name, self.database.list_collection_names())
 
     def test_a_check_creates_no_index_that_deletes_documents(self):
-        self.write("in", "")
-        self.assert_check(self.route_file(target=self.endpoint(ttl="1h", format="envelope")), None, "--connect")
+        done = self.check({"static": "x"}, self.endpoint(ttl="1h", format="envelope"), "--connect")
+        self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(list(self.collection.index_information()), ["_id_"])
 
     def test_a_route_that_requires_at_least_once_reports_a_collection_that_discards(self):

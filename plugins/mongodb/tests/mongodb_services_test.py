@@ -234,7 +234,7 @@ class TimeSeries(WithServer):
             (self.series(time_field="a.b"), "top-level field"),
         ]
         self.assert_defaults("output", rows)
-        self.assert_defaults("output", [(self.series(), {"format": "raw", "on_delete": None})], source=self.endpoint(collection="other"))
+        self.assert_defaults("output", [(self.series(), {"format": "raw", "on_delete": None})], source=self.endpoint(collection="other") | {"steps": [{"filter": "meta['mongodb.operation'] == 'insert'"}]})
 
 
 if __name__ == "__main__":

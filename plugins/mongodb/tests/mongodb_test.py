@@ -255,7 +255,7 @@ class MongoDb(contract.Contract, routes.Case):
             self.assertEqual(self.received(self.server.input(self.name)), numbers(3))
 
     def test_what_bson_does_not_take_fails_alone(self):
-        wrong = ['{"a":18446744073709551617}', '{"a":{"$oid":"zzzzzzzzzzzzzzzzzzzzzzzz"}}', '{"a":{"$numberDecimal":"x"}}', '{"a":{"$date":"2025-02-31T00:00:00Z"}}',
+        wrong = ['{"a":' + "1" * 35 + "}", '{"a":{"$oid":"zzzzzzzzzzzzzzzzzzzzzzzz"}}', '{"a":{"$numberDecimal":"x"}}', '{"a":{"$date":"2025-02-31T00:00:00Z"}}',
                  '{"a":{"$regularExpression":{}}}', "[1]", "{", '{"a":1},"b":2', '{"a":1}}{"b":2', '{"_id":[1]}', '{"a":{"$date":"soon"}}', '{"a\\u0000":1}', '{"a":' * 999 + "1" + "}" * 999, json.dumps({"x": "x" * (16 << 20)})]
         self.append(['{"_id":1}', *wrong, '{"_id":3}'])
         errors = [one["error"] for one in self.dead_letters(self.drain(file("in", max_message_bytes="32 MiB"), self.raw()))]
