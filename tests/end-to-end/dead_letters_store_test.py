@@ -181,7 +181,7 @@ class ExitCode(bridge.Case):
 
     def test_what_the_route_asks_to_drop_is_no_failure(self):
         self.write("in.jsonl", '{"id":1}\n{"id":1}\n{"id":2}\n{"id":"x"}\n')
-        deduplication = {"deduplication": {"key": "${payload:id}", "ttl": "1h"}}
+        deduplication = {"deduplication": {"store": {"memory": {}}, "key": "${payload:id}", "ttl": "1h"}}
         steps = [deduplication, {"transform": "{id: id * 2}", "on_error": "drop"}, {"filter": "id == 2"}]
         self.assert_exits(0, None, "run", self.define(input={"file": {"path": "in.jsonl"}}, steps=steps), "--drain", "--summary", "s.json")
         ledger = json.loads((self.folder / "s.json").read_text())["routes"]["r"]
