@@ -309,7 +309,7 @@ class Mqtt(contract.Contract, routes.Case):
 
     def test_bad_input(self):
         self.assert_refused([("output", {"topic": "a/+"}, "is not valid for publishing"), ("input", {"topic": "a/#/b"}, "is not a valid filter"),
-                             ("output", {"protocol": "v3", "request_reply": True}, "need protocol: v5"), ("input", {"url": "mqtt://a:b"}, "the port must be a number")])
+                             ("output", {"protocol": "v3", "request_reply": True}, "needs protocol: v5"), ("input", {"url": "mqtt://a:b"}, "the port must be a number")])
 
 
 if __name__ == "__main__":
