@@ -48,6 +48,11 @@ void parser::run() {
     code_.start = statements();
     (void)takes(";");
     if (words_->now.what != word::end) unexpected("an operator or the end");
+    // This comes last, because an error in the rest of a line of Bloblang has a more specific hint.
+    for (const node& n : code_.nodes)
+        if (n.what == op::field && std::string_view{code_.source}.substr(n.offset, n.length) == "this")
+            throw mistake{n.offset, n.length,
+                          "\"this\" is not defined; write $root for the payload, or $root.this for a field of that name"};
 }
 
 void parser::begin(std::uint32_t from, std::uint32_t to) {

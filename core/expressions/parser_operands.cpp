@@ -84,8 +84,6 @@ std::uint32_t parser::name(const token& t) {
             in_quotes(t.text) + " is not defined; the message is $root (the JSON payload), $text, $bytes, $meta, $id and $tombstone"};
     const auto local = std::find_if(scope_.rbegin(), scope_.rend(), [&](std::uint32_t slot) { return code_.locals[slot] == t.text; });
     if (local != scope_.rend()) return add(op::local, t.offset, {}, *local);
-    if (t.is("this"))
-        throw mistake{t.offset, t.length, "\"this\" is not defined; write $root for the payload, or $root.this for a field of that name"};
     return field(t.offset, {{std::string{t.text}}});
 }
 

@@ -49,7 +49,7 @@ class AbsentFields(Case):
     def test_transform_warns_and_strict_passes(self):
         for options, pattern in (
             ('omit($root, "card.cvc")', "did you mean `card.cvv`"),
-            ("{n: this.total}", "without `this.`"),
+            ("{n: root.total}", "without `root.`"),
             ({"metadata": {"origin": "shop"}}, "field `shop`"),
         ):
             with self.subTest(options):

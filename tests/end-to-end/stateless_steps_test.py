@@ -94,8 +94,10 @@ class StatelessSteps(bridge.Case):
 
     def test_xml(self) -> None:
         lines = [f"<r{n}><a>{TEXT}</a><b/>{'<a/>' if n >= 2000 else ''}{'<' if n % 500 == 499 else ''}</r{n}>" for n in range(COUNT)]
-        [warning] = self.assert_as_on_one_core([{"xml": {"to": "json"}}], {}, lines)["warnings"]
-        self.assertIn("/r2000", warning)
+        steps = [{"xml": {"to": "json", "mixed_content": "group"}}, {"xml": {"to": "xml"}}]
+        lines[2000:] = [line.replace("<b/>", f"<p{n}:b/>") for n, line in enumerate(lines[2000:], 2000)]
+        [warning] = self.assert_as_on_one_core(steps, {}, lines)["warnings"]
+        self.assertIn("p2000:b", warning)
 
     def test_avro(self) -> None:
         fields = [{"name": "id", "type": "int"}, {"name": "text", "type": "string"}]
