@@ -93,7 +93,7 @@ class Permissions(Case):
         self.assertNotIn("Violation", self.read(self.source()))
         self.publish("orders.new", "lost")
         self.administer(lambda api: api.purge_stream("orders"))
-        self.assertIn("discarded 1 messages", self.read(self.source()))
+        self.assertIn("discarded 1 messages", self.read(self.source(), code=3))
         template = "events.${message:payload}"
         self.assert_names(self.send_lines(self.target(1, subject=template), "orders", code=1), "$JS.API.STREAM.INFO.events")
         self.send_lines(self.target(1, subject=template, stream=None), "orders")
