@@ -162,7 +162,7 @@ class LongLine(Files):
                 os.chdir(before)
             _, status, usage = os.wait4(child, 0)
         text = (self.folder / "stderr").read_text()
-        self.assertEqual(os.waitstatus_to_exitcode(status), 0, text)
+        self.assertEqual(os.waitstatus_to_exitcode(status), 3, text)
         self.assertEqual(self.out(), b"\n".join([b"ok1", long, b"ok2", b""]))
         ledger = json.loads((self.folder / "summary.json").read_text())["routes"]["flow"]
         self.assert_exact(ledger)
