@@ -42,4 +42,5 @@ TEST_CASE("quotations: names, places and the error's own words stay") {
     for (const std::string_view error : {R"("card" must be a string)", R"(the table "orders" has no column "total")", "line 5 has 5 cells",
                                          R"(the route's orders failed; set "on_error: drop")", R"("d" needs a string)"})
         CHECK(logged(error, order) == error);
+    CHECK(logged(R"("note" has the text "Ada")", "<note>Ada</note>") == R"("note" has the text "***")");
 }

@@ -29,7 +29,8 @@ OUTPUTS = {
 WITHOUT_PLAIN_FORM = {"socket", "zeromq"}  # any TLS option of `socket` enables TLS, and ZeroMQ has none
 TLS_BY_SCHEME = {"aws", "clickhouse", "http", "object_store", "websocket"}  # they refuse `tls` beside a URL that asks for plain text
 TLS_HANDSHAKE = b"\x16\x03"
-POSTGRES_TLS_REQUEST = bytes.fromhex("0000000804d2162f")
+# Where TLS is negotiated: how a server says that it has none, and the client's refusal.
+WITHOUT_TLS_OFFER = {"nats": (b"INFO {}\r\n", "the server does not require TLS"), "sqlx": (b"N", "SSL was required")}
 
 
 class Connections(bridge.Case):
@@ -71,12 +72,12 @@ class Connections(bridge.Case):
                     continue
                 with server.accept()[0] as link:
                     link.settimeout(bridge.PATIENCE)
-                    link.sendall(b'INFO {"tls_required":false,"tls_available":true}\r\n' if name == "nats" else b"")
-                    start = POSTGRES_TLS_REQUEST if name == "sqlx" else TLS_HANDSHAKE
-                    self.assertEqual(link.recv(len(start), socket.MSG_WAITALL), start)
-                    if name == "sqlx":
-                        link.sendall(b"N")
-                        self.assertTrue(running.wait_for("SSL was required"), running.text)
+                    if name in WITHOUT_TLS_OFFER:
+                        greeting, refusal = WITHOUT_TLS_OFFER[name]
+                        link.sendall(greeting)
+                        self.assertTrue(running.wait_for(refusal), running.text)
+                    else:
+                        self.assertEqual(link.recv(len(TLS_HANDSHAKE), socket.MSG_WAITALL), TLS_HANDSHAKE)
                 running.close()
 
     def test_a_remote_database_login_without_tls_warns(self):

@@ -49,13 +49,18 @@ inline bool is_in_json_key(std::string_view payload, std::size_t end) {
     return next != no_position && rest[next] == ':';
 }
 
+inline bool is_xml_name(std::string_view payload, std::size_t start, std::size_t end) {
+    const std::string_view before = payload.substr(0, start);
+    return payload.starts_with('<') && (before.ends_with('<') || before.ends_with("</") || payload.substr(end).starts_with("=\""));
+}
+
 inline occurrence find_in_payload(std::string_view payload, std::string_view text) {
     occurrence best = occurrence::none;
     for (std::size_t start = payload.find(text); start != no_position; start = payload.find(text, start + text.size())) {
         const std::size_t end = start + text.size();
         const bool begins_word = start == 0 || !base::is_alphanumeric(payload[start - 1]);
         const bool ends_word = end == payload.size() || !base::is_alphanumeric(payload[end]);
-        if (is_in_json_key(payload, end))
+        if (is_in_json_key(payload, end) || is_xml_name(payload, start, end))
             best = std::max(best, occurrence::in_name);
         else if (begins_word && ends_word)
             return occurrence::whole_value;
