@@ -173,7 +173,8 @@ class Retention(option_routes.Case):
         (now, headers), kept = self.records("-week", 2)
         self.assertGreater(now, recent + 4 * self.DAY_MS)
         ((name, original),) = headers
-        self.assertEqual((name, datetime.datetime.fromisoformat(original.decode()).timestamp() * 1000), ("mq_bridge.original.timestamp", old))
+        self.assertEqual(name, "mq_bridge.original.timestamp")
+        self.assertEqual(datetime.datetime.fromisoformat(original.decode()).timestamp() * 1000, old)
         self.assertEqual((kept, running.ledgers()[self.name]["counts"]), ((recent, None), {"timestamps_replaced": 1}))
         self.assertEqual(self.setting("-week"), str(7 * self.DAY_MS))
 
