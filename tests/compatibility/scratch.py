@@ -80,12 +80,12 @@ class Scratch(bridge.Case):
         self.assertEqual(self.attempt(source, target, **keys).code, 0, "exit code")
         return self
 
-    def drain_imported(self, route, **own_keys):
+    def drain_imported(self, route, code, **own_keys):
         """Converts the route `r`, adds keys that only mqbridge has, and drains it."""
         self.write("old.yaml", yaml.safe_dump({"r": route}))
         self.assertEqual(self.command("import", "old.yaml").code, 0, "exit code")
         self.write("routes.yaml", yaml.safe_dump({"routes": {"r": yaml.safe_load(self.output)["routes"]["r"] | own_keys}}))
-        self.assertEqual(self.command("run", "routes.yaml", "--drain", "--summary", "summary.json").code, 0, "exit code")
+        self.assertEqual(self.command("run", "routes.yaml", "--drain", "--summary", "summary.json").code, code, "exit code")
 
     def golden(self, name):
         """Runs a golden route file as it is; it has to end by itself, with exit code 0."""

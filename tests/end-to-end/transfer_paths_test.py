@@ -23,7 +23,7 @@ class PlainPaths(CliCase):
             "disk_buffer:buffer",
             "sled:queues?delete_after_read=true",
             "sqlite://shop.db?table=jobs&delete_after_read=true",
-            f"local-store://{self.folder}/bucket?format=whole&delete=true",
+            "s3://bucket/in/?format=whole&delete=true&endpoint_url=http://127.0.0.1:9",
             "amqp://127.0.0.1:9?queue=q",
             "amqp1://127.0.0.1:9?queue=q",
             "aws://q?region=us-east-1&endpoint_url=http://127.0.0.1:9",

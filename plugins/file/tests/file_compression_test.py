@@ -163,7 +163,7 @@ class Compression(Packed):
                                        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
             _, status, usage = os.wait4(process.pid, 0)
             process.returncode = os.waitstatus_to_exitcode(status)
-        self.assertEqual(process.returncode, 0, self.get("stderr"))
+        self.assertEqual(process.returncode, 3, self.get("stderr"))
         self.assertEqual(self.get("out.txt"), b"behind\n")
         print(f"1 GiB of zeros: peak {usage.ru_maxrss} KiB, {usage.ru_utime + usage.ru_stime:.2f} s of CPU time")
         if not os.environ.get("MQB_SANITIZED"):

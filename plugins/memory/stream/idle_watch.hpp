@@ -30,7 +30,6 @@ private:
         const std::uint64_t dropped = of_->drop_idle(host_.now());
         if (dropped != 0) {
             host_.count("dropped_idle", static_cast<std::int64_t>(dropped));
-            host_.count("messages_lost", static_cast<std::int64_t>(dropped));
             host_.warning("stream_buffer \"", topic_, "\": ", dropped,
                           " messages are dropped: their partitions had no reader for idle_ttl (", of_->most().idle_ns / 1'000'000'000,
                           " s)");

@@ -238,9 +238,8 @@ TEST_CASE("what a partition without a reader holds is dropped in time, counted a
                               "stream_buffer \"s-idle\": 2 messages are dropped: their partitions had no reader for "
                               "idle_ttl (10 s)") == 1);
     const auto events = to.host.events();
-    REQUIRE(events.size() == 2);
+    REQUIRE(events.size() == 1);
     CHECK(events[0].text == "dropped_idle");
-    CHECK(events[1].text == "messages_lost");
     CHECK(events[0].number == 2);
     CHECK(b.take() == "3");
     {

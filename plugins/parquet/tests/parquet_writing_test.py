@@ -25,7 +25,7 @@ class Writing(Case):
 
     def convert(self, rows, **options):
         result = self.run_route(rows, self.output(options))
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assert_ended(result)
 
     def select(self, columns="*"):
         return query(f"SELECT {columns} FROM read_parquet(?)", self.file)

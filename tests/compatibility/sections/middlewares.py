@@ -45,7 +45,7 @@ def order_of_lists(s):
 
 def dlq_below_retry(s):
     output = file("out", fault("timeout"), DLQ, retry(2))
-    s.drain_imported({"input": file("in.jsonl"), "output": output, "allow_fault_injection": True}, max_deliveries=2)
+    s.drain_imported({"input": file("in.jsonl"), "output": output, "allow_fault_injection": True}, code=3, max_deliveries=2)
     return s.lines(), s.lines("dead"), s.ledger(), s.dead_letters()
 
 
