@@ -45,7 +45,7 @@ class StatelessSteps(bridge.Case):
         return {
             "messages": [json.loads(line) | {"message_id": 1} for line in output.read_text().splitlines()],
             "errors": sorted(re.findall(r'"error": ?"((?:[^"\\]|\\.)*)"', letters)),
-            "warnings": re.findall(r"\w+: [^:\n]*\(logged once\)", running.text),
+            "warnings": re.findall(r" warning (.*\(logged once\))", running.text),
             "counts": {name: ledger[name] for name in bridge.COUNTERS},
         }
 

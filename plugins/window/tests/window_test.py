@@ -87,10 +87,11 @@ class Results(StepCase):
         self.assertEqual(self.run_steps(events(61), window()), results([61]))
 
     def test_a_drain_keeps_a_stored_window_that_has_not_ended(self):
-        options = {"size": "36500d", "fields": {"n": "count"}}  # it ends in 2069, so no run of this test sees its end
-        self.assertEqual(self.run_steps(events(1, 2, 3), window(**options)), [])
+        options = {"size": "3650d", "fields": {"n": "count"}}
+        now = int(datetime.datetime.now().timestamp()) - EPOCH
+        self.assertEqual(self.run_steps(events(now, now, now), window(**options)), [])
         self.assertIn("set on_drain: close", self.running.text)
-        self.assertEqual(self.run_steps(events(4, 5), window(on_drain="close", **options)), ['{"n":5}'])
+        self.assertEqual(self.run_steps(events(now, now), window(on_drain="close", **options)), ['{"n":5}'])
 
     def test_a_chained_window_waits_for_the_last_result_of_a_quiet_source(self):
         options = {"idle_timeout": "2s", "store": None, "in_memory": True}
@@ -154,7 +155,7 @@ class Results(StepCase):
         self.assertEqual(lines, ['{"n":4,"sum":1000000020.5000000000000000555111512312}'])
 
     def test_a_time_of_arrival_is_not_late_after_a_drain(self):
-        step = window(time=None, size="3650d")
+        step = window(time=None, size="3650d", on_drain="close")
         self.assertEqual(self.run_steps(events(1), step), results([1]))
         self.assertEqual(self.run_steps(events(2), step), [])
         self.assert_dead_letters()
