@@ -300,8 +300,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                      "entry without a scheme means `https`. These servers get no credentials or custom headers."),
             output_option("forward_method", &config::forward_method)
                 .by_default(false)
-                .doc("Makes the output a proxy. It takes the method, the path and the query from the metadata that a listener sets, unless "
-                     "they are configured."),
+                .doc("Makes the output a proxy. It takes the method, and the path with its query, from the metadata that a listener sets, "
+                     "unless they are configured."),
             output_option("forward_credentials", &config::forward_credentials)
                 .by_default(false)
                 .doc("Sends the headers of a message that look like credentials, and what the route's listener has masked. A `url` without "

@@ -15,7 +15,7 @@ mqb_add_python_test(chaos.exclusive_poll exclusive_poll_test.py PLUGINS http etc
 mqb_add_python_test(e2e.http_page_shifts http_page_shifts_test.py PLUGINS http http_bulk)
 mqb_add_python_test(conformance.http_pages http_pages_kit_test.py PLUGINS http)
 mqb_add_python_test(e2e.http_faults http_faults_test.py PLUGINS http nats COST 50)
-mqb_add_python_test(e2e.http_trust http_trust_test.py PLUGINS http sqlx COST 20)
+mqb_add_python_test(e2e.http_trust http_trust_test.py PLUGINS http sqlx websocket grpc COST 20)
 mqb_add_python_test(e2e.web_rotation rotation_test.py PLUGINS http websocket otel COST 20)
 mqb_add_python_test(conformance.http web/conformance_test.py -k test_http PLUGINS http)
 mqb_add_python_test(e2e.http_brokers http_brokers_test.py PLUGINS http kafka nats COST 50)

@@ -210,6 +210,16 @@ class Faults(Scripted):
             self.assertEqual(self.errors(self.send(numbers(20), self.queue(script))), [])
             self.assertEqual(([attempts[n] for n in numbers(10)], attempts["10"]), ([1] * 10, 3))
 
+    def test_a_request_without_a_response_is_a_possible_duplicate(self):
+        bodies = []
+
+        def script(call):
+            bodies.extend(entry["MessageBody"] for entry in call.arguments["Entries"])
+            call.connection.shutdown(2) if len(bodies) == 1 else call.accept_all()
+
+        running = self.send(["a"], self.queue(script))
+        self.assertEqual((bodies, self.counts(running).get("possible_duplicates")), (["a", "a"], 1))
+
     def test_visibility_is_extended_while_the_output_is_slow(self):
         visible_at, handles, timeouts = dict.fromkeys(numbers(20), 0), collections.Counter(), set()
 

@@ -21,6 +21,9 @@ std::string stream_id_of(sdk::message_view request) {
 class request_sink::delivery final : public http_sink::batch {
 public:
     explicit delivery(request_sink& sink) : sink_(sink) {}
+    ~delivery() override {
+        if (claim_ && !response.is_success()) sink_.written_urls_.release(*claim_);
+    }
 
 private:
     using step = http_sink::step;
@@ -36,6 +39,10 @@ private:
             take(sink_.builder_->build(whole_send(), first, first + size(), request, body) - first);
         } catch (const sdk::failure& error) { throw sdk::rejected(error.what()); }
         for (const auto& [index, reason] : sink_.builder_->refusals()) reject(index - first, reason);
+        if (!claim_url())
+            return step::reject(
+                "url: an earlier batch has the same URL, and this PUT would replace it. "
+                "Use POST, or a template that gives each batch its own URL");
         if (const auto& listed = sink_.builder_->rendered_servers()) sink_.session_.servers().assign(*listed);
         if (sink_.schema_) sink_.schema_->save();
         request.is_stream = sink_.stream_target_ != nullptr;
@@ -43,6 +50,12 @@ private:
         if (sink_.builder_->link_hosts()) return request_link();
         request.may_leave_curl = true;
         return step::send();
+    }
+
+    bool claim_url() {
+        if (!sink_.session_.settings().joins_messages() || request.method != "PUT") return true;
+        claim_ = sink_.written_urls_.try_claim(request.url);
+        return claim_.has_value();
     }
 
     step request_link() {
@@ -157,6 +170,7 @@ private:
     request_sink& sink_;
     std::unique_ptr<response_relay> relay_;
     std::optional<sdk::metadata_block> trusted_headers_;  // only with url_from: the headers for the server of `url`
+    std::optional<written_urls::claim> claim_;
     int redirects_ = 0;
 };
 

@@ -4,6 +4,7 @@
 #include "client/request_builder.hpp"
 #include "client/saved_schema.hpp"
 #include "client/session.hpp"
+#include "client/written_urls.hpp"
 #include "header_reader.hpp"
 #include "http_sink/publisher.hpp"
 
@@ -28,6 +29,7 @@ private:
     std::unique_ptr<request_builder> builder_;
     std::uint64_t builder_generation_ = 0;  // of the session's secrets
     header_reader headers_;
+    written_urls written_urls_;
     mqb_publisher* stream_target_ = nullptr;
     bool has_reported_partial_response_ = false;
 };

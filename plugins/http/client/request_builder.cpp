@@ -67,9 +67,9 @@ request_builder::request_builder(sdk::host_ref host, const config& with, const n
     if (link_.is_templated()) {
         link_hosts_.emplace(fixed_url_, with.allowed_hosts, with.tls.required);
     } else if (const auto url = boost::urls::parse_uri(fixed_url_)) {
-        // A query can hold credentials under any name, such as `code` or `key`.
-        const bool forwards_query = with.forward_method || with.forward_credentials;
         is_path_open_ = is_path_open_ || (with.forward_method && !with.path && url->encoded_path().size() <= 1);
+        // A query belongs to its path, and can hold credentials under any name, such as `code` or `key`.
+        const bool forwards_query = is_path_open_ || with.forward_credentials;
         is_query_open_ = is_query_open_ || (forwards_query && !url->has_query());
     }
     for (const auto& [name, value] : with.custom_headers) {

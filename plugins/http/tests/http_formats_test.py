@@ -161,6 +161,17 @@ class Output(web.Case):
         types = {(request.headers["content-type"], request.headers["content-encoding"]) for request in stub.requests}
         self.assertEqual(types, {("text/csv; charset=utf-8", "gzip")})
 
+    def test_a_put_can_be_repeated_but_does_not_replace_an_earlier_batch(self):
+        stub = self.stub(lambda handler: handler.reply(503 if len(stub.requests) == 1 else 200))
+        target = {"http": {"url": stub.url + "/${payload:day}.csv", "method": "PUT", "format": "csv", "concurrency": 1}}
+        rows = [{"day": day, "n": str(n)} for n, day in enumerate(("mon", "mon", "tue", "mon"))]
+        running = self.send([json.dumps(row) for row in rows], target, code=3)
+        stored = {request.target: rows_of(request.body) for request in stub.requests[1:]}
+        letters = self.dead_letters(running)
+        self.assertEqual(sorted(request.target for request in stub.requests[1:]), ["/mon.csv", "/tue.csv"])
+        self.assertEqual(len(stored["/mon.csv"]) + len(stored["/tue.csv"]) + len(letters), len(rows))
+        self.assertIn("this PUT would replace it", str(letters))
+
     def test_rows_that_the_format_or_the_server_refuses_fail_alone(self):
         stored = []
 

@@ -108,7 +108,7 @@ class Requests(Case):
             self.drain(source, target)
         theirs = ("DELETE", "/evil/a%20b?x=1%23y")  # the stub merges leading slashes
         self.assertEqual(
-            [(one.method, one.target) for one in stub.requests], [theirs, ("PUT", "/ours?q"), ("DELETE", "/ours?x=1%23y"), theirs]
+            [(one.method, one.target) for one in stub.requests], [theirs, ("PUT", "/ours?q"), ("DELETE", "/ours"), theirs]
         )
         bad = [{"http_path": "@evil/"}, {"http_path": "/a/%2e%2e/b"}, {"http_query": "%zz"}, {"http_method": "GET / HTTP/1.1\r\n"}]
         running = self.drain(self.from_messages(*[({}, one) for one in bad]), http(stub, forward_method=True))

@@ -68,6 +68,7 @@ class Replies(Case):
             "copy": route(self.source(), {"http": api}),
             "feed": route(feed, {"http": api}),
             "session": route(self.source(), web.with_steps({"http": api}, {"cookie_jar": {}})),
+            "replay": route(self.source(), web.with_steps({"http": api | {"forward_method": True}}, {"cookie_jar": {}})),
             "gateway": route(self.source(), {"http": api | {"ignore_response": False}}),
             "listener": route(self.listener(), {"http": api}),
         }

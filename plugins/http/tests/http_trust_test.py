@@ -3,10 +3,13 @@
 import base64
 import contextlib
 import hashlib
+import json
 import sqlite3
 
 import bridge
+import servers
 import web
+from routes import route
 from web import envelopes, with_steps
 
 SECRET = "S3cr3t-value"
@@ -67,6 +70,35 @@ class Credentials(web.Case):
             self.post(target="/?code=1&key=2")
             self.stop(running)
         self.assertEqual([request.target for request in stub.requests], ["/hook", "/hook?code=1&key=2"])
+
+    def test_a_file_of_mq_bridge_leaks_no_credentials_and_refuses_foreign_pages(self):
+        stub = self.stub()
+        for path, target in (("", "/p?code=1"), ("/hook", "/hook")):
+            ends = {"input": {"http": {"url": f"127.0.0.1:{self.port}"}}, "output": {"http": {"url": stub.url + path}}}
+            running = self.start("run", self.write("old.json", json.dumps({"r": ends})), "--state-dir", f"old{len(path)}")
+            running.state = f"old{len(path)}"
+            self.until_state(running)
+            self.assertEqual(self.post(headers={"origin": "https://other.example"}).status, 403)
+            self.assertEqual(self.post(b"1", CREDENTIALS, f"/p?code=1&token={SECRET}", "DELETE").status, 200)
+            self.stop(running)
+            request = stub.requests.pop()
+            self.assertEqual((request.method, request.target), ("DELETE", target))
+            self.assertNotIn(SECRET, str(request.headers))
+
+    def test_a_listener_beyond_loopback_starts_with_a_warning_unless_it_has_credentials(self):
+        cases = {"open": ("0.0.0.0", {}), "guarded": ("0.0.0.0", {"token": SECRET}), "local": ("127.0.0.1", {})}
+        ports, routes = {}, {}
+        for kind in ("http", "websocket", "grpc"):
+            for case, (address, options) in cases.items():
+                name = f"{kind}_{case}"
+                ports[name] = servers.free_port()
+                routes[name] = route({kind: {"listen": f"{address}:{ports[name]}"} | options}, None)
+        running = self.host(**routes)
+        for name in routes:
+            self.until_state(running, name=name)
+        self.stop(running)
+        warned = [name for name, port in ports.items() if f":{port} requires no credentials" in running.text]
+        self.assertEqual(warned, ["http_open", "websocket_open", "grpc_open"])
 
     def test_the_caller_of_a_reader_gets_no_credentials_of_the_message(self):
         self.listen({"reader": self.from_messages(({}, {"authorization": SECRET, "region": "EU"}))})
