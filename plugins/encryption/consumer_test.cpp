@@ -55,9 +55,9 @@ TEST_CASE("what does not open is rejected with the reason, and no key in it; the
     auto got = s.up().receive(10);
     CHECK(s.payloads(*got) == words{"good", "good"});
     const std::string closed =
-        "encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key \"default\" is wrong";
+        "encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key named \"default\" is wrong";
     CHECK(s.inner.settled == words{"0j(encryption: the envelope has the unknown version 112) 1j(" + closed + ") 3j(" + closed + ") 4j(" +
-                                   closed + ") 5j(encryption: there is no key \"old\") 6j(encryption: the envelope is truncated)"});
+                                   closed + ") 5j(encryption: there is no key named \"old\") 6j(encryption: the envelope is truncated)"});
     s.up().settle(got->raw().batch, {0, 1});
     CHECK(s.inner.settled.back() == "2 7");
     s.up().free_batch(*got);
@@ -83,7 +83,7 @@ TEST_CASE("metadata that are bound have to be the same, in text form; others may
     auto got = s.up().receive(10);
     CHECK(s.payloads(*got) == words{"good", "more"});
     const std::string closed =
-        "encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key \"default\" is wrong";
+        "encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key named \"default\" is wrong";
     CHECK(s.inner.settled == words{"1j(" + closed + ") 2j(" + closed +
                                    ") 3j(encryption: the envelope was encrypted without authenticate_metadata, which is set here)"});
     s.up().free_batch(*got);

@@ -153,9 +153,10 @@ class Outcomes(Case):
         self.assertEqual([entry["key"].lstrip("y") for (entry,) in found], ["***", "***", "***…"])
         self.assertNotIn("s3cret", log + str(found) + self.bridge("dlq", "list").stdout)
 
-    def test_controls_are_escaped_in_the_log_and_by_commands(self):
+    def test_controls_stay_out_of_the_log_and_are_escaped_by_commands(self):
         value = "a\x9b\u202e"
-        for text in (self.refuse(value), self.bridge("trace", value).stdout, self.bridge("dlq", "list").stdout):
+        self.assertNotRegex(self.refuse(value), "[\x9b\u202e]")  # the log hides the value
+        for text in (self.bridge("trace", value).stdout, self.bridge("dlq", "list").stdout):
             self.assertIn(r"a\x9b\u202e", text)
             self.assertNotRegex(text, "[\x9b\u202e]")
 

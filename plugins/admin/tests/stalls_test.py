@@ -238,7 +238,7 @@ class Stalls(operations.Case):
         self.until(lambda: self.stall_of("limited")["waits_for"] == "limit")
         stall = self.stall_of("limited")
         self.assertIn("max_in_flight", stall["remedy"])
-        self.assertIn('the URL with "greedy"', stall["error"])
+        self.assertIn('the URL with "***"', stall["error"])  # the value is from the payload
         self.assertNotIn(SECRET, stall["error"])
 
 

@@ -8,7 +8,7 @@ import dead_letters
 KEY = base64.b64encode(bytes(range(32))).decode()
 OTHER_KEY = base64.b64encode(b"a secret of the other tenant ...").decode()
 ROWS = [f'{{"n":{i},"text":"a plain text {i}"}}' for i in range(50)]
-CLOSED = 'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key "default" is wrong'
+CLOSED = 'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key named "default" is wrong'
 
 
 class Encryption(dead_letters.Letters):
@@ -77,7 +77,7 @@ class Encryption(dead_letters.Letters):
         self.assertEqual(self.open(), {"delivered": 2, "dead_lettered": 4})
         self.assertEqual(self.out(), ROWS[4:6])
         self.assertEqual([bridge.without_step(letter["error"]) for letter in self.dlq("list")],
-                         [CLOSED, "encryption: the envelope is truncated", "encryption: the envelope has the unknown version 112", 'encryption: there is no key "another"'])
+                         [CLOSED, "encryption: the envelope is truncated", "encryption: the envelope has the unknown version 112", 'encryption: there is no key named "another"'])
 
     def test_on_error_drop_discards_counts_and_tells_once(self):
         self.seal()

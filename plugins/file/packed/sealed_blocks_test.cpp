@@ -14,7 +14,7 @@ TEST_CASE("sealed blocks are read with the key that each names, whatever its cip
     CHECK(all.why == "");
     const drained half(sealed_config(dir / "in"));
     CHECK(half.payloads == texts{"a"});
-    CHECK(half.why.ends_with(" cannot be read: there is no key \"old\""));
+    CHECK(half.why.ends_with(" cannot be read: there is no key named \"old\""));
 }
 
 TEST_CASE("what mq-bridge 1.3.0 compressed and sealed is read") {
@@ -61,7 +61,7 @@ TEST_CASE("a changed byte anywhere, and a cut one, are an error after the lines 
     CHECK(wrong.why ==
           source +
               ": the encrypted block at byte 0 cannot be read: the envelope cannot be decrypted: it is corrupt or was modified, or the "
-              "key \"k1\" is wrong");
+              "key named \"k1\" is wrong");
 }
 
 TEST_CASE("a forged length is refused before memory is taken for it") {

@@ -151,7 +151,7 @@ class Stack(dead_letters.Letters):
         self.assertGreater(len(letters), 0)
         self.assertEqual(ledgers["read"]["dead_lettered"], len(letters))
         self.assertEqual(ledgers["read"]["delivered"], 0)
-        self.assertEqual({bridge.without_step(letter["error"]) for letter in letters}, {'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key "k1" is wrong'})
+        self.assertEqual({bridge.without_step(letter["error"]) for letter in letters}, {'encryption: the envelope cannot be decrypted: it is corrupt or was modified, or the key named "k1" is wrong'})
         # With the right key they come through: their payloads stand in the dead letters as they came.
         (self.folder / "spool25").mkdir(exist_ok=True)
         for i, letter in enumerate(letters):

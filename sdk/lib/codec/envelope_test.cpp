@@ -86,9 +86,9 @@ TEST_CASE("what is wrong is said, and no key with it") {
     sealer seals(cipher::aes256gcm, "k1", key_of(7));
     const std::string bytes = sealed(seals, "text");
     opener none, other;
-    CHECK(refused(none, bytes) == "there is no key \"k1\"");
+    CHECK(refused(none, bytes) == "there is no key named \"k1\"");
     other.add("k1", key_of(8));
-    CHECK(refused(other, bytes) == "the envelope cannot be decrypted: it is corrupt or was modified, or the key \"k1\" is wrong");
+    CHECK(refused(other, bytes) == "the envelope cannot be decrypted: it is corrupt or was modified, or the key named \"k1\" is wrong");
     CHECK(refused(none, "") == "the envelope is truncated");
     CHECK(refused(none, bytes.substr(0, 20)) == "the envelope is truncated");
     CHECK(refused(none, "\x03" + bytes.substr(1)) == "the envelope has the unknown version 3");
@@ -96,7 +96,7 @@ TEST_CASE("what is wrong is said, and no key with it") {
     std::string odd = bytes;
     odd[3] = '\n';
     odd[4] = '\xff';
-    CHECK(refused(none, odd) == "there is no key \"??\"");
+    CHECK(refused(none, odd) == "there is no key named \"??\"");
 }
 
 TEST_CASE("metadata that are bound have to be the same, and there") {

@@ -14,7 +14,7 @@ std::size_t opener::open(std::string_view bytes, char* to, std::optional<std::st
         constexpr auto is_plain = [](char c) { return c >= 0x20 && c < 0x7f; };
         std::string name;
         for (const char c : sealed.key_id) name += is_plain(c) ? c : '?';
-        throw broken("there is no key \"" + name + '"');
+        throw broken("there is no key named \"" + name + '"');
     }
     std::string associated;
     if (sealed.version == bound_version) {
@@ -27,7 +27,7 @@ std::size_t opener::open(std::string_view bytes, char* to, std::optional<std::st
     auto& with = sealed.cipher == cipher::aes256gcm ? found->second.aes : found->second.xchacha;
     if (!with) with.emplace(sealed.cipher, found->second.key);
     if (!with->open(sealed.nonce, associated, sealed.ciphertext, sealed.tag.data(), to))
-        throw broken("the envelope cannot be decrypted: it is corrupt or was modified, or the key \"" + found->first + "\" is wrong");
+        throw broken("the envelope cannot be decrypted: it is corrupt or was modified, or the key named \"" + found->first + "\" is wrong");
     return sealed.ciphertext.size();
 }
 

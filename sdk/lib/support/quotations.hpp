@@ -23,8 +23,8 @@ inline constexpr std::string_view closing_mark = "\xE2\x81\xAB";
 inline constexpr std::string_view cut_sign = "…";
 
 // What follows one of these is a name or a place, even if the payload happens to contain the same text.
-inline constexpr std::array<std::string_view, 22> naming_words{
-    "byte",   "collection", "column", "constraint", "database", "field", "header", "HTTP", "index", "line",  "offset",
+inline constexpr std::array<std::string_view, 23> naming_words{
+    "byte",   "collection", "column", "constraint", "database", "field", "header", "HTTP", "index", "line",  "named", "offset",
     "option", "queue",      "record", "relation",   "route",    "row",   "schema", "step", "table", "topic", "type"};
 
 inline bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
