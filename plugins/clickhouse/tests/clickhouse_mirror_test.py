@@ -251,7 +251,7 @@ class Mirror(clickhouse_server.Case):
         self.until(lambda: not self.source.sql("SELECT 1 FROM pg_replication_slots WHERE active"))
         self.source.sql(f"SELECT pg_drop_replication_slot('{self.table}')", "DROP TABLE t")
         self.fill()
-        self.assertIn("gone back in time", self.follow())
+        self.assertIn("gone back in time", self.follow(code=3))
         self.assertEqual(self.sql("SELECT id, v FROM t FINAL ORDER BY id"), latest)
         self.follow("INSERT INTO t VALUES (21, 1)", "UPDATE t SET v = 2 WHERE id = 21")
         saved = self.verify("--repair")["saved"]

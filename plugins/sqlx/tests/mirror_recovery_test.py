@@ -237,7 +237,7 @@ class FromPostgres(Mirror):
         cls.server = cls.enterClassContext(databases.Postgres())
 
     def capture(self):
-        names = {"slot_name": self.name, "publication": self.name}
+        names = {"slot_name": self.name, "publication": self.name, "publish_keyless_tables": True}
         return {"postgres_cdc": {"url": self.source.url(), "create_publication": True} | names | self.input_options}
 
     def test_a_new_snapshot_fills_a_new_target(self):

@@ -19,6 +19,11 @@ LATEST = [(1, 1), (2, 1), *BACKED_UP[2:], (11, 1), (12, 1), (13, 1)]
 
 class Mirror(mirror_states_test.Mirror):
     source_type = restored_sources.Postgres
+    has_gap = False  # the next drain reports it, and exits with 3
+
+    def catch_up(self, code=0):
+        has_gap, self.has_gap = self.has_gap, False
+        return super().catch_up(3 if has_gap else code)
 
     def rows(self, table="a", database=None):
         return sorted((database or self.target).sql(f"SELECT id, n FROM {table}"))
@@ -36,14 +41,17 @@ class Mirror(mirror_states_test.Mirror):
         self.write_after_backup()
         self.drop_slots()
         backup.restore(**options)
+        self.has_gap = self.source.is_postgres
 
     def restore_files(self):
         self.catch_up()
         backup = restored_sources.FileCopy(self.source, self.folder)
         self.write_after_backup()
         backup.restore()
+        self.has_gap = not self.source.is_postgres
 
     def lose_changes(self):
+        self.has_gap = True
         if self.source.is_postgres:
             self.drop_slots()
         else:
@@ -73,6 +81,7 @@ class Restores(Mirror):
     def test_a_restored_source_that_also_has_a_new_state_directory_reverts_no_row(self):
         self.restore_dump()
         shutil.rmtree(self.folder / "state")
+        self.has_gap = False
         self.assert_waits_for_operator()
 
     def test_changes_with_reused_keys_save_the_rows_that_they_replace(self):
@@ -146,7 +155,7 @@ class RestoresOfMySql(Restores):
         self.source.sql("INSERT INTO c VALUES (2, 2)")
         self.catch_up()
         backup.restore()
-        self.catch_up()
+        self.catch_up(3)
         self.source.sql("DELETE FROM b WHERE id = 2")
         self.catch_up()
         self.assertEqual((self.rows("c"), self.saved_rows("c")), ([(1, 1)], [(2, 2)]))

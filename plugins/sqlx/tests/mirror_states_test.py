@@ -344,7 +344,7 @@ class Guards(Mirror):
         self.assertIn("another writer", self.catch_up())
         self.source.sql("DELETE FROM c WHERE id < 3")
         self.drop_slots()
-        self.assertRegex(self.catch_up(), r'deletes 2 rows of the table public.c .*: {"id":1}, {"id":2}\n')
+        self.assertRegex(self.catch_up(3), r'deletes 2 rows of the table public.c .*: {"id":1}, {"id":2}\n')
         self.assertEqual((self.ids(), self.ids("b"), self.ids("a WHERE n = 1")), ([*TEN, 11], [*TEN, 11], TEN))
 
     def test_a_rewrite_without_a_key_is_repaired_but_does_not_double_an_archive(self):
