@@ -57,6 +57,24 @@ topic_description description_of(const rd_kafka_ConfigResource_t* resource) {
     return result;
 }
 
+std::vector<topic_description> describe_resources(const client& of, rd_kafka_ResourceType_t type, const std::vector<std::string>& names,
+                                                  int timeout_ms) {
+    if (names.empty()) return {};
+    std::vector<rd_kafka_ConfigResource_t*> wanted(names.size());
+    std::ranges::transform(names, wanted.begin(),
+                           [type](const std::string& name) { return rd_kafka_ConfigResource_new(type, name.c_str()); });
+    const queue answers = of.new_queue();
+    rd_kafka_DescribeConfigs(of.get(), wanted.data(), wanted.size(), nullptr, answers.get());
+    rd_kafka_ConfigResource_destroy_array(wanted.data(), wanted.size());
+    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
+    std::vector<topic_description> descriptions(names.size());
+    if (!answer || rd_kafka_event_error(answer.get())) return descriptions;
+    std::size_t count = 0;
+    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
+    std::ranges::transform(std::span(resources, std::min(count, names.size())), descriptions.begin(), description_of);
+    return descriptions;
+}
+
 using owned_metadata = broker::owned<const rd_kafka_metadata_t, rd_kafka_metadata_destroy>;
 
 owned_metadata fetch_topic_metadata(const client& of, const std::string& topic, int timeout_ms) {
@@ -75,20 +93,12 @@ std::string_view setting_of(const setting_values& settings, const std::string& n
 }
 
 std::vector<topic_description> describe_topics(const client& of, const std::vector<std::string>& topics, int timeout_ms) {
-    if (topics.empty()) return {};
-    std::vector<rd_kafka_ConfigResource_t*> wanted(topics.size());
-    std::ranges::transform(topics, wanted.begin(),
-                           [](const std::string& topic) { return rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()); });
-    const queue answers = of.new_queue();
-    rd_kafka_DescribeConfigs(of.get(), wanted.data(), wanted.size(), nullptr, answers.get());
-    rd_kafka_ConfigResource_destroy_array(wanted.data(), wanted.size());
-    const event answer(rd_kafka_queue_poll(answers.get(), timeout_ms));
-    std::vector<topic_description> descriptions(topics.size());
-    if (!answer || rd_kafka_event_error(answer.get())) return descriptions;
-    std::size_t count = 0;
-    const auto* const* resources = rd_kafka_DescribeConfigs_result_resources(rd_kafka_event_DescribeConfigs_result(answer.get()), &count);
-    std::ranges::transform(std::span(resources, std::min(count, topics.size())), descriptions.begin(), description_of);
-    return descriptions;
+    return describe_resources(of, RD_KAFKA_RESOURCE_TOPIC, topics, timeout_ms);
+}
+
+setting_values broker_settings(const client& of, int timeout_ms) {
+    const std::int32_t id = rd_kafka_controllerid(of.get(), timeout_ms);
+    return id < 0 ? setting_values() : describe_resources(of, RD_KAFKA_RESOURCE_BROKER, {std::to_string(id)}, timeout_ms).front().settings;
 }
 
 topic_description describe_topic(const client& of, const std::string& topic, int timeout_ms) {

@@ -19,6 +19,8 @@ struct topic_description {
 // One for each topic, in any order.
 std::vector<topic_description> describe_topics(const client& of, const std::vector<std::string>& topics, int timeout_ms);
 topic_description describe_topic(const client& of, const std::string& topic, int timeout_ms);
+// Those of one broker. Empty if the cluster does not tell, as without DescribeConfigs on it.
+setting_values broker_settings(const client& of, int timeout_ms);
 
 // 0: there is no such topic. Throws: bad_config where it may not be seen, else retry_later.
 int count_partitions(const client& of, const std::string& topic, int timeout_ms);

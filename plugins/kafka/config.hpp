@@ -203,7 +203,8 @@ struct config : broker::settings, broker::header_settings {
                        .publisher_only()
                        .warns(creation_warnings)
                        .doc("The settings of a topic that the output creates, such as `retention.ms` and `cleanup.policy`. Without "
-                            "`retention.ms`, it takes the retention of the topics that the route reads. An existing topic is not changed."),
+                            "`retention.ms`, it takes the retention of the topics that the route reads, if that is longer than the "
+                            "broker's default. An existing topic is not changed."),
                    broker::max_destinations_option(&config::max_destinations),
                    option("mirror", &config::mirror)
                        .doc("Copies whole topics to another cluster, with their partitions and settings. Set it on both the input and the "

@@ -86,7 +86,7 @@ std::string_view record_writer::key_of(sdk::message_view message, std::optional<
     if (uses_id) return key ? bytes_of_key(*key, form) : sdk::view(message.id());
     const std::string_view bytes = key && !lacks_selected_key_ ? bytes_of_key(*key, form) : std::string_view();
     if (!bytes.data() && config_.on_missing_key == missing_key_policy::fail)
-        throw sdk::rejected(config_.key_option(), ": ", missing_key_reason(message));
+        throw sdk::rejected(config_.key_option(), ": ", missing_key_reason(message), "; on_missing_key: no_key writes a null key instead");
     return bytes;
 }
 

@@ -22,21 +22,30 @@ input_registry& registered_inputs() {
     return instance;
 }
 
-// The instance's path names the route's option or the step's field.
-bool is_for_dead_letters(std::string_view path) { return path.starts_with("dead_letters") || path.contains("dlq"); }
+// That of a topic without a retention.ms of its own. Kafka's default stands in if the cluster does not tell.
+age_limit default_age_limit(const client& cluster, int timeout_ms) {
+    using namespace std::chrono_literals;
+    constexpr std::pair<const char*, std::chrono::milliseconds> units[] = {
+        {"log.retention.ms", 1ms}, {"log.retention.minutes", 1min}, {"log.retention.hours", 1h}};
+    const setting_values settings = broker_settings(cluster, timeout_ms);
+    for (const auto& [name, unit] : units)
+        if (const auto count = broker::number_in<std::int64_t>(setting_of(settings, name)))
+            return *count < 0 ? age_limit() : age_limit(*count * unit);
+    return default_retention;
+}
 
 // A size limit is not copied, because it applies to each partition, and the new topic may have fewer. Neither is compaction, because the
 // route may change the keys.
-setting_values longest_retention(const std::vector<topic_description>& sources) {
+setting_values longest_retention(const std::vector<topic_description>& sources, age_limit of_target) {
     setting_values result;
-    age_limit longest = std::chrono::milliseconds(0);
+    age_limit longest = of_target;
     for (const topic_description& source : sources) {
         const age_limit limit = age_limit_of(source.settings);
         longest = limit && longest ? std::max(limit, longest) : std::nullopt;
         if (source.overridden.contains("retention.bytes") && setting_of(source.settings, "retention.bytes") == "-1")
             result["retention.bytes"] = "-1";
     }
-    if (!sources.empty()) result["retention.ms"] = longest ? std::to_string(longest->count()) : "-1";
+    if (longest != of_target) result["retention.ms"] = longest ? std::to_string(longest->count()) : "-1";
     return result;
 }
 
@@ -64,18 +73,16 @@ std::vector<config> route_input::all_of(std::string_view route) {
     return found;
 }
 
-source_retention::source_retention(const sdk::context& context)
-    : host_(context.host()), route_(context.route()), drains_(context.drains()), holds_dead_letters_(is_for_dead_letters(context.path())) {}
+source_retention::source_retention(const sdk::context& context, const config& output, std::function<bool()> is_stopping)
+    : host_(context.host()), config_(output), route_(context.route()), drains_(context.drains()), is_stopping_(std::move(is_stopping)) {}
 
-// A dead letter waits for an operator, so the short retention of a source must not apply to it.
-setting_values source_retention::settings() try {
-    if (holds_dead_letters_ || broker::clock::now() < valid_until_) return last_settings_;
-    std::vector<topic_description> sources;
-    for (config& input : route_input::all_of(route_)) sources.append_range(describe_sources(std::move(input)));
+setting_values source_retention::settings(const client& target, const std::string& topic) try {
+    if (broker::clock::now() < valid_until_) return last_settings_;
+    std::vector<topic_description> sources = await_sources(topic);
     const auto is_unknown = [](const topic_description& source) { return !source.settings.contains("retention.ms"); };
     if (std::erase_if(sources, is_unknown) != 0)
         host_.info("cannot read the retention of the input's topics, which needs DescribeConfigs on them, so a new topic does not take it");
-    last_settings_ = longest_retention(sources);
+    last_settings_ = sources.empty() ? setting_values() : longest_retention(sources, default_age_limit(target, config_.connect_timeout_ms));
     valid_until_ = broker::clock::now() + std::chrono::minutes(1);  // a template can create many topics at once
     return last_settings_;
 } catch (const sdk::failure& failed) {
@@ -85,23 +92,36 @@ setting_values source_retention::settings() try {
     throw sdk::retry_later(text);
 }
 
-std::vector<topic_description> source_retention::describe_sources(config input) const {
+// One existing topic is enough. A missing one may be fed from the new topic, as for retries, and each would then wait for the other.
+std::vector<topic_description> source_retention::await_sources(const std::string& new_topic) const {
+    for (broker::pace waited;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+        source_topics topics;
+        for (config& input : route_input::all_of(route_)) look_up(std::move(input), new_topic, topics);
+        if (!topics.existing.empty() || topics.missing.empty()) return std::move(topics.existing);
+        // A drain gets no second attempt, and another of its routes may be creating the topic.
+        if (drains_ && !is_stopping_() && !waited.is_due(std::chrono::milliseconds(config_.connect_timeout_ms))) continue;
+        throw sdk::failure(drains_ ? sdk::status::bad_config : sdk::status::retry,
+                           sdk::join("the topic \"", topics.missing.front(), "\" does not exist; create it, or correct its name"));
+    }
+}
+
+void source_retention::look_up(config input, const std::string& new_topic, source_topics& topics) const {
     broker::reread_secrets(input);
     const broker::doorbell bell;
     client connection(host_, input, RD_KAFKA_CONSUMER, {}, bell);
     connection.mute();
-    connection.reach();
-    const topic_selection selection(connection, input.topics());
-    topic_selection::topic_sizes found = selection.look_up(input.connect_timeout_ms);
-    // A drain gets no second attempt, and another of its routes may be creating the topic.
-    for (broker::pace waited; !selection.missing_names(found).empty(); found = selection.look_up(input.connect_timeout_ms)) {
-        if (!drains_ || waited.is_due(std::chrono::milliseconds(input.connect_timeout_ms)))
-            throw sdk::failure(
-                drains_ ? sdk::status::bad_config : sdk::status::retry,
-                sdk::join("the topic \"", selection.missing_names(found).front(), "\" does not exist; create it, or correct its name"));
-        std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    connection.reach(is_stopping_);
+    std::optional<topic_selection> selection;
+    try {
+        selection.emplace(connection, input.topics());
+    } catch (const sdk::failure&) {
+        return;  // with group.protocol=consumer, the brokers interpret a pattern; otherwise the input reports it
     }
-    return describe_topics(connection, std::ranges::to<std::vector>(std::views::keys(found)), input.connect_timeout_ms);
+    const topic_selection::topic_sizes found = selection->look_up(input.connect_timeout_ms);
+    for (const std::string& name : selection->missing_names(found))
+        if (name != new_topic || input.url != config_.url) topics.missing.push_back(name);
+    const auto names = std::ranges::to<std::vector>(std::views::keys(found));
+    topics.existing.append_range(describe_topics(connection, names, input.connect_timeout_ms));
 }
 
 }  // namespace mqb::kafka

@@ -11,5 +11,9 @@ routes:
     steps:
       - filter: "meta['x-github-event'] != 'ping'"
     output:
-      kafka: {url: "${KAFKA_URL:-localhost:9092}", topic: github-events, key: repository.full_name}
+      kafka:
+        url: "${KAFKA_URL:-localhost:9092}"
+        topic: github-events
+        key: repository.full_name
+        on_missing_key: no_key   # an organization's events have no repository
     require: [at_least_once]

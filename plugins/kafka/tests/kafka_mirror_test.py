@@ -69,6 +69,17 @@ class Mirror(Clusters):
         self.assertTrue(self.b.records("a.src.wide") == self.a.records("src.wide"))
         self.assertEqual(self.b.records("src-new"), self.a.records("src.old"))
 
+    def test_a_copy_gets_kafkas_default_retention_from_its_source(self):
+        self.b.create("week")
+        self.b.produce("week", {"value": b"1"})
+        self.drain(mirroring.route(self.b, self.a, "week", self.id()))
+        self.assertEqual(self.a.settings("week"), {"retention.ms": "604800000"})
+
+    def test_a_plain_copy_keeps_a_longer_default_retention_of_its_broker(self):
+        self.b.create("fortnight", 1, {"retention.ms": "1209600000"})
+        self.drain({"input": self.b.input("fortnight"), "output": self.a.output("fortnight")})
+        self.assertEqual(self.a.settings("fortnight"), {})
+
     def test_a_template_that_keeps_the_partition_gets_a_warning(self):
         route = {"input": self.a.input("t", source_metadata=True)}
         route["output"] = {"kafka": {"url": self.b.url(), "topic": "t", "partition": "${metadata:mqb.src.kafka_partition}"}}

@@ -30,7 +30,8 @@ class Surface(option_routes.Case):
             ("input", {"sasl_mechanism": "plain"}, "needs username and password"),
             ("output", {}, {"partitioner": "murmur2", "on_missing_key": "no_key", "plain_headers": True}),
             ("output", {"key": "user.id"}, {"key": "${payload:user.id}"}),
-            ("output", {"key": ""}, {"key": ""}),
+            ("output", {"key": ""}, {"key": "", "on_missing_key": "no_key"}),
+            ("output", {"key_metadata": "id"}, {"on_missing_key": "fail"}),
             ("output", {"key": "u-${metadata:user}"}, {"key": "u-${metadata:user}"}),
             ("output", {"partition_key": "id"}, "key_metadata"),
             ("output", {"key": "id", "key_metadata": "id"}, "remove one of them"),
@@ -85,15 +86,15 @@ class Records(option_routes.Case):
         self.assertEqual([len(record.key()) for record in self.records(2)], [16, 16])
 
     def test_a_key_is_a_field_or_null(self):
-        self.drain_file(self.write_route(self.source_of('{"id":1}', "{}"), self.endpoint(key="id", compression="zstd")))
+        target = self.endpoint(key="id", on_missing_key="no_key", compression="zstd")
+        self.drain_file(self.write_route(self.source_of('{"id":1}', "{}"), target))
         self.assertEqual([(record.key(), record.headers()) for record in self.records(2)], [(b"1", None), (None, None)])
 
-    def test_a_missing_key_can_fail_its_message(self):
-        running = self.run_file(
-            self.write_route(self.source_of("{}", '{"id":1}'), self.endpoint(key="id", on_missing_key="fail")), "--drain"
-        )
-        running.end()
-        self.assertEqual(len(self.dead_letters(running)), 1)
+    def test_a_missing_key_fails_its_message(self):
+        running = self.run_file(self.write_route(self.source_of("{}", '{"id":1}'), self.endpoint(key="id")), "--drain")
+        self.assertEqual(running.end(), 3, running.text)
+        (letter,) = self.dead_letters(running)
+        self.assertIn("on_missing_key: no_key", letter["error"])
         self.assertEqual(self.records(1)[0].key(), b"1")
 
     def test_a_group_resumes_and_logs_where_it_starts(self):
@@ -161,10 +162,27 @@ class Retention(option_routes.Case):
         }
         done = self.bridge("check", "--connect", self.write_routes(routes))
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        days = {"-both": 365, "-short": 1, "-letters": 7}
+        days = {"-both": 365, "-short": 7, "-letters": 7}
         expected = {suffix: str(count * self.DAY_MS) for suffix, count in days.items()} | {"-table": "-1", "-own": "1000"}
         self.assertEqual({suffix: self.setting(suffix) for suffix in expected}, expected)
         self.assertEqual(self.setting("-table", "cleanup.policy"), "delete")
+
+    def test_an_output_names_the_missing_source_and_creates_its_topic_once_that_exists(self):
+        running = self.run_file(self.write_route(self.endpoint(""), self.endpoint("-copy")))
+        self.assertTrue(running.wait_for(f'retention.ms: the topic "{self.name}" does not exist'), running.text)
+        self.create("", {"retention.ms": "-1"})
+        self.until(lambda: self.name + "-copy" in self.admin.list_topics(timeout=bridge.PATIENCE).topics)
+        self.assertEqual(self.setting("-copy"), "-1")
+
+    def test_routes_that_feed_each_other_create_their_topics(self):
+        self.create("", {})
+        both = self.endpoint("", topic=[self.name, self.name + "-retry"])
+        routes = {
+            "main": {"input": both, "output": self.endpoint("-failed")},
+            "retry": {"input": self.endpoint("-failed"), "output": self.endpoint("-retry")},
+        }
+        self.run_file(self.write_routes(routes))
+        self.until(lambda: self.name + "-retry" in self.admin.list_topics(timeout=bridge.PATIENCE).topics)
 
     def test_a_time_that_would_expire_on_arrival_is_replaced_and_kept_in_a_header(self):
         old, recent = self.create("", {"retention.ms": "-1"}, [30, 5])

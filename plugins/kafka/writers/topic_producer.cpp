@@ -18,8 +18,9 @@ bool waits_for_all(const config& settings) { return acks_of(settings) == "all" |
 
 topic_producer::topic_producer(const sdk::context& made, config& settings, open_sends& sends)
     : host_(made.host()), config_(settings), sends_(sends),
-      fixed_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics()[0]), source_retention_(made),
-      reports_retention_(made.requires_at_least_once()), distance_(made) {
+      fixed_name_(config_.topic.has_tokens() || config_.mirror ? "" : config_.topics()[0]),
+      source_retention_(made, config_, [this] { return sends_.is_stopping(); }), reports_retention_(made.requires_at_least_once()),
+      distance_(made) {
     if (config_.mirror) mirror_.emplace(made, config_);
 }
 
@@ -109,7 +110,7 @@ int topic_producer::ensure_target(const std::string& name) {
     if (const int count = count_partitions(*client_, name, config_.connect_timeout_ms)) return count;
     topic_layout layout = layout_;
     const bool inherits = config_.create && !layout.settings.contains("retention.ms");
-    const setting_values inherited = inherits ? source_retention_.settings() : setting_values();
+    const setting_values inherited = inherits ? source_retention_.settings(*client_, name) : setting_values();
     layout.settings.insert_range(inherited);
     try {
         const int count = ensure_topic(name, layout);
@@ -117,7 +118,7 @@ int topic_producer::ensure_target(const std::string& name) {
         reports_retention_ = false;
         return count;
     } catch (const sdk::failure& failed) {
-        if (inherited.empty() || !std::string_view(failed.what()).contains("retention")) throw;
+        if (!inherited.contains("retention.ms") || !std::string_view(failed.what()).contains("retention")) throw;
         throw invalid_layout(failed.answer, sdk::join(failed.what(), "; the input's topic has retention.ms=", inherited.at("retention.ms"),
                                                       ", so set another one in topic_settings"));
     }
