@@ -145,8 +145,7 @@ struct config : broker::settings, broker::header_settings {
                               R"({"with":{"jetstream":"false"},"text":"has no effect with jetstream: false"}])")
                        .doc("The retention policy of a stream that the endpoint creates. With `limits`, it keeps acknowledged "
                             "messages, and drops its oldest ones at `stream_max_messages` or `stream_max_bytes`. A `work_queue` removes "
-                            "each "
-                            "message when it is acknowledged, and refuses writes at those limits."),
+                            "each message when it is acknowledged, and refuses writes at those limits."),
                    option("stream_subjects", &config::stream_subjects)
                        .warns(needs_jetstream)
                        .doc("The subjects of a stream that the endpoint creates. The default is `STREAM.>` if `subject` begins that way, "

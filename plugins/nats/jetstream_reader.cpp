@@ -64,6 +64,7 @@ void jetstream_reader::open() {
     const bool is_stream_replaced = stream && gaps_.is_replacement(*stream) && config_.resume;
     consumer_ = jetstream_->require_consumer(is_stream_replaced);
     if (consumer_.is_new) report_new_consumer();
+    if (consumer_.filters.empty() && config_.subject != ">") check_unfiltered_consumer(stream);
     if (!has_logged_start_ && config_.resume && !is_lag_probe_) report_former_consumer(*jetstream_, host_, config_, directory_);
     log_start(is_stream_replaced);
     if (consumer_.max_deliver > 0 && connection_->is_driven()) reopen_without_driver();  // it can waste a delivery
@@ -85,6 +86,16 @@ void jetstream_reader::report_new_consumer() {
     if (consumer_.max_ack_pending < config_.max_in_flight)
         host_.info("the server limits the consumer to ", consumer_.max_ack_pending, " unacknowledged messages, in place of ",
                    config_.max_in_flight);
+}
+
+// It delivers the whole stream, whatever `subject` says.
+void jetstream_reader::check_unfiltered_consumer(const std::optional<stream_info>& stream) const {
+    if (stream && !selects_all(config_, *stream))
+        throw sdk::bad_config("group: \"", consumer_.name, "\" has no filter, so it reads ", listed(stream->stored_subjects), ", not only ",
+                              listed(config_.subject.names()),
+                              "; set subject: \">\", set another group for a new position, or give the consumer a filter on the server");
+    // The subjects that reach the stream are unknown.
+    if (!stream || stream->has_sources) host_.warning("the consumer \"", consumer_.name, "\" has no filter, so subject has no effect");
 }
 
 // With api_prefix, an outage that ended during open() looks like a refusal. So the request is repeated now that the consumer responds.
@@ -164,8 +175,6 @@ void jetstream_reader::report_limits(const std::optional<stream_info>& stream) {
     if (consumer_.max_deliver > 0) guarantee_.weakened(sdk::join(name, " gives a message up after ", consumer_.max_deliver, " deliveries"));
     if (consumer_.has_backoff) host_.warn(name + ": its backoff overrides ack_wait; deadlines are extended in time");
     if (consumer_.is_paused) host_.warn(name + " is paused, and delivers nothing until it is resumed on the server");
-    const bool wants_all = stream ? selects_all(config_, *stream) : config_.subject == ">";
-    if (consumer_.filters.empty() && !wants_all) host_.warn(name + " has no filter, so subject has no effect");
     if (stream) limits_.report(config_, *stream);
 }
 

@@ -46,6 +46,7 @@ private:
 
     void reopen_without_driver();
     void report_new_consumer();
+    void check_unfiltered_consumer(const std::optional<stream_info>& stream) const;
     void report_unknown_stream(const std::string& refusal);
     void attach_consumer(const std::optional<stream_info>& stream);
     void start_planner();

@@ -47,6 +47,9 @@ class Distance(broker_faults.Case):
 
         return asyncio.run(connected())
 
+    def add_consumer(self, **config):
+        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", filter_subject=f"{self.name}.all", **config))
+
     def consumer(self):
         return self.ask(lambda api: api.consumer_info(self.name, "d"))
 
@@ -78,13 +81,13 @@ class Distance(broker_faults.Case):
 
     def test_a_consumer_that_allows_one_pull_gets_one(self):
         source = self.backlog(numbers(300))
-        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_waiting=1))
+        self.add_consumer(max_waiting=1)
         self.assert_copies(source, numbers(300))
         self.assertEqual(self.pulls_at_once, 1)
 
     def test_a_consumer_that_limits_deliveries_gets_one_pull(self):
         source = self.backlog(numbers(600))
-        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_deliver=3))
+        self.add_consumer(max_deliver=3)
         self.assert_copies(source, numbers(600))
         self.assertEqual(self.pulls_at_once, 1)
 
@@ -115,7 +118,7 @@ class Distance(broker_faults.Case):
         """Another client fetches so many messages, and leaves without acknowledging them."""
 
         async def fetch(api):
-            await api.add_consumer(self.name, durable_name="d", ack_wait=600, max_ack_pending=10_000)
+            await api.add_consumer(self.name, durable_name="d", filter_subject=f"{self.name}.all", ack_wait=600, max_ack_pending=10_000)
             reader = await api.pull_subscribe_bind("d", self.name)
             held = []
             while len(held) < count:
@@ -123,6 +126,7 @@ class Distance(broker_faults.Case):
             for message in held if returns else []:
                 await message.nak()
             config = {"durable_name": "d", "ack_policy": "explicit", "ack_wait": 600 * 10**9, "max_ack_pending": 10_000} | limits
+            config["filter_subject"] = f"{self.name}.all"
             return json.dumps({"stream_name": self.name, "config": config}).encode()
 
         async def configure(request):
@@ -179,7 +183,7 @@ class Distance(broker_faults.Case):
 
     def test_a_consumer_that_delivers_once_gives_up_one_batch_with_a_warning(self):
         source = self.backlog(numbers(10_000))
-        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_deliver=1))
+        self.add_consumer(max_deliver=1)
         running = self.pause_midway(source)
         self.stop(running)
         lost = self.consumer().delivered.stream_seq - len(self.lines())
@@ -200,7 +204,7 @@ class Distance(broker_faults.Case):
 
     def test_a_message_that_looks_like_a_status_needs_no_second_delivery_under_a_limit(self):
         source = self.backlog_with_status()
-        self.ask(lambda api: api.add_consumer(self.name, durable_name="d", max_deliver=1, ack_wait=3))
+        self.add_consumer(max_deliver=1, ack_wait=3)
         self.assert_copies(source, ["before", "", "after"])
 
     def test_a_silent_link_is_reported_with_a_reason(self):

@@ -55,6 +55,14 @@ class Changes(Case):
         self.read(changed)
         self.assertIn("later", self.lines())
 
+    def test_a_consumer_without_a_filter_needs_a_subject_that_covers_the_stream(self) -> None:
+        self.add_stream(self.name)
+        self.add_consumer(self.name, "billing", "")
+        self.publish(f"{self.name}.paid", "paid")
+        self.assertRegex(self.read(self.source(), code=1), '"billing" has no filter.*set subject: ">"')
+        self.read(self.source(subject=">"))
+        self.assertEqual(self.lines(), ["paid"])
+
     def test_a_consumer_that_has_left_the_route_is_reported_once_and_kept(self) -> None:
         self.read(self.source())
         self.publish(f"{self.name}.new", "a", "b")
