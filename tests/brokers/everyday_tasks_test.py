@@ -212,7 +212,8 @@ class EverydayTasks(web.Case):
         self.assertCountEqual(parsed(b"".join(minio.objects("archive").values()).splitlines()), ORDERS)
 
     def test_an_archive_of_a_topic_must_say_whether_it_keeps_keys(self):
-        self.define(self.topic(), {"object_store": {"url": f"file://{self.folder}/archive/"}})
+        route = {"input": self.topic(), "output": {"object_store": {"url": f"file://{self.folder}/archive/"}}}
+        self.write("routes.json", json.dumps({"routes": {"r": route}}))
         done = self.bridge("check", "routes.json")
         self.assertEqual((done.returncode, "write envelope to keep the keys" in done.stderr), (2, True), done.stderr)
 

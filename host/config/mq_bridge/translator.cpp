@@ -22,6 +22,7 @@
 #include <optional>
 #include <set>
 #include <stdexcept>
+#include <utility>
 
 namespace mqb::config::mq_bridge {
 
@@ -151,6 +152,7 @@ public:
         if (value->what != shape::map) return value;
         const auto result = new_collection(shape::map, value->at);
         std::optional<entry> steps;
+        const bool is_nested = std::exchange(is_in_endpoint_, true);
         for (const entry& member : value->entries) {
             if (member.key == "middlewares")
                 steps = steps_of(member, side, joined(path, member.key));
@@ -160,6 +162,9 @@ public:
                 result->entries.push_back(typed(member, find_endpoint, side, path));
         }
         if (result->entries.empty()) result->entries = null_endpoint(value->at)->entries;
+        is_in_endpoint_ = is_nested;
+        if (!is_nested)
+            for (const std::string& key : std::exchange(operation_keys_, {})) name_operation(key, value->at, steps);
         if (steps) result->entries.push_back(*steps);
         return result;
     }
@@ -168,6 +173,15 @@ private:
     using component_finder = const component* (*)(std::string_view);
 
     static node_ptr null_endpoint(position at) { return single_entry_map("null", at, new_collection(shape::map, at)); }
+
+    // mq-bridge writes a delete like any row. A step that names the operation's key accepts that, and this one changes nothing.
+    // It goes first, because the state of a step is numbered from the end of its list.
+    static void name_operation(const std::string& key, position at, std::optional<entry>& steps) {
+        const auto list = steps ? std::make_shared<node>(*steps->value) : new_collection(shape::list, at);
+        const node_ptr rename = single_entry_map("rename", at, single_entry_map(key, at, scalar_node(key, at)));
+        list->items.insert(list->items.begin(), single_entry_map("metadata", at, rename));
+        steps = entry{"steps", at, list};
+    }
 
     node_ptr translate_settings(node& settings, position at) {
         for (entry& member : settings.entries) {
@@ -435,6 +449,7 @@ private:
 
     void apply(const boost::json::object& body, option_map& map) {
         if (body.contains("accepts_loss")) accepts_loss_ = true;
+        if (const boost::json::value* const key = body.if_contains("operation_key")) operation_keys_.emplace(key->as_string().c_str());
         if (const boost::json::value* const errors = body.if_contains("error")) {
             for (const auto& error : errors->as_object()) {
                 const std::string name{error.key()};
@@ -507,6 +522,8 @@ private:
     findings& to_;
     std::optional<std::string> route_;  // the one that is being translated
     bool accepts_loss_ = false;         // a rule of that route's input has asked for it
+    bool is_in_endpoint_ = false;
+    std::set<std::string> operation_keys_;  // of the captures in the outermost endpoint that is being translated
 };
 
 }  // namespace
