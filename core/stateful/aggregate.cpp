@@ -39,6 +39,7 @@ aggregate_rules aggregate_rules_of(std::string_view config, std::vector<failure>
     out.has_store = all.nests("store");
     out.is_read_only = all.truth("read_only", false);
     out.is_only_writer = all.text("consistency", {}) == "single_writer";
+    out.evicts = out.has_store || all.text("on_full", {}) == "evict";
     out.most_keys = all.count("max_keys");
     out.most_bytes = all.count("max_bytes");
     if (!out.has_store && out.is_read_only) all.complain("read_only", "requires a \"store\" to read the states from");
@@ -71,8 +72,9 @@ std::string_view aggregate_factory::schema() const noexcept {
                                    entry + R"(}}},
     "store": {"x-mqb-store": "aggregate", "description": "The store for the states: a directory path or a store URL (see docs/stores.md)."},
     "consistency": {"type": "string", "enum": ["shared", "single_writer"], "default": "shared", "description": "`shared` lets several writers update the states through a store. `single_writer` assumes that there is no other writer and needs no store."},
-    "max_keys": {"type": "integer", "minimum": 0, "maximum": 1e15, "default": 1000000, "description": "The maximum number of states in memory, or 0 for no limit. Without a store, evicted states are lost."},
-    "max_bytes": {"x-mqb-size": true, "type": "integer", "minimum": 1, "maximum": 1e15, "default": 536870912, "description": "The maximum size of the states in memory, in bytes. Without a store, evicted states are lost."},
+    "max_keys": {"type": "integer", "minimum": 0, "maximum": 1e15, "default": 1000000, "description": "The maximum number of states in memory, or 0 for no limit."},
+    "max_bytes": {"x-mqb-size": true, "type": "integer", "minimum": 1, "maximum": 1e15, "default": 536870912, "description": "The maximum size of the states in memory, in bytes."},
+    "on_full": {"type": "string", "enum": ["fail", "evict"], "default": "fail", "description": "Sets what happens at `max_keys` or `max_bytes` without a store. `fail` fails a message that needs more room, and `evict` loses the least recently used states."},
     "time": {"type": "string", "description": "The payload field with the event time for `fields`, as Unix seconds, Unix milliseconds or RFC 3339. If unset, the current time is used."},
     "on_error": {"type": "string", "enum": ["fail", "drop", "pass"], "default": "fail", "description": "Sets what happens when a message cannot be aggregated. `fail` makes it a permanent failure, `drop` discards it, and `pass` forwards it without the result of the failing entry."},
     "read_only": {"type": "boolean", "default": false, "description": "Adds the results to messages without updating the store."}

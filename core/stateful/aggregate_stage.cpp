@@ -12,6 +12,9 @@ namespace mqb::core {
 
 namespace {
 
+constexpr const char* no_room =
+    "the states have reached max_keys or max_bytes; raise them, set a store, or set on_full: evict to lose the least recently used";
+
 // 10^11 is the year 5138 in seconds, and 1973 in ms.
 std::optional<double> event_time_ms(const expressions::value& v) {
     if (const auto number = number_in(v)) return std::abs(*number) < 1e11 ? *number * 1000 : *number;
@@ -53,7 +56,7 @@ errand aggregate_stage::work(std::span<stage_item* const> items, const attachmen
     document_.shrink();
     if (const auto* warning = renderer_.take_warning()) log_.warn(warning->text);
     if (const auto* warning = evaluator_.take_warning()) log_.warn(warning->text);
-    if (const std::size_t gone = states_.trim(); gone != 0 && !with.store) {
+    if (const std::size_t gone = rules_.evicts ? states_.trim() : 0; gone != 0 && !with.store) {
         with.count("aggregate.forgotten", gone);
         if (!std::exchange(has_warned_, true))
             log_.warn("the least recently used states are being evicted and lost: raise max_keys or max_bytes, or set a store");
@@ -88,6 +91,7 @@ std::string aggregate_stage::read(const message& m, const aggregate_entry& entry
     if (const auto made = renderer_.append(key_, *entry.key, m); !made.is_whole())
         return "the message has no key: " + templates::why_not(*entry.key, made);
     shorten_key(key_);
+    if (!rules_.evicts && !states_.has_room_for_key() && !states_.find(key_)) return no_room;
     keyed_state& found = states_[key_];
     if (found.value.of && found.value.of != &entry)
         return "the key collides with a key of the entry \"" + found.value.of->into.text() + '"';
@@ -151,6 +155,7 @@ bool aggregate_stage::fold_expression(const message& m, const aggregate_entry& e
     auto made = evaluator_.json(*entry.expression, m, before);
     if (made) {
         if (made->size() > largest_stored_value) return one.result = "the state for this key would be larger than 1 MiB", false;
+        if (!rules_.evicts && !states_.has_room_for_bytes() && made->size() > before.capacity()) return one.result = no_room, false;
         next.json = *made;
         const std::string_view shown = entry.emits_previous ? before : next.json;
         made = entry.output && !shown.empty() ? evaluator_.json(*entry.output, m, shown) : shown.empty() ? "null" : shown;

@@ -27,6 +27,7 @@ struct aggregate_rules {
     std::optional<payload_path> time;
     verdict at_failure = verdict::refused;
     bool has_store = false, is_read_only = false, is_only_writer = false;
+    bool evicts = true;  // false: nothing else has the states, and the route has not accepted their loss
     std::uint64_t most_keys = 0, most_bytes = 0;
 };
 

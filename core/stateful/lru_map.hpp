@@ -26,6 +26,8 @@ public:
     };
 
     [[nodiscard]] bool empty() const noexcept { return all_.empty(); }
+    [[nodiscard]] bool has_room_for_bytes() const noexcept { return bytes_ < most_bytes_; }
+    [[nodiscard]] bool has_room_for_key() const noexcept { return all_.size() < most_keys_ && has_room_for_bytes(); }
     // A slot stays in place until it is erased or trimmed. Null: there is none.
     [[nodiscard]] slot* find(std::string_view key) {
         const auto at = index_.find(key);

@@ -18,7 +18,12 @@ routes:
     batch_size: 1
     input:
       queue: {}
-      steps: [aggregate: {consistency: single_writer, max_keys: 2, on_error: drop, key: "${payload:k}", into: s, fields: {dc: decayed_count(1m)}}]
+      steps: [aggregate: {consistency: single_writer, max_keys: 2, on_full: evict, on_error: drop, key: "${payload:k}", into: s, fields: {dc: decayed_count(1m)}}]
+    output: {sink: {}}
+  full:
+    input:
+      queue: {}
+      steps: [aggregate: {consistency: single_writer, max_keys: 2, key: "${payload:k}", into: s, fields: {n: count}}]
     output: {sink: {}}
   exact:
     batch_size: 1
@@ -64,12 +69,18 @@ tests:
           - payload_has: {s: {dc: 1.551776695296637, e: 9.588571428571429, ev: 42.144864864864864, h: 9.108194187554387, l: 7, n: 4}}
           - {payload: {k: a, t: 1700000031, p: {dc: 1.447858852209722}}, metadata: {mqb.aggregate.skipped: s}}
           - {payload_has: {s: {l: 1, n: 5}}, metadata: {mqb.aggregate.late: null}}
-  - name: without a field the clock says the time, and without a store the state that was used least recently makes room
+  - name: without a field the clock says the time, and with on_full evict the state that was used least recently makes room
     route: by_clock
     input: [payload: {k: a}, payload: {k: b}, {payload: {k: a}, at: 1m}, payload: {k: c}, payload: {k: a}, payload: {k: b}, payload: {}]
     expect:
       sent: {output: [&first {payload_has: {s: {dc: 1}}}, *first, payload_has: {s: {dc: 1.5}}, *first, payload_has: {s: {dc: 2.5}}, *first]}
       settled: [delivered, delivered, delivered, delivered, delivered, delivered, discarded]
+  - name: without a store, a key for which there is no room fails and the others keep their states
+    route: full
+    input: [payload: {k: a}, payload: {k: b}, payload: {k: c}, {payload: {k: a}, at: 1s}]
+    expect:
+      sent: {output: [payload_has: {s: {n: 1}}, payload_has: {s: {n: 1}}, payload_has: {s: {n: 2}}]}
+      dead_letters: [{payload: {k: c}, error: "have reached max_keys"}]
   - name: sums and kept values are exact, also after a state was read from the store
     route: exact
     input: [payload: {k: a, v: 0.1}, payload: {k: b, v: 9007199254740993}, payload: {k: a, v: 0.2}, payload: {k: b, v: 9007199254740992}]

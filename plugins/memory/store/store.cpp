@@ -16,7 +16,7 @@ public:
         static auto& all = *new std::map<std::string, key_table>;  // never destroyed: an exit need not free a million keys
         std::lock_guard lock(mutex);
         key_table& found = all.try_emplace(with.table, with).first->second;
-        if (found.config_.max_keys != with.max_keys || found.config_.max_bytes != with.max_bytes)
+        if (found.config_.max_keys != with.max_keys || found.config_.max_bytes != with.max_bytes || found.config_.evicts() != with.evicts())
             throw sdk::bad_config("the table \"", with.table, "\" is configured twice with different limits");
         return found;
     }
@@ -25,11 +25,12 @@ public:
     std::int64_t apply(const sdk::apply_call& call, std::uint64_t now) {
         std::lock_guard lock(mutex_);
         now_ = now;
-        for (const sdk::store_entry entry : call) entry.verb() == MQB_SCAN ? scan(entry) : apply(entry);
         for (row_list* list : {&rows_, &leases_})
             while (!list->empty() && list->front().expires <= now) erase(list->begin());
+        if (!config_.evicts()) require_room(call);
+        for (const sdk::store_entry entry : call) entry.verb() == MQB_SCAN ? scan(entry) : apply(entry);
         std::int64_t forgotten = 0;
-        for (; rows_.size() > config_.max_keys || bytes_ > config_.max_bytes; ++forgotten) erase(rows_.begin());
+        for (; config_.evicts() && (rows_.size() > config_.max_keys || bytes_ > config_.max_bytes); ++forgotten) erase(rows_.begin());
         return forgotten;
     }
 
@@ -43,6 +44,32 @@ private:
     };
     using row_list = std::list<row>;
     using row_index = std::unordered_map<std::string_view, row_list::iterator>;
+
+    // Before any entry is applied, so the table can exceed its bounds by one call. A lease counts, because it becomes a key.
+    void require_room(const sdk::apply_call& call) {
+        if (has_room()) return;
+        bool needs_room = false;
+        for (const sdk::store_entry entry : call) {
+            if (entry.verb() != MQB_PUT) continue;
+            const auto at = index_.find(entry.key());
+            const bool grows = at != index_.end() && !at->second->is_lease && entry.value().size > at->second->value.capacity();
+            needs_room = needs_room || at == index_.end() || (grows && bytes_ >= config_.max_bytes);
+        }
+        if (!needs_room) return;
+        erase_all_expired();
+        if (!has_room())
+            throw sdk::bad_config(
+                "the table \"", config_.table,
+                "\" is full; raise max_keys or max_bytes, use a store on disk, or set on_full: evict to lose the oldest keys");
+    }
+
+    [[nodiscard]] bool has_room() const noexcept { return index_.size() < config_.max_keys && bytes_ < config_.max_bytes; }
+
+    // Also the rows behind one that expires later.
+    void erase_all_expired() {
+        for (auto next = rows_.begin(); next != rows_.end();)
+            if (const auto one = next++; one->expires <= now_) erase(one);
+    }
 
     void apply(const sdk::store_entry& entry) {
         const auto at = index_.find(entry.key());

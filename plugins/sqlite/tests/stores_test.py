@@ -98,8 +98,13 @@ class Embedded(stateful.Lasting, routes.Case):
 
 
 class Bounds(routes.Case):
+    def test_a_full_memory_store_fails_the_route_and_lets_no_duplicate_pass(self):
+        running = self.drain(through(self.append("abaca"), once("memory://?max_keys=2")), file("out"), batch_size=1, code=1)
+        self.assertIn("is full; raise max_keys", running.text)
+        self.assertIn(self.lines(), ([], ["a"], ["a", "b"]))  # the failure can overtake the messages in flight
+
     def test_memory_forgets_its_oldest_keys_and_says_so(self):
-        running = self.drain(through(self.append("abcdeea"), once("memory://?max_keys=2")), file("out"), batch_size=1, send_window=1)
+        running = self.drain(through(self.append("abcdeea"), once("memory://?max_keys=2&on_full=evict")), file("out"), batch_size=1, send_window=1)
         self.assertEqual((self.lines(), running.ledgers()["r"]["counts"]), (list("abcdea"), {"store.forgotten": 4}))
         self.assertEqual(running.text.count("raise max_keys"), 1)
 
@@ -107,8 +112,8 @@ class Bounds(routes.Case):
         count = 600_000
         larger_code = 8 if os.environ.get("MQB_TEST_BUILD_TYPE") == "Debug" else 0  # MiB, without optimisation
         self.append(keyed(count, count))
-        for step in (once("memory://?max_bytes=8MiB"), once("keys?cache_bytes=8MiB"), counted("sums?cache_bytes=4MiB", max_bytes="4MiB"),
-                           counted(None, consistency="single_writer", max_bytes="8MiB")):
+        for step in (once("memory://?max_bytes=8MiB&on_full=evict"), once("keys?cache_bytes=8MiB"), counted("sums?cache_bytes=4MiB", max_bytes="4MiB"),
+                           counted(None, consistency="single_writer", max_bytes="8MiB", on_full="evict")):
             with self.subTest(step):
                 running = self.host(r=route(through(file("in"), step), None))
                 self.until(lambda: self.status(running).get("delivered") == count)
