@@ -174,7 +174,7 @@ value machine::compare(const node& n) {
         else if (b.is_text() && !a.is_text())
             b = cast(n, 1, b, is_equality);
     }
-    if (is_equality && a.is_text() != b.is_text()) refuse_unconverted(*this, n, a, b);
+    if (is_equality && a.is_text() != b.is_text() && !a.is_null() && !b.is_null()) refuse_unconverted(*this, n, a, b);
     if (is_equality) return value::of(are_equal(n, a, b) == (n.what == op::equal));
     if (a.is_null() || b.is_null()) {
         (void)no_value(n, a.is_null() ? 0 : 1);
@@ -211,8 +211,8 @@ bool machine::is_in(const node& n) {
         return std::ranges::any_of(elements, [&](const value& e) { return are_equal(n, wanted, e); });
     };
     if (contains(v)) return true;
-    const auto is_comparable = [&](const value& e) { return type_name(e.what) == type_name(v.what); };
-    if (rule_of(n) == string_rule::as_text || std::ranges::any_of(elements, is_comparable)) return false;
+    const auto is_comparable = [&](const value& e) { return e.what == v.what || (e.is_number() && v.is_number()); };
+    if (v.is_null() || std::ranges::any_of(elements, is_comparable) || rule_of(n) == string_rule::as_text) return false;
     // As `cast` does for `==`.
     const bool reads_number = is_filter() && v.is_text() && is_field(kid_node(n, 0).what) && kid_node(n, 1).what == op::constant;
     if (reads_number && std::ranges::any_of(elements, &value::is_number)) {

@@ -57,6 +57,7 @@ add_library(mqb_config STATIC
     route_options.cpp
     route_set.cpp
     route_sources.cpp
+    route_text.cpp
     scalar.cpp
     schema.cpp
     schema_validator.cpp

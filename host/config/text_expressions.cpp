@@ -24,6 +24,18 @@ std::string dotted_field(const expressions::code& code, const expressions::node&
     return text;
 }
 
+std::string with_numeric_ordering(const expressions::code& code, const text_fields& payload) {
+    const auto may_be_numeric_text = [&](std::uint32_t index) {
+        const expressions::node& operand = code.nodes[index];
+        if (operand.what != expressions::op::constant) return !payload.is_declared(dotted_field(code, operand));
+        const expressions::value& literal = code.constants[operand.data];
+        return literal.is_text() && expressions::is_numeric_text(literal.view());
+    };
+    return expressions::with_markers(code, expressions::string_rule::as_numbers, [&](const expressions::node& term) {
+        return expressions::is_ordering(term.what) && std::ranges::all_of(code.kids_of(term), may_be_numeric_text);
+    });
+}
+
 class expression_adapter {
 public:
     expression_adapter(const typed_config& component, const text_fields& payload, findings& to)
@@ -81,15 +93,7 @@ private:
                                       const std::string& path) const {
         for (const expressions::node& term : code.nodes)
             if (term.what == expressions::op::add) check_sum(code, term, payload, value, path);
-        return expressions::with_markers(code, expressions::string_rule::as_numbers, [&](const expressions::node& term) {
-            const auto may_be_numeric_text = [&](std::uint32_t index) {
-                const expressions::node& operand = code.nodes[index];
-                if (operand.what != expressions::op::constant) return !payload.is_declared(dotted_field(code, operand));
-                const expressions::value& literal = code.constants[operand.data];
-                return literal.is_text() && expressions::is_numeric_text(literal.view());
-            };
-            return expressions::is_ordering(term.what) && std::ranges::all_of(code.kids_of(term), may_be_numeric_text);
-        });
+        return with_numeric_ordering(code, payload);
     }
 
     void check_sum(const expressions::code& code, const expressions::node& sum, const text_fields& payload, const node& value,
@@ -115,6 +119,12 @@ private:
 };
 
 }  // namespace
+
+expressions::program adapted_condition(const expressions::program& condition, const text_fields& payload) {
+    if (!payload.is_behind_text()) return condition;
+    const auto adapted = expressions::compile(with_numeric_ordering(condition.internal(), payload), expressions::purpose::filter);
+    return adapted ? *adapted : condition;
+}
 
 void adapt_to_text(typed_config& component, const text_fields& payload, findings& to) {
     if (!payload.is_behind_text()) return;

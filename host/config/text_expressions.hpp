@@ -1,6 +1,7 @@
 // Adapts the expressions of a route to a source that has only text (docs/expressions.md#sources-that-have-only-text).
 #pragma once
 
+#include "core/expressions/program.hpp"
 #include "host/config/known_types.hpp"
 #include "host/config/text_fields.hpp"
 
@@ -11,5 +12,8 @@ void adapt_to_text(typed_config& component, const text_fields& payload, findings
 
 // The same for the steps of an endpoint, which `payload` enters. Returns what leaves them.
 [[nodiscard]] text_fields adapt_steps_to_text(endpoint_shape& endpoint, text_fields payload, const known_types& types, findings& to);
+
+// The condition of a tool, which then orders strings as a filter in the route does.
+[[nodiscard]] core::expressions::program adapted_condition(const core::expressions::program& condition, const text_fields& payload);
 
 }  // namespace mqb::config

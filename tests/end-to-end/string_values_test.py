@@ -41,6 +41,12 @@ class TextSources(Routes):
         done = self.bridge("transfer", "in.csv", "low.jsonl", "--filter", SHORT)
         self.assertEqual((done.returncode, json.loads((self.folder / "low.jsonl").read_text())), (0, LOW), done.stderr)
 
+    def test_peek_selects_the_rows_that_the_route_would(self):
+        self.write("in.jsonl", json.dumps(LOW) + "\n")
+        for source, rows in (("in.csv", [LOW]), ("in.jsonl", [])):
+            done = self.bridge("peek", source, "--when", SHORT)
+            self.assertEqual((done.returncode, list(map(json.loads, done.stdout.splitlines()))), (0, rows), done.stderr)
+
     def test_every_place_of_an_expression_orders_numeric_cells_as_numbers(self):
         steps = [{"metadata": {"set": {"template": "${expr:(stock) < minimum}"}}},
                  {"transform": {"mapping": {"a": "stock", "b": "$.minimum"}, "metadata": {"computed": SHORT}}},

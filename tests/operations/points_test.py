@@ -141,6 +141,20 @@ class Tap(Case):
         self.until(lambda: found.extend(self.ask(request)["messages"]) or found)
         self.assertEqual([(one["point"], one["payload"]) for one in found], [("steps[1]", '{"id":471,"qty":2}')])
 
+    def test_a_condition_orders_the_cells_of_csv_as_numbers(self):
+        self.append(["stock,minimum"])
+        self.serve({"r": pipeline([]) | {"input": file("in", group="g", format="csv")}})
+        request = {"at": "input", "when": "stock < minimum"}
+        found = []
+
+        def has_match():
+            self.append(["100,20", "9,10"])
+            found.extend(self.ask(request)["messages"])
+            return found
+
+        self.until(has_match)
+        self.assertEqual({one["payload"] for one in found}, {'{"stock":"9","minimum":"10"}'})
+
     def test_a_costly_condition_holds_up_neither_the_route_nor_the_stop(self):
         running = self.serve({"r": pipeline([])})
         request = {"at": "input", "when": "len(map([0..2000], sha256(string(# + id)))) == 0"}

@@ -2,6 +2,7 @@
 
 #include "core/middlewares/telemetry/metric_registry.hpp"
 #include "core/text/lenient_json.hpp"
+#include "host/config/route_text.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/admin/details.hpp"
 #include "host/server/admin/message_preview.hpp"
@@ -48,6 +49,12 @@ Container strings_at(const json::object& in, const char* key) {
         for (const json::value& item : found->get_array())
             if (item.is_string()) out.insert(out.end(), std::string{item.get_string().c_str()});
     return out;
+}
+
+config::text_fields text_source_of(const supervisor& routes, const std::string& name) {
+    for (const deployed_route* route : routes.deployed())
+        if (route->name() == name && route->plan.broken.empty()) return config::text_source_of(route->plan.definition, *route->types);
+    return {};
 }
 
 tap_request tap_request_of(const json::object& request) {
@@ -303,7 +310,9 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     if (what == "tap") {
         const auto probes = all_.probes_of(route);
         if (!probes) return refuse(probes.error().text), nullptr;
-        if (const auto served = taps_.serve(*probes, tap_request_of(asked), give); !served) refuse(served.error().text);
+        tap_request tap = tap_request_of(asked);
+        if (!tap.when.empty()) tap.text = text_source_of(all_, route);
+        if (const auto served = taps_.serve(*probes, tap, give); !served) refuse(served.error().text);
         return nullptr;
     }
     if (what == "reload") {

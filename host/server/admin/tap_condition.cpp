@@ -1,5 +1,6 @@
 #include "host/server/admin/tap_condition.hpp"
 
+#include "host/config/text_expressions.hpp"
 #include "host/server/admin/credential_mask.hpp"
 #include "host/state/metadata_entry.hpp"
 
@@ -42,12 +43,12 @@ tap_condition::selection tap_condition::compile() {
     constexpr std::size_t max_source_bytes = 4096;
     if (source_.size() > max_source_bytes) return {.error = "the condition is longer than 4096 bytes"};
     if (may_call_env(source_)) return {.error = "a tap cannot read the host's environment; replace env() with the value"};
-    auto compiled = core::expressions::compile(source_, core::expressions::purpose::filter);
+    const auto compiled = core::expressions::compile(source_, core::expressions::purpose::filter);
     if (!compiled) return {.error = core::expressions::with_caret(source_, compiled.error())};
     std::vector<core::watched_field> fields;
     core::add_watched_fields(*compiled, core::reliance::expected, false, fields);
     field_watch_.emplace(std::move(fields));
-    condition_ = std::move(*compiled);
+    condition_ = config::adapted_condition(*compiled, text_);
     return {};
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/expressions/evaluator.hpp"
 #include "core/middlewares/absent_fields/absent_field_watch.hpp"
+#include "host/config/text_fields.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/routes/tap_point.hpp"
 
@@ -24,7 +25,8 @@ public:
         std::string hint = {};     // names the fields that no message has had
     };
 
-    tap_condition(std::string source, const scrubber& clean) : source_(std::move(source)), clean_(clean) {}
+    tap_condition(std::string source, config::text_fields text, const scrubber& clean)
+        : source_(std::move(source)), text_(std::move(text)), clean_(clean) {}
 
     [[nodiscard]] bool is_busy() const;
     // Returns what has been selected since the last call, and continues with the samples of `tap`. It never waits.
@@ -37,6 +39,7 @@ private:
     [[nodiscard]] bool holds(const sampled_message& sample, selection& result);
 
     const std::string source_;
+    const config::text_fields text_;
     const scrubber clean_;
     // These five belong to the job while it runs.
     std::optional<core::expressions::program> condition_;

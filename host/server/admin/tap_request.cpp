@@ -175,7 +175,7 @@ core::result<tap_sessions::session*> tap_sessions::open(const std::shared_ptr<ro
     const auto view = tap_view_of(request);
     if (!view) return view.error();
     std::unique_ptr<tap_condition> condition;
-    if (!request.when.empty()) condition = std::make_unique<tap_condition>(request.when, clean_);
+    if (!request.when.empty()) condition = std::make_unique<tap_condition>(request.when, request.text, clean_);
     if (!is_plain_tap(request) && sessions_.size() >= max_tap_sessions) {
         const auto unused = std::ranges::find_if(sessions_, [](const auto& entry) { return entry.second->is_unused(); });
         if (unused == sessions_.end()) return tap_refusal(fmt::format("the host already serves {} taps; end one", sessions_.size()));

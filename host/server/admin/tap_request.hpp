@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/result.hpp"
+#include "host/config/text_fields.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/admin/server.hpp"
 #include "host/server/routes/route_monitor.hpp"
@@ -17,6 +18,7 @@ struct tap_request {
     std::string at, show, when;
     std::size_t count = 0, max_bytes = 0;
     std::uint64_t session = 0;
+    config::text_fields text = {};  // from the route, not from the request
 };
 
 // A tap with `at`, `show` or `when` goes on sampling for a few seconds after a response, so that the next request misses nothing.

@@ -2,6 +2,8 @@
 
 #include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
+#include "host/config/route_text.hpp"
+#include "host/config/text_expressions.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/supervisor/run_plan.hpp"
 #include "host/server/timers.hpp"
@@ -108,7 +110,7 @@ private:
         if (options_.condition) {
             const auto condition = core::expressions::compile(*options_.condition, core::expressions::purpose::filter);
             if (!condition) return "--when: " + condition.error().text;
-            settings.condition = *condition;
+            settings.condition = config::adapted_condition(*condition, config::text_source_of(route(), plan_.types));
         }
         // At a terminal, the lines would be out of place if their payloads go to a pipe or a file.
         if (is_terminal(STDOUT_FILENO) || !is_terminal(STDERR_FILENO)) settings.positions.emplace(route(), plan_.types.endpoints);
