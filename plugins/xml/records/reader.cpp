@@ -10,7 +10,7 @@ namespace mqb::xml {
 
 namespace {
 
-// Namespace declarations and the location of a schema are not data.
+// Namespace declarations, the location of a schema, a language and a version are not data.
 bool has_data_attribute(std::string_view start_tag) {
     std::string element(start_tag);
     if (element.ends_with('>') && !element.ends_with("/>")) element.insert(element.size() - 1, 1, '/');
@@ -18,7 +18,7 @@ bool has_data_attribute(std::string_view start_tag) {
     document.load_buffer(element.data(), element.size(), pugi::parse_minimal, pugi::encoding_utf8);
     for (pugi::xml_attribute entry = document.first_child().first_attribute(); !entry.empty(); entry = entry.next_attribute()) {
         const std::string_view name = entry.name();
-        if (!name.starts_with("xmlns") && !name.starts_with("xsi:")) return true;
+        if (!name.starts_with("xml") && !name.starts_with("xsi:") && name != "version") return true;
     }
     return false;
 }
@@ -104,10 +104,11 @@ bool record_reader::scan_inside_record() {
     return record_depth_ == 0;
 }
 
+// They describe the document, as a date of export does, so their absence from the records is no failure.
 void record_reader::check_root_attributes() {
     if (!has_data_attribute(scanner_.marked_text())) return;
-    skipped_ = sdk::join("the attributes of the root element ", sdk::broker::quoted(open_elements_.front()),
-                         " are in no record; set format_options.record to the records' name to skip them, or to /* for the whole document");
+    format_.warn(sdk::join("the attributes of the root element ", sdk::broker::quoted(open_elements_.front()),
+                           " are in no record; set format_options.record to the records' name, or to /* for the whole document"));
 }
 
 void record_reader::check_text() {
@@ -127,10 +128,10 @@ void record_reader::check_end(token last) {
 
 void record_reader::note_record(const std::string& name) {
     if (first_record_name_.empty()) first_record_name_ = name;
-    if (options_.record || name == first_record_name_ || std::exchange(has_reported_names_, true)) return;
-    format_.warn(sdk::join("both ", sdk::broker::quoted(first_record_name_), " and ", sdk::broker::quoted(name),
-                           " are read as records, without their names; set format_options.record to one name, or to ",
-                           sdk::broker::quoted(open_elements_.front()), " for the whole document"));
+    if (options_.record || name == first_record_name_) return;
+    throw error(sdk::join("the root element has both ", sdk::broker::quoted(first_record_name_), " and ", sdk::broker::quoted(name),
+                          ", but a record does not keep its name; set format_options.record to one name, to /*/* for all, "
+                          "or to /* for the whole document"));
 }
 
 void record_reader::deliver(sdk::format_batch& batch) {

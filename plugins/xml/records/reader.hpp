@@ -46,7 +46,6 @@ private:
     std::string skipped_;  // why the last token is rejected, if it has data outside the records
     bool is_at_end_ = false;
     bool has_root_ = false;
-    bool has_reported_names_ = false;
 };
 
 }  // namespace mqb::xml

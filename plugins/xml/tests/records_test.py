@@ -52,13 +52,15 @@ class Records(web.Case):
         self.assertEqual(self.read(feed * 2, record="/rss/*/item"), [{"tag": "a"}] * 2)
         self.assertEqual(self.read(feed, record="entry"), [])
         self.assertRegex(self.last.text, "gave no records.*/rss/channel/g:item")
-        self.assertEqual(len(self.read(feed)), 2)
-        self.assertRegex(self.last.text, "both .channel. and .item.")
+        self.assertEqual(len(self.read(feed, record="/*/*")), 2)
+        self.assertEqual(len(self.read(feed, code=3)), 1)
+        self.assertRegex(self.errors(), "both .channel. and .item.")
 
-    def test_the_default_path_makes_a_dead_letter_of_the_root_attributes(self):
-        for attributes, options, letters in (("day='1'", {}, 1), ("day='1'", {"record": "r"}, 0), ("xmlns='a=b' xsi:type='t'", {}, 0)):
+    def test_the_attributes_of_the_root_are_no_failure(self):
+        usual = "xmlns='a=b' xmlns:xsi='x' xsi:schemaLocation='a b' xml:lang='en' version='2.0'"
+        for attributes, options, warnings in (("day='1'", {}, 1), ("day='1'", {"record": "r"}, 0), (usual, {}, 0)):
             self.assertEqual(self.read(f"<l {attributes}><r/></l>", **options), [{}])
-            self.assertEqual(self.last.ledgers()["r"]["dead_lettered"], letters)
+            self.assertEqual(self.last.text.count("attributes of the root"), warnings)
 
     def test_a_route_stops_while_it_skips_data(self):
         self.write("r.yaml", "routes: {r: {input: {file: {path: sparse.xml}}, output: {file: {path: out.jsonl}}}}")
