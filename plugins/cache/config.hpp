@@ -109,22 +109,19 @@ struct config {
 
     static constexpr auto options() {
         using sdk::option;
-        constexpr std::string_view null_warning =
-            R"([{"null":true,"text":"has no value, so the operation is not performed; write {} for its defaults"}])";
-        return sdk::options(option("store", &config::store)
-                                .required()
-                                .child_store()
-                                .warns(R"([{"default_table":"mqb_cache"}])")
-                                .doc("The store that holds the cached values: a directory path or a store URL. The table is `mqb_cache`, "
-                                     "unless the URL names another."),
-                            option("key", &config::key)
-                                .not_empty()
-                                .doc("A template for the key that each message gets, sets or deletes, such as `${payload:id}`."),
-                            option("get", &config::get).warns(null_warning).doc("Reads the key's value into the message."),
-                            option("set", &config::set).warns(null_warning).doc("Stores a value under the key."),
-                            option("delete", &config::remove)
-                                .warns(null_warning)
-                                .doc("Deletes the key from the store. A message that deletes its key is skipped by `set`."));
+        return sdk::options(
+            option("store", &config::store)
+                .required()
+                .child_store()
+                .warns(R"([{"default_table":"mqb_cache"}])")
+                .doc("The store that holds the cached values: a directory path or a store URL. The table is `mqb_cache`, "
+                     "unless the URL names another."),
+            option("key", &config::key)
+                .not_empty()
+                .doc("A template for the key that each message gets, sets or deletes, such as `${payload:id}`."),
+            option("get", &config::get).doc("Reads the key's value into the message."),
+            option("set", &config::set).doc("Stores a value under the key."),
+            option("delete", &config::remove).doc("Deletes the key from the store. A message that deletes its key is skipped by `set`."));
     }
     void check(std::uint32_t side) const;
 };

@@ -14,14 +14,9 @@ inline constexpr std::size_t max_message_size = 4 << 20;
 
 inline constexpr std::string_view class_warnings =
     R"([{"is":"9000","text":"is a placeholder, so MessageQ messages would cross as non-persistent requests; )"
-    R"(take all numbers from your qmbuser.h, as mqbridge-qmb-import --header does"},)"
-    R"({"unset":true,"warn":true,"text":"is not set, and its default is a placeholder; take MSG_CLAS_QMB from your qmbuser.h"}])";
-inline constexpr std::string_view numbers_warnings =
-    R"([{"unset":true,"warn":true,"text":"is not set, and with its placeholders MessageQ messages would cross as non-persistent )"
-    R"(requests; take the numbers from your qmbuser.h"}])";
+    R"(take all numbers from your qmbuser.h, as mqbridge-qmb-import --header does"}])";
 inline constexpr std::string_view request_warnings =
-    R"([{"is":"9002","text":"is a placeholder; take MSG_TYPE_REQUEST and the other types from your qmbuser.h"},)"
-    R"({"unset":true,"warn":true,"text":"is not set, and its default is a placeholder; take MSG_TYPE_REQUEST from your qmbuser.h"}])";
+    R"([{"is":"9002","text":"is a placeholder; take MSG_TYPE_REQUEST and the other types from your qmbuser.h"}])";
 
 struct numbers {
     int message_class, cancel_class, datagram, request, reply, returned, dump, trace, purge, register_queue, deregister_queue;
@@ -89,7 +84,6 @@ struct config {
                                 .at_least(1)
                                 .doc("The code page of the MessageQ programs, with which their messages are labelled in IBM MQ."),
                             option("numbers", &config::numbers)
-                                .warns(numbers_warnings)
                                 .doc("The message classes and types by which MessageQ programs address the bridge, as in `qmbuser.h`."));
     }
 

@@ -234,14 +234,16 @@ class Limits(Case):
         self.assertIn(f"pending requests: {group.depth('Q')}", self.control("dump"))
 
     def test_options_without_effect_are_errors(self):
+        known = {"class": 500, "request": 9002}
         for options, text in (
             ({}, "reply_queue: is required"),
             ({"reply_queue": "r", "store": None}, "store: is required"),
             ({"reply_queue": "r", "initial_target": "x"}, "needs dynamic_name"),
-            ({"qmb": {"requesters": "ibmmq"}, "max_pending": 1001}, "at most 1000"),
-            ({"qmb": {"requesters": "messageq"}, "max_pending": 5}, "use no index"),
-            ({"qmb": {"requesters": "ibmmq", "priority_levels": [0, 1]}}, "10 ascending numbers"),
-            ({"qmb": {"requesters": "ibmmq", "numbers": {"reply": 9002}}}, "must differ"),
+            ({"qmb": {"requesters": "ibmmq"}}, "qmb.numbers.class: is missing"),
+            ({"qmb": {"requesters": "ibmmq", "numbers": known}, "max_pending": 1001}, "at most 1000"),
+            ({"qmb": {"requesters": "messageq", "numbers": known}, "max_pending": 5}, "use no index"),
+            ({"qmb": {"requesters": "ibmmq", "numbers": known, "priority_levels": [0, 1]}}, "10 ascending numbers"),
+            ({"qmb": {"requesters": "ibmmq", "numbers": known | {"reply": 9002}}}, "must differ"),
         ):
             with self.subTest(text):
                 done = self.check({"static": "x"}, through(file("out"), "association", **options))

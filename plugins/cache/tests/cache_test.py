@@ -156,6 +156,7 @@ class Cache(StepCase):
     def test_check_explains_wrong_options(self):
         self.assert_invalid(cache(), "needs `get`, `set` or `delete`")
         self.assert_invalid(cache(set={"when": "v > 1"}), "${expr:v > 1}")
+        self.assert_invalid(cache(get={"into": "v"}, set=None), "set: has no value; write {}")
         self.assert_invalid(cache(set={"ttl": "60"}), "with the unit")
         self.assert_invalid(cache(get={"into": "a..b"}), "not a field path")
         self.assert_invalid(cache(get={"into": "a", "default": 1, "on_miss": "fail"}), "only with on_miss: default")
