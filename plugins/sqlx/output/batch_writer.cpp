@@ -271,10 +271,11 @@ void batch_writer::write_despite_foreign_key(const bulk& batch, row_span rows, c
         return report_.refused(rows.front().ticket, {sdk::join(violation.what(), advice, grant, " to the user")});
     }
     host_.count("foreign_key_checks_skipped", 1);
+    const std::string_view reason = violation.what();  // in PostgreSQL's, the row's values follow the SQLSTATE
     if (!std::exchange(has_warned_of_foreign_key_, true))
         host_.warn(sdk::join(
             "a change was applied without checking foreign keys, because its source has accepted it; further ones are only counted: ",
-            violation.what()));
+            reason.substr(0, reason.find(" (SQLSTATE"))));
     confirm(rows);
 }
 
