@@ -178,9 +178,10 @@ class Import(DialectCase):
         shutil.copytree(GOLDEN, self.folder, dirs_exist_ok=True)
         for name in (line.split("\t")[0] for line in (GOLDEN / "EXPECT.tsv").read_text().splitlines() if "\tfirst\t" in line):
             with self.subTest(name):
-                self.write("new.yaml", self.call("import", name, PWD=str(self.folder)).stdout)
-                self.assertNotIn("dialect", self.call("check", "new.yaml", PWD=str(self.folder)).stderr)
-                self.assertEqual(self.resolved("new.yaml"), self.resolved(name, "--dialect", "mq-bridge"))
+                imported = name.rpartition(".")[0] + ".yml"  # a route without a name is named after its file
+                self.write(imported, self.call("import", name, PWD=str(self.folder)).stdout)
+                self.assertNotIn("dialect", self.call("check", imported, PWD=str(self.folder)).stderr)
+                self.assertEqual(self.resolved(imported), self.resolved(name, "--dialect", "mq-bridge"))
 
     def test_variables_stay_unexpanded(self):
         text = 'r: {input: {kafka: {url: "${URL}", topic: "${TOPIC:-t}"}}, '

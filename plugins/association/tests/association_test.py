@@ -213,7 +213,8 @@ class Limits(Case):
             )
             for name in "abc"
         ]
-        self.assertEqual([one.end() for one in hosts], [0] * 3, [one.text for one in hosts])
+        for host in hosts:
+            self.assert_ended(host)
         forwarded = {name: self.take(f"service-{name}") for name in "abc"}
         self.assertEqual((sum(map(len, forwarded.values())), len(self.lines("returned-a", "returned-b", "returned-c"))), (9000, 3000))
         self.answer([reply(row, name + row["payload"]) for name, rows in forwarded.items() for row in rows])

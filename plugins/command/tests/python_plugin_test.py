@@ -101,7 +101,8 @@ class PythonPlugin(bridge.Case):
         self.write("orders.jsonl", '{"price":2}\n{"price":2,"count":3}\n')
         route = {"exit_on_empty": True, "input": {"file": {"path": "orders.jsonl"}}, "steps": [{"jobs": {}}], "output": {"stdout": {}}}
         self.write("routes.yaml", json.dumps({"routes": {"totals": route}}))
-        self.assertEqual(json.loads(self.succeed(RUN)), {"price": 2, "count": 3, "total": 6})
+        done = self.bridge(*shlex.split(RUN)[1:])
+        self.assertEqual((done.returncode, json.loads(done.stdout)), (3, {"price": 2, "count": 3, "total": 6}), done.stderr)
         self.assertIn("KeyError", self.succeed("mqbridge dlq list --json"))
 
     def test_ids_are_those_of_the_host(self):
