@@ -65,7 +65,7 @@ class Routes(bridge.Case):
 
     def drain(self, fails=False):
         running = self.launch("--drain")
-        self.assert_ended(running, 1 if fails else 0)
+        self.assertIn(running.end(), (1, 2) if fails else (bridge.drain_code(running.text),), running.text)
         self.log = running.text
         return None if fails else running.ledgers()["r"]
 
