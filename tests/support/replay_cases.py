@@ -58,7 +58,7 @@ class ReplayCases:
     def test_a_redelivery_after_a_replay_is_skipped(self):
         self.given(*records(1, -2, 3))
         self.configure(STRICT)
-        self.deliver()
+        self.deliver(code=3)
         self.configure()
         self.replay()
         self.deliver()
@@ -67,7 +67,7 @@ class ReplayCases:
     def test_a_replayed_refusal_does_not_return(self):
         self.given(*records(1, -2))
         self.configure(strict=True)
-        self.deliver()
+        self.deliver(code=3)
         self.edit(*records(2))
         self.replay()
         self.deliver()
@@ -76,7 +76,7 @@ class ReplayCases:
     def test_a_replay_of_what_a_new_scope_has_written_is_skipped_or_kept_if_edited(self):
         self.given(*records(-1, -2, -3, -4, -5, -6))
         self.configure(STRICT)
-        self.deliver()
+        self.deliver(code=3)
         self.configure(scope="new", batch_size=1, send_window=1)
         self.deliver()
         self.edit(*records(7))
@@ -94,14 +94,14 @@ class ReplayCases:
     def test_no_part_of_a_longer_payload_with_a_known_id_is_written(self):
         self.given(order(1, 2), order(3, 4, 5))
         self.configure(by_id(), SPLIT)
-        self.deliver()
+        self.deliver(code=3)
         self.replay("--force", code=1)
         self.expect([1, 2], "different payload")
 
     def complete_in_two_edits(self, *steps):
         self.given(order(1, -2, -3))
         self.configure(*steps, strict=True)
-        self.deliver()
+        self.deliver(code=3)
         self.edit(order(1, 2, -3))
         self.replay(code=1)
         self.assertEqual(self.written(1), [1])
@@ -122,9 +122,9 @@ class ReplayCases:
 
     def test_other_parts_from_a_changed_step_are_a_dead_letter(self):
         self.given({"old": records(1), "new": records(2, 3)})
-        for field in ("old", "new"):
+        for field, code in (("old", 0), ("new", 3)):
             self.configure({"transform": {"expression": f"{{items: {field}}}"}}, SPLIT)
-            self.deliver()
+            self.deliver(code)
         self.expect([1], "different steps")
 
     def test_changing_values_around_the_parts_do_not_matter(self):
@@ -139,7 +139,7 @@ class ReplayCases:
     def replay_too_late(self, *steps):
         self.given(order(1, -2))
         self.configure(*steps, strict=True)
-        self.deliver()
+        self.deliver(code=3)
         time.sleep(1.1)  # the shortest retention
         self.configure(*steps)
         self.replay(code=1)

@@ -52,7 +52,8 @@ class Nats(contract.Contract, routes.Case):
         self.assertEqual(self.received(source), numbers(5))
         self.assertEqual(self.consumer()["config"]["ack_wait"], 20 * 10**9)
         self.request(f"$JS.API.CONSUMER.DELETE.{self.name}.d")
-        config = {"durable_name": "d", "ack_policy": "explicit", "filter_subject": f"{self.name}.all", "backoff": [2 * 10**9, 5 * 10**9], "max_deliver": 9}
+        config = {"durable_name": "d", "ack_policy": "explicit", "backoff": [2 * 10**9, 5 * 10**9], "max_deliver": 9}
+        config["filter_subject"] = f"{self.name}.all"
         self.request(f"$JS.API.CONSUMER.DURABLE.CREATE.{self.name}.d", json.dumps({"stream_name": self.name, "config": config}))
         running = self.drain(source, self.scripted({"delay_ms": 20000 if LONG else 4000}))
         self.assertIn("its backoff overrides ack_wait", running.text)
