@@ -217,7 +217,7 @@ class Replays(replay_cases.ReplayCases, routes.Case):
     def test_a_replay_beyond_the_history_warns(self):
         self.given(*replay_cases.records(*(n if n % 2 else -n for n in range(1, 200))))
         self.configure(replay_cases.STRICT, batch_size=2, send_window=1)
-        self.deliver()
+        self.deliver(code=3)
         self.configure()
         self.assertIn("older than the output's history", self.replay())
         self.expect(list(range(1, 200)))
