@@ -3,12 +3,11 @@
 
 #include "core/metadata_edit.hpp"
 
-#include <array>
+#include <mqb/base/operation_keys.hpp>
 
 namespace mqb::core {
 
-// Each capture has a prefix of its own, which its other entries share.
-inline constexpr std::array<std::string_view, 3> operation_keys = {"postgres.operation", "mysql.operation", "mongodb.operation"};
+using base::operation_keys;
 
 struct captured_operation {
     std::string_view key;

@@ -24,6 +24,8 @@ void read_surface(const boost::json::value& surface, component_description& desc
     description.commits_at_end = {lenient::text(commit, "option"), lenient::items(commit, "values")};
     for (const boost::json::value& rule : lenient::items(surface, "early_lag"))
         description.early_lag.push_back({lenient::members(rule, "if"), lenient::members(rule, "set")});
+    for (const boost::json::value& rule : lenient::items(surface, "untried"))
+        description.untried.push_back({lenient::members(rule, "if"), lenient::text(rule, "reason")});
     if (const boost::json::value& peek = lenient::member(surface, "peek"); !peek.is_null()) description.peek.emplace(peek);
 }
 

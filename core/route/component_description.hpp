@@ -20,6 +20,11 @@ struct component_description {
         boost::json::object allowed;
         boost::json::object changes;
     };
+    // `check --connect` does not try an input whose options each have one of the values that `allowed` lists.
+    struct untried_rule {
+        boost::json::object allowed;
+        std::string reason;
+    };
     // The output commits only at the end of its input if `option` has one of these values.
     struct commit_rule {
         std::string option;
@@ -40,6 +45,7 @@ struct component_description {
     std::string max_age_option;
     commit_rule commits_at_end;
     std::vector<lag_rule> early_lag;
+    std::vector<untried_rule> untried;
     std::optional<boost::json::value> peek;
     bool format_first = false;
 

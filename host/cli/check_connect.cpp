@@ -97,11 +97,9 @@ std::set<std::string> ask_running_host(const loaded_routes& loaded, const std::s
 
 // The first matching rule of `untried` (docs/surface.md). Empty if there is none.
 std::string reason_not_to_try(const core::endpoint_definition& input, const config::known_types& types) {
-    const boost::json::value& surface =
-        core::lenient::member(core::description_of(types.endpoints.find(input.type)).schema, "x-mqb-surface");
     const boost::json::value options = core::lenient::parse(input.config);
-    for (const boost::json::value& rule : core::lenient::items(surface, "untried"))
-        if (core::has_allowed_values(options, core::lenient::members(rule, "if"))) return core::lenient::text(rule, "reason");
+    for (const auto& rule : core::description_of(types.endpoints.find(input.type)).untried)
+        if (core::has_allowed_values(options, rule.allowed)) return rule.reason;
     return {};
 }
 
