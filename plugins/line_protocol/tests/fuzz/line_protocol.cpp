@@ -10,7 +10,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using converter = configured_converter<mqb::line_protocol::config>;
     static const converter decode(R"({"to":"json","array":true,"newlines":"escape"})");
-    static const converter encode(R"({"to":"line_protocol","newlines":"escape"})");
+    static const converter encode(R"({"to":"line_protocol","newlines":"escape","time_format":"ns"})");
     static const converter encode_flat(R"({"to":"line_protocol","measurement":"m","tags":["host"],"time_format":"ms"})");
     static mqb::json::tree_reader reader;
     const std::string_view payload(reinterpret_cast<const char*>(data), size);
