@@ -159,7 +159,7 @@ surface_rule read_surface_rule(const keyword_reader& from, const schema& options
     note_sources(rule.condition, rule);
     note_sources(rule.expression, rule);
     for (const std::string& source : rule.sources)
-        if (source != "route" && source != "place" && !options.find(source) && !names.find(source, 3))
+        if (source != "route" && source != "place" && source != "$root" && !options.find(source) && !names.find(source, 3))
             refuse_surface("a rule reads the unknown option " + source);
     if (rule.what == surface_rule::action::fact && rule.reads_route && !reads_only_earlier_facts(rule))
         refuse_surface("the fact " + rule.text + " depends on other facts");

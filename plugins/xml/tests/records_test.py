@@ -53,8 +53,8 @@ class Records(web.Case):
         self.assertEqual(self.read(feed, record="entry"), [])
         self.assertRegex(self.last.text, "gave no records.*/rss/channel/g:item")
         self.assertEqual(len(self.read(feed, record="/*/*")), 2)
-        self.assertEqual(len(self.read(feed, code=3)), 1)
-        self.assertRegex(self.errors(), "both .channel. and .item.")
+        self.assertEqual(len(self.read(feed, code=1)), 1)
+        self.assertRegex(self.last.text, "both .channel. and .item.")
 
     def test_the_attributes_of_the_root_are_no_failure(self):
         usual = "xmlns='a=b' xmlns:xsi='x' xsi:schemaLocation='a b' xml:lang='en' version='2.0'"
