@@ -231,6 +231,15 @@ test("JSON can start with a byte order mark", () => {
   assert.deepEqual(new Message("\uFEFF[1]").json(), [1]);
 });
 
+test("a large integer throws only where it is read", () => {
+  const order = new Message('{"id":9007199254740993,"parts":[1,9007199254740993],"name":"Ada"}').json();
+  assert.deepEqual([order.name, order.parts[0]], ["Ada", 1]);
+  for (const read of [() => order.id, () => order.parts[1], () => JSON.stringify(order)]) assert.throws(read, RangeError);
+  order.id = 7;
+  delete order.parts;
+  assert.equal(JSON.stringify(order), '{"id":7,"name":"Ada"}');
+});
+
 test("a large integer throws, unless largeIntegers is set", () => {
   assert.throws(() => new Message("9007199254740993").json(), /RangeError: .*largeIntegers/);
   for (const [largeIntegers, digit] of [["number", 2], ["bigint", 3]]) {

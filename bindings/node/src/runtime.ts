@@ -21,7 +21,7 @@ export interface Options {
   logLevel?: LogEntry["level"];
   /** The default prints to standard error. */
   log?: (entry: LogEntry) => void;
-  /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. By default, they throw a RangeError. */
+  /** How JSON integers beyond Number.MAX_SAFE_INTEGER are read. By default, reading one throws a RangeError. */
   largeIntegers?: LargeIntegers;
   /** Reads every configuration as mq-bridge's. */
   dialect?: "mq-bridge";
