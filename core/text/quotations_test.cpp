@@ -44,3 +44,19 @@ TEST_CASE("quotations: names, places and the error's own words stay") {
         CHECK(logged(error, order) == error);
     CHECK(logged(R"("note" has the text "Ada")", "<note>Ada</note>") == R"("note" has the text "***")");
 }
+
+TEST_CASE("quotations: a record in quotes is hidden, and the fix is not") {
+    CHECK(logged(R"(cannot read the line "Ada 4111")", "Ada 4111") == R"(cannot read the line "***")");
+    CHECK(logged(R"("drop" is bad; set "on_error: drop")", "on error drop") == R"("***" is bad; set "on_error: drop")");
+}
+
+TEST_CASE("quotations: a large payload is compared in full while the budget lasts, and then every value is hidden") {
+    const std::string payload = std::string(8U << 20U, 'x') + " Ada";
+    CHECK(logged(R"("Ada" is no number in "card", said Postgres)", payload) == R"("***" is no number in "card", said Postgres)");
+
+    std::string error;
+    for (int i = 0; i < 10'000; ++i) error.append("Word").append(std::to_string(i)).append(" ");
+    const std::string hidden = hide_quotations(mark_quotations(error + R"(has "Ada" in column "card"; set "on_error: drop")", payload));
+    CHECK(hidden.starts_with("Word0 "));
+    CHECK(hidden.ends_with(R"(*** has "***" in column "card"; set "on_error: drop")"));
+}

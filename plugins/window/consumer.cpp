@@ -1,8 +1,8 @@
 #include "consumer.hpp"
 
 #include "stateful/duration.hpp"
-#include "support/quotations.hpp"
 
+#include <mqb/base/quotations.hpp>
 #include <mqb/sdk/message_id.hpp>
 
 #include <utility>
@@ -168,7 +168,7 @@ stateful::settlement consumer::count_event(sdk::message_view message, std::int64
     absent_fields_.observe(incoming);
     return {message.index(), MQB_ACK, {}};
 } catch (const sdk::failure& error) {
-    return refuse(message.index(), config_.on_error, support::mark_quotations(error.what(), message.text()), has_warned_of_error_);
+    return refuse(message.index(), config_.on_error, base::mark_quotations(error.what(), message.text()), has_warned_of_error_);
 }
 
 stateful::settlement consumer::refuse(std::uint32_t index, policy action, std::string_view reason, bool& has_warned) {

@@ -1,7 +1,8 @@
 #include "http_sink/dispatcher.hpp"
 
 #include "codec/formats.hpp"
-#include "support/quotations.hpp"
+
+#include <mqb/base/quotations.hpp>
 
 namespace mqb::http_sink {
 
@@ -85,7 +86,7 @@ sdk::status dispatcher::describe_stall(sdk::control_call& call) {
     session_.post([this, operation = std::make_shared<sdk::operation<sdk::control_call>>(call.later())] {
         std::string response =
             sdk::join(R"({"waits_for":")", awaited_condition(), R"(","message_id":")", oldest_message_id(), R"(","error":)");
-        sdk::append_json_text(response, breaker_.is_tripped() ? support::hide_quotations(backoff_reason_) : "");
+        sdk::append_json_text(response, breaker_.is_tripped() ? base::hide_quotations(backoff_reason_) : "");
         (*operation)->answer(response + '}');
         operation->complete(sdk::status::done);
     });

@@ -1,8 +1,8 @@
 // The part of the dispatcher that decides whether a failure concerns the messages or the server.
 #include "http_sink/dispatcher.hpp"
-#include "support/quotations.hpp"
 
 #include <mqb/independent.h>
+#include <mqb/base/quotations.hpp>
 
 namespace mqb::http_sink {
 
@@ -206,7 +206,7 @@ void dispatcher::note_failure(const batch& failed, bool blames_server) {
 void dispatcher::back_off(const batch& failed, std::string_view reason) {
     const bool was_tripped = breaker_.is_tripped();
     breaker_.trip(failed.number_, failed.response.retry_after);
-    backoff_reason_ = support::mark_quotations(reason, failed.body);
+    backoff_reason_ = base::mark_quotations(reason, failed.body);
     if (!was_tripped && breaker_.is_tripped()) host_.warning("all requests back off until one succeeds: ", backoff_reason_);
 }
 

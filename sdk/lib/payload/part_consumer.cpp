@@ -1,6 +1,6 @@
 #include "payload/part_consumer.hpp"
 
-#include "support/quotations.hpp"
+#include <mqb/base/quotations.hpp>
 
 #include <algorithm>
 #include <new>
@@ -12,7 +12,7 @@ namespace {
 
 std::string with_marked_quotations(std::string_view reason, const source_batch& from, std::uint32_t index) {
     const mqb_buffer& payload = mqb_message_at(&from.messages, index)->payload;
-    return support::mark_quotations(reason, {reinterpret_cast<const char*>(payload.data), payload.size});
+    return base::mark_quotations(reason, {reinterpret_cast<const char*>(payload.data), payload.size});
 }
 
 }  // namespace

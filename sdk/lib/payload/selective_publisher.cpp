@@ -2,7 +2,8 @@
 
 #include "payload/markers.hpp"
 #include "payload/step_failure.hpp"
-#include "support/quotations.hpp"
+
+#include <mqb/base/quotations.hpp>
 
 #include <utility>
 
@@ -56,7 +57,7 @@ void selective_publisher::change(one_send& s) {
         s.given.done(i);
         s.given.outcome(i).number = MQB_DISCARDED;
         if (!std::exchange(has_warned_, true))
-            host().warning(support::mark_quotations(reason, s.given[i].text()),
+            host().warning(base::mark_quotations(reason, s.given[i].text()),
                            "; the message is discarded, and further cases are only counted");
     }
     const auto count = static_cast<std::uint32_t>(part.valid.size());
