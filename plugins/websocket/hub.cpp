@@ -150,9 +150,10 @@ void hub::tick(net::clock::time_point now) {
     acceptor_.tick();
     for (const auto& one : connections()) one->tick(now);
     if (!is_stopped_) on_tick(now);
-    if (!server_tls_ || now < next_refresh_) return;
+    if (!is_server_ || now < next_refresh_) return;
     next_refresh_ = now + std::chrono::seconds(1);
-    refresh_secrets();
+    refresh_secrets();  // the grace period of a revoked credential must not wait for the next caller
+    if (!server_tls_) return;
     try {
         server_tls_->refresh();
     } catch (const sdk::failure& error) { warn(sdk::join(error.what(), "; the previous certificate stays in use")); }

@@ -229,6 +229,9 @@ void listener::rest_if_idle() {
     if (std::exchange(had_activity_, false) || acceptor_.is_paused() || !std::ranges::all_of(services(), &service::is_idle)) return;
     net::clock::time_point end = net::clock::time_point::max();
     for (const auto& client : connections_) end = std::min(end, client->quiet_until());
+    // The grace period of a revoked credential must not wait for the next caller.
+    const auto has_secret_files = [](const auto& route) { return !route->settings().secret_files.members.empty(); };
+    if (std::ranges::any_of(services(), has_secret_files)) end = std::min(end, net::clock::now() + std::chrono::seconds(1));
     loop_.rest_until(end);
 }
 

@@ -140,9 +140,9 @@ class Listeners(web.Case):
         self.assertEqual(statuses("old-key"), [200, 200])
         self.secret("", "token")
         (self.folder / "hmac").unlink()
+        self.assertTrue(running.wait_for("is empty; after 3 seconds, callers are refused"), running.text)  # without a caller
         self.assertEqual(statuses(""), [401, 401])
         self.until(lambda: statuses("old-key") == [401, 401])
-        self.assertTrue(running.wait_for("is empty; after 3 seconds, callers are refused"), running.text)
         for name in ("token", "hmac"):
             self.secret("old-key", name)
         self.assertEqual(statuses("old-key"), [200, 200])
@@ -163,7 +163,8 @@ class Listeners(web.Case):
 
 class WebSockets(websocket_test.Case):
     def test_the_token_of_a_server(self):
-        self.until_state(self.host_with_files(route(self.listener(token=self.secret("old-key")), ECHO)))
+        running = self.host_with_files(route(self.listener(token=self.secret("old-key")), ECHO))
+        self.until_state(running)
         self.secret("new-key")
         self.assertRaises(websockets.InvalidStatusCode, self.dial, extra_headers={"authorization": "Bearer old-key"})
         self.assertEqual(self.ask(self.dial(extra_headers={"authorization": "Bearer new-key"}), "x"), "x")
@@ -176,6 +177,7 @@ class WebSockets(websocket_test.Case):
             return False
 
         self.secret("")
+        self.assertTrue(running.wait_for("callers are refused"), running.text)  # without a caller
         self.until(is_refused)
 
     def test_a_client_waits_for_the_key_of_its_new_certificate(self):
