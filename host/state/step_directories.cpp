@@ -45,7 +45,8 @@ std::vector<std::string> former_folders(const fs::path& route_folder) {
 bool is_vacant(const fs::path& folder) { return !fs::exists(folder) || fs::is_empty(folder); }
 
 // A folder without a step is set aside, so that no step that is added later adopts it.
-void adopt(const fs::path& route_folder, const std::vector<renamed_step>& steps) {
+// Each rename is atomic and independent of the others, so the next start completes an adoption that was interrupted.
+void adopt(const fs::path& route_folder, const std::vector<renamed_step>& steps, const auto& warn) {
     static std::mutex one_adoption;
     const std::lock_guard turn{one_adoption};
     const std::vector<std::string> names = former_folders(route_folder);
@@ -59,6 +60,8 @@ void adopt(const fs::path& route_folder, const std::vector<renamed_step>& steps)
         if (target.empty() || !is_vacant(route_folder / target)) target = std::string{unused_prefix} + name;
         while (!is_vacant(route_folder / target)) target += '+';
         fs::rename(route_folder / name, route_folder / target);
+        if (target.starts_with(unused_prefix))
+            warn("no step takes over a directory of an earlier release, so it is kept as " + (route_folder / target).string());
     }
     if (!names.empty()) (void)base::sync_directory_of(route_folder / names.front());  // a rename that is lost is made again
 }
@@ -76,11 +79,11 @@ core::instance_directories adopting_step_directories(core::instance_directories 
         std::string directory = directories(owner, path);
         // The route's files arrive from a state server while its output is created, which is before everything else.
         if (directory.empty() || path == output) return directory;
+        const auto warn = [&](const std::string& text) { log.write(core::log_level::warning, owner, {}, text); };
         try {
-            adopt(fs::path{directory}.parent_path(), steps);
+            adopt(fs::path{directory}.parent_path(), steps, warn);
         } catch (const fs::filesystem_error& error) {
-            log.write(core::log_level::warning, owner, path,
-                      "cannot adopt the directory " + error.path1().string() + " of an earlier release: " + error.code().message());
+            warn("cannot adopt the directory " + error.path1().string() + " of an earlier release: " + error.code().message());
             if (path.starts_with(core::step_directory_prefix)) directory.clear();  // the step must not start anew in an empty one
         }
         return directory;
