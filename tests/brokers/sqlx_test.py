@@ -169,7 +169,9 @@ class Tables:
                 self.assert_all(got, range(7), most_repeats=2)
                 self.server.sql(f"INSERT INTO {self.name} VALUES (8, '2020-01-01 00:00:00')")
                 self.assertEqual(self.read("at"), [])
-                self.assertEqual(self.counts(self.drain(self.cursor("at"), None)), {"rows_without_cursor": 2})
+                self.server.sql(f"INSERT INTO {self.name} VALUES (9, NULL)")
+                self.assertEqual(self.counts(self.drain(self.cursor("at"), None, code=3)), {"source_gaps": 1, "messages_missed": 1})
+                self.assertEqual(self.read("at"), [])
 
     def test_a_cursor_waits_out_the_second_of_a_coarse_timestamp(self):
         self.create("id INTEGER PRIMARY KEY, at TIMESTAMP(0) DEFAULT CURRENT_TIMESTAMP")
@@ -335,9 +337,21 @@ class PostgreSql(Servers, Case):
                     link.cursor().execute(statement)
                 self.assertEqual((running.end(), [json.loads(line)["v"] for line in self.lines()]), (0, ["late", "early"]))
 
+    def assert_must_accept_loss(self, source, reason):
+        self.assertRegex(self.drain(source, None, code=1).text, reason + r".*write require: \[at_most_once\]")
+        self.assertRegex(self.drain(source, None, code=1, require=["at_least_once"]).text, "requires at_least_once, but .*" + reason)
+        self.assertRegex(self.drain(source, None, require=["at_most_once"]).text, "delivery is not at least once: .*" + reason)
+
+    def test_a_date_is_a_safe_cursor_only_if_it_is_unique(self):
+        self.create("day DATE NOT NULL")
+        self.assert_must_accept_loss(self.cursor("day"), "is a date")
+        self.server.sql(f"ALTER TABLE {self.name} ADD PRIMARY KEY (day)")
+        self.drain(self.cursor("day"), None)
+
     def test_a_cached_sequence_weakens_the_guarantee(self):
         self.create("id BIGINT GENERATED ALWAYS AS IDENTITY (CACHE 20)")
-        self.assert_weakened(self.cursor(), None, "CACHE 20")
+        self.assert_must_accept_loss(self.cursor(), "CACHE 20")
+        self.assert_weakened(self.cursor(resume=False), None, "CACHE 20")
 
     def test_a_standby_is_skipped_for_writing_and_weakens_a_cursor(self):
         self.prepare()
@@ -348,8 +362,8 @@ class PostgreSql(Servers, Case):
         self.assertEqual((len(self.rows()), self.status(waiting)["dead_lettered"]), (1, 0))
         saving = self.host(r=route(standby.table(self.name, cursor_column="id"), None))
         self.assertTrue(saving.wait_for("set checkpoint_store"))
-        self.assert_weakened(
-            standby.table(self.name, cursor_column="id", checkpoint_store=f"file://{self.folder}/at.json"), None, "standby"
+        self.assert_must_accept_loss(
+            standby.table(self.name, cursor_column="id", checkpoint_store=f"file://{self.folder}/at.json"), "standby"
         )
 
     def test_check_connect_finds_a_missing_privilege(self):

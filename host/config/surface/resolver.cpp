@@ -230,6 +230,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["replicated"] = route.is_replicated();
     const auto& permanent_paths = route.replicas.permanent_paths;
     if (permanent_paths && route.options.enabled) context.route["permanent_paths"] = json_list(*permanent_paths);
+    context.route["at_most_once"] = std::ranges::contains(route.options.require, "at_most_once", &requirement::what);
     context.route["at_least_once"] = route.definition.requires_at_least_once;
     context.route["exactly_once"] = route.definition.requires_exactly_once;
     context.route["max_deliveries"] = route.definition.max_deliveries;

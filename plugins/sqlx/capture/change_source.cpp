@@ -64,6 +64,8 @@ void change_source::open() {
     has_created_publication_ = prepare_publication(config_, *database_);
     if (has_created_publication_) host_.info("created the publication ", broker::quoted(config_.publication));
     selection_.emplace(host_, config_, *database_);
+    // A mirror adds a replaced table to the publication, or sets it aside.
+    if (!config_.repair && !was_open_ && selection_->lacks_existing_table()) host_.count("source_gaps", 1);
     backlog_.reset();
     settled_end_ = backlog_.end();
     must_rewind_ = false;
@@ -75,7 +77,10 @@ void change_source::open() {
     if (is_finite()) return;
     order_.emplace(*replication_, slot.timeline_number);  // only now, because any command ends the export of a snapshot
     if (config_.repair && rewinds_.has_lost_slot(slot) && !gap_) gap_ = mirror::pass_cause::lost_changes;
-    if (config_.repair && rewinds_.may_be_rewound(*database_, slot, *order_)) gap_ = mirror::pass_cause::rewound_source;
+    if (config_.repair && rewinds_.may_be_rewound(*database_, slot, *order_)) {
+        if (rewinds_.is_behind()) report_rewind();
+        gap_ = mirror::pass_cause::rewound_source;
+    }
     if (incarnations_) incarnations_->open(slot, *order_);
     encoder_.emplace(config_, *database_, tables_.value(), format_.value(), *engine_, *order_);
 }
@@ -145,6 +150,12 @@ void change_source::report_moved_slot(const replication_slot::state& slot) {
         sdk::join("the replication slot ", broker::quoted(config_.slot_name), " is at ", lsn_text(slot.position),
                   ", but the route left it at ", lsn_text(*stop),
                   "; the changes in between are missing, unless the route ran on another host that does not share its checkpoint_store"));
+}
+
+// A slot that the restore has lost or moved was reported already.
+void change_source::report_rewind() {
+    if (!std::exchange(gap_, mirror::pass_cause::rewound_source))
+        broker::report_gap(host_, "the server appears to have been restored, so it may lack changes that the route has delivered");
 }
 
 void change_source::repair_gap() {
@@ -261,7 +272,7 @@ void change_source::report_warnings() {
             if (config_.repair) gap_ = mirror::pass_cause::lost_changes;
         }
     }
-    if (stream_ && rewinds_.has_diverged(stream_->received())) gap_ = mirror::pass_cause::rewound_source;
+    if (stream_ && rewinds_.has_diverged(stream_->received())) report_rewind();
     repair_gap();
 }
 

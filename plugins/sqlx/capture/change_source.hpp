@@ -50,6 +50,7 @@ private:
     milliseconds fill_from_stream(const sdk::receive_call& call);
     milliseconds fill(const sdk::receive_call& call);
     void finish_settled_snapshot();
+    void report_rewind();
     void repair_gap();
     void save_reached();
     void report_moved_slot(const replication_slot::state& slot);

@@ -40,13 +40,13 @@ bool rewind_watch::may_be_rewound(connection& database, const replication_slot::
     std::string start;
     std::uint64_t publication_hash = 0;
     last_commit_ = 0;
-    awaits_repeat_ = false;
+    awaits_repeat_ = is_behind_ = false;
     std::istringstream(record_.load()) >> timeline >> position >> start >> last_commit_ >> last_time_us_ >> publication_hash;
     if (publication_hash != publication_hash_) last_commit_ = 0;  // this publication may omit that transaction
     if (start == server_start_ && start != unknown_start) return false;
-    const bool is_behind =
-        position > 0 && (max_start_position(database).value_or(0) < position || order.timeline_at(position - 1) != timeline);
-    const bool is_suspect = is_behind || (has_lost_slot(slot) && !slot.was_invalidated);
+    const std::optional<lsn> wal_end = position > 0 ? max_start_position(database) : std::nullopt;
+    is_behind_ = position > 0 && (wal_end.value_or(position) < position || order.timeline_at(position - 1) != timeline);
+    const bool is_suspect = is_behind_ || (position > 0 && !wal_end) || (has_lost_slot(slot) && !slot.was_invalidated);
     if (is_suspect) last_commit_ = 0;
     awaits_repeat_ = last_commit_ != 0 && slot.position <= last_commit_;
     return is_suspect;

@@ -17,6 +17,8 @@ public:
     // Whether the route has read from another slot before this one.
     bool has_lost_slot(const replication_slot::state& slot);
     bool may_be_rewound(connection& database, const replication_slot::state& slot, const stream_order& order);
+    // Whether the last may_be_rewound() found the server's WAL behind what the route had read. Otherwise it only could not rule that out.
+    bool is_behind() const noexcept { return is_behind_; }
     void note_transaction(lsn commit, std::int64_t time_us) noexcept;
     bool awaits_repeat() const noexcept { return awaits_repeat_; }
     // True once, if the stream has reached `position` without the transaction that it had to repeat.
@@ -33,7 +35,7 @@ private:
     lsn last_commit_ = 0;
     lsn saved_commit_ = 0;
     std::int64_t last_time_us_ = 0;
-    bool awaits_repeat_ = false;
+    bool awaits_repeat_ = false, is_behind_ = false;
 };
 
 }  // namespace mqb::sqlx

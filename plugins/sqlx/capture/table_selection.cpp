@@ -14,8 +14,11 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
 
     const std::set<std::string> published = published_oids();
     std::vector<std::string> unpublished = names;
-    for (const auto& row : add_listed_tables())
+    const text_rows family = add_listed_tables();
+    for (const auto& row : family)
         if (published.contains(row[1])) std::erase(unpublished, row[0]);
+    lacks_existing_table_ =
+        std::ranges::any_of(family, [&](const auto& row) { return row[4] != "true" && std::ranges::contains(unpublished, row[0]); });
     has_others_ = !std::ranges::includes(oids_, published);
     if (unpublished.empty()) return;
     const std::string problem = sdk::join("the existing publication ", broker::quoted(settings.publication), " does not list ",

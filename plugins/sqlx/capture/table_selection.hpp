@@ -23,6 +23,8 @@ public:
     bool has_name(const relation& table) const { return listed_.empty() || names_.contains({table.schema, table.name}); }
     // Identifies the selection. Empty if it is the whole publication.
     std::string signature() const;
+    // Whether the constructor has warned of a table that the route names and the server has, but whose changes cannot arrive.
+    bool lacks_existing_table() const noexcept { return lacks_existing_table_; }
 
 private:
     text_rows add_listed_tables();
@@ -35,7 +37,7 @@ private:
     std::set<std::string> oids_;
     std::set<std::pair<std::string, std::string>> names_;
     std::set<std::uint32_t> undecidable_;  // tables that may have been selected, until their gap is reported
-    bool has_others_ = false;
+    bool has_others_ = false, lacks_existing_table_ = false;
     bool may_have_lost_tables_ = false;  // a listed table is missing, or has partitions
     bool has_warned_ = false;
 };

@@ -230,12 +230,12 @@ public:
         return owned_value({type::number, sdk::join(double{number})});
     }
 
-    void check_share_locks(connection& database, const table_description& table, broker::guarantee& guarantee) const override {
+    void check_share_locks(connection& database, const table_description& table, std::vector<std::string>& risks) const override {
         statement query = database.sql("SELECT 1 FROM information_schema.tables WHERE engine = 'InnoDB' AND NOT @@read_only");
         query << " AND table_schema = " << value{type::text, table.location.schema};
         query << " AND table_name = " << value{type::text, table.location.name};
         if (database.rows(query).empty())
-            guarantee.weakened(
+            risks.emplace_back(
                 "the cursor can skip late commits in a view, another engine or a replica; read an InnoDB table on the primary");
     }
 

@@ -102,7 +102,7 @@ std::optional<sql_type> find_postgres_type(connection& database, sql_type source
 }
 
 // The condition on pg_locks for the transactions that could still add a row behind the cursor.
-std::string writers_condition(connection& database, const table_description& table, const column& cursor, broker::guarantee& guarantee) {
+std::string writers_condition(connection& database, const table_description& table, const column& cursor, std::vector<std::string>& risks) {
     const std::string here = "database = (SELECT oid FROM pg_database WHERE datname = current_database())";
     if (cursor.kind != type::integer)
         return sdk::join("(pid IS NULL AND ", here,
@@ -115,8 +115,8 @@ std::string writers_condition(connection& database, const table_description& tab
     for (const auto& sequence : database.rows(sequences)) {
         condition += " AND relation = " + sequence[0];
         if (sequence[1] != "1")
-            guarantee.weakened(sdk::join("the sequence of ", broker::quoted(cursor.name), " has CACHE ", sequence[1],
-                                         ", so its values are used out of order and the cursor can skip rows; set CACHE 1"));
+            risks.push_back(sdk::join("the sequence of ", broker::quoted(cursor.name), " has CACHE ", sequence[1],
+                                      ", so its values are used out of order and the cursor can skip rows; set CACHE 1"));
     }
     return condition;
 }
@@ -154,13 +154,15 @@ public:
     }
 
     std::string writers_query(connection& database, const table_description& table, const column& cursor,
-                              broker::guarantee& guarantee) const override {
+                              std::vector<std::string>& risks) const override {
         if (database.rows(database.sql("SELECT pg_is_in_recovery()")).at(0).at(0) == "true") {
-            guarantee.weakened("a standby cannot see the primary's open transactions, so the cursor can skip rows; read from the primary");
+            risks.emplace_back(
+                "a standby cannot see the primary's open transactions, so the cursor can skip rows; read from the primary, or set "
+                "single_writer if rows are committed in the order of the column");
             return {};
         }
         return sdk::join("SELECT virtualtransaction, pid FROM pg_locks WHERE pid IS DISTINCT FROM pg_backend_pid() AND (",
-                         writers_condition(database, table, cursor, guarantee), ')');
+                         writers_condition(database, table, cursor, risks), ')');
     }
 
     // Sessions

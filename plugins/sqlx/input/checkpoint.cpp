@@ -6,10 +6,12 @@ namespace mqb::sqlx {
 
 namespace {
 
+constexpr std::string_view null_rows_tag = "nulls:";
+
 bool is_integer_text(std::string_view text) { return broker::number_in<std::int64_t>(text) || broker::number_in<std::uint64_t>(text); }
 
-void validate_position(const std::string& position) {
-    for (const owned_value& cell : decode_position(position))
+void validate_position(const std::string& text) {
+    for (const owned_value& cell : decode_position(saved_cursor::parse(text).position))
         if (cell.view().kind == type::integer && !is_integer_text(cell.data))
             throw sdk::bad_config(broker::quoted(cell.data), " is not an integer");
 }
@@ -124,10 +126,24 @@ void require_fitting_position(connection& source, const config& settings, const 
     const std::optional<table_description> table = source.describe(settings.table);
     const column* const cursor = table ? table->find(settings.cursor_column.value_or("")) : nullptr;
     if (cursor == nullptr) return;
-    if (const std::string problem = cursor_mismatch(source, *table, *cursor, position); !problem.empty()) throw sdk::rejected(problem);
+    const std::string problem = cursor_mismatch(source, *table, *cursor, saved_cursor::parse(position).position);
+    if (!problem.empty()) throw sdk::rejected(problem);
 }
 
 }  // namespace
+
+// A text that only resembles the prefix is left for decode_position() to refuse.
+saved_cursor saved_cursor::parse(std::string_view text) {
+    const std::size_t end = text.find(',');
+    if (!text.starts_with(null_rows_tag) || end == std::string_view::npos) return {std::string(text)};
+    const auto rows = broker::number_in<std::int64_t>(text.substr(0, end).substr(null_rows_tag.size()));
+    if (!rows || rows.value() < 0) return {std::string(text)};
+    return {std::string(text.substr(end + 1)), rows.value()};
+}
+
+std::string saved_cursor::text() const {
+    return null_rows == 0 || position.empty() ? position : sdk::join(null_rows_tag, null_rows, ',', position);
+}
 
 std::string cursor_mismatch(connection& database, const table_description& table, const column& cursor, const std::string& position) {
     if (position.empty()) return {};

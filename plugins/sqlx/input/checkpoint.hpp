@@ -8,6 +8,15 @@
 
 namespace mqb::sqlx {
 
+// What a checkpoint holds. Its text is the position, after `nulls:N,` if that number is not 0.
+struct saved_cursor {
+    std::string position;
+    std::int64_t null_rows = 0;  // the rows without a cursor value that were read, or reported as missed
+
+    static saved_cursor parse(std::string_view text);
+    [[nodiscard]] std::string text() const;
+};
+
 // Throws bad_config.
 void check_checkpoint_store(const config& settings);
 bool is_checkpoint_in_source(const config& settings);

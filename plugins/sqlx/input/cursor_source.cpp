@@ -9,6 +9,7 @@ namespace mqb::sqlx {
 namespace {
 
 constexpr std::size_t max_ties = 100'000;
+constexpr std::chrono::minutes null_count_interval{1};  // the count may scan the table
 
 // Without statistics, as after a bulk load, PostgreSQL expects fewer rows than a large page has, and sorts all unread rows for each page.
 // The penalty on a sort that it cannot avoid would start the JIT compiler.
@@ -71,17 +72,20 @@ void cursor_source::open() {
     choose_order(table, *cursor);
     choose_null_order(table, *cursor);
     if (is_distant_ && order_.is_unique) prefer_index_order(*database_);
-    barrier_.emplace(host_, config_, *database_, table, *cursor, guarantee_);
+    barrier_.emplace(host_, config_, *database_, table, *cursor);
+    report_risks();
     if (config_.group) checkpoint_ = open_checkpoint(context_, config_, *database_, checkpoint_cancellation_);
     // After a failover, the server may lack the last rows and assign their numbers again. Its own copy of the cursor fits its rows.
-    if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) settled_ = saved_ = checkpoint_->load().value_or("");
+    if (checkpoint_ && (!has_loaded_ || is_checkpoint_in_source(config_))) {
+        saved_ = checkpoint_->load().value_or("");
+        const saved_cursor loaded = saved_cursor::parse(saved_);
+        settled_ = loaded.position;
+        null_rows_ = loaded.null_rows;
+    }
     if (const std::string problem = cursor_mismatch(*database_, table, *cursor, settled_); !problem.empty())
         throw sdk::unusable_checkpoint(context_.route, problem);
     rewind();
-    if (!has_loaded_) {
-        log_cursor_start(host_, config_, settled_);
-        if (null_order_ && !read_null_) report_null_rows();
-    }
+    if (!has_loaded_) log_cursor_start(host_, config_, settled_);
     has_loaded_ = true;
     is_watched_ = cursor->kind == type::integer && order_.is_unique && order_.names.size() == 1;
     if (is_watched_) {
@@ -161,15 +165,30 @@ void cursor_source::choose_null_order(const table_description& table, const colu
     null_order_ = row_order{std::move(names), is_unique};
 }
 
-void cursor_source::report_null_rows() {
+void cursor_source::report_risks() {
+    for (const std::string& risk : barrier_.value().risks()) {
+        if (config_.refuse_skips) throw sdk::bad_config(risk, ". To accept the loss, write require: [at_most_once] in the route");
+        guarantee_.weakened(risk);
+    }
+}
+
+std::int64_t cursor_source::count_null_rows() {
+    next_null_count_ = broker::clock::now() + null_count_interval;
     const text_rows counted =
         database_->rows(database_->sql(sdk::join("SELECT count(*) FROM ", table_, " WHERE ", cursor_name(), " IS NULL")));
-    const std::int64_t rows = broker::number_in<std::int64_t>(counted.at(0).at(0)).value_or(0);
-    if (rows == 0) return;
-    host_.count("rows_without_cursor", rows);
-    host_.warn(sdk::join("rows of ", table_, " in which ", cursor_name(),
-                         " is NULL are read only by a run without a saved position; there are ", rows,
-                         ". To get those that are added later, give the column a default"));
+    return broker::number_in<std::int64_t>(counted.at(0).at(0)).value_or(0);
+}
+
+// Only their number shows them, so a row that has lost its NULL since the last count hides a new one.
+void cursor_source::report_new_null_rows() {
+    const std::int64_t known = null_rows_;
+    null_rows_ = count_null_rows();
+    if (null_rows_ > known)
+        broker::report_gap(host_,
+                           sdk::join(null_rows_ - known, " rows of ", table_, " are not read, because ", cursor_name(),
+                                     " is NULL in them and the cursor is past such rows; give them a value, and the column a default"),
+                           null_rows_ - known);
+    if (null_rows_ != known) save();
 }
 
 // A table that was emptied and numbered anew looks like this, and so does one whose newest rows were deleted.
@@ -241,6 +260,7 @@ milliseconds cursor_source::fill(bool drains) {
     is_caught_up_ = false;
     if (read_null_) read_null_page();
     if (backlog_.size() != 0) return {};
+    if (null_order_ && broker::clock::now() >= next_null_count_) report_new_null_rows();
     const bool is_polling = horizon_ || polls_.remaining() == milliseconds{};
     if (is_watched_ && is_polling && checked_.is_due(std::chrono::seconds(1))) {
         require_same_table();
@@ -278,10 +298,12 @@ void cursor_source::read_null_page() {
         return !order.is_unique || backlog_.has_room(max_page_bytes);
     });
     require_room_for_ties(order, limit);
-    if (is_whole_page && backlog_.size() < limit)
+    if (is_whole_page && backlog_.size() < limit) {
+        null_rows_ = count_null_rows();
         read_null_.reset();
-    else
+    } else {
         read_null_ = decode_position(backlog_.last_position());
+    }
     page_.adapt(backlog_.size(), backlog_.bytes());
 }
 
@@ -383,9 +405,11 @@ void cursor_source::flush() {
 void cursor_source::save() {
     unsaved_rows_ = 0;
     save_pace_.restart();
-    if (!checkpoint_ || saved_ == settled_) return;
-    checkpoint_->save(settled_);
-    saved_ = settled_;
+    if (!checkpoint_) return;
+    std::string text = saved_cursor{settled_, null_rows_}.text();
+    if (text == saved_) return;
+    checkpoint_->save(text);
+    saved_ = std::move(text);
 }
 
 std::optional<std::string> cursor_source::lag() { return count_as_lag(*database_, unread_rows("1"), backlog_.size()); }

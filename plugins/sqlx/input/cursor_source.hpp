@@ -9,6 +9,8 @@
 #include "table_watch.hpp"
 #include "writer_barrier.hpp"
 
+#include <mqb/sdk/broker/guarantee.hpp>
+
 namespace mqb::sqlx {
 
 // Each round finds the highest new value (the horizon), waits for the writers that could still add rows below it, and reads up to it.
@@ -46,7 +48,9 @@ private:
     void choose_order(const table_description& table, const column& cursor);
     void choose_null_order(const table_description& table, const column& cursor);
     const std::string& cursor_name() const noexcept { return order_.names.front(); }
-    void report_null_rows();
+    void report_risks();
+    std::int64_t count_null_rows();
+    void report_new_null_rows();
     void report_cursor_ahead();
     std::optional<table_watch::renumbering> find_renumbering();
     void follow(const table_watch::renumbering& change);
@@ -79,7 +83,10 @@ private:
     row_order order_;
     std::optional<row_order> null_order_;  // if the cursor column allows NULL
     bool has_loaded_ = false, is_caught_up_ = false;
-    std::string settled_, saved_;                        // positions
+    std::string settled_;         // a position
+    std::string saved_;           // the text of a saved_cursor
+    std::int64_t null_rows_ = 0;  // as in saved_cursor
+    broker::clock::time_point next_null_count_;
     std::vector<owned_value> read_;                      // the position of the last row with a cursor value that was read
     std::optional<std::vector<owned_value>> read_null_;  // likewise for those without one, while there may be more of them
     std::optional<owned_value> horizon_;

@@ -4,31 +4,34 @@ namespace mqb::sqlx {
 
 namespace {
 
+bool is_unique(const table_description& table, const column& cursor) {
+    return std::ranges::contains(table.unique_keys, std::vector{cursor.name});
+}
+
 // Rows can still get a value that is not unique until the clock has moved on, which takes a second for many column types. PostgreSQL
 // reads the clock for now() shortly before a transaction appears in pg_locks.
 int usual_delay_ms(const config& with, writer_detection writers, const table_description& table, const column& cursor) {
-    const bool is_unique = std::ranges::find(table.unique_keys, std::vector{cursor.name}) != table.unique_keys.end();
     if (writers == writer_detection::lock_list && cursor.kind == type::timestamp && cursor.declared_type.find("(0)") == std::string::npos)
         return 100;
-    return !is_unique || (writers == writer_detection::locking_read && !with.single_writer) ? 1000 : 0;
+    return !is_unique(table, cursor) || (writers == writer_detection::locking_read && !with.single_writer) ? 1000 : 0;
 }
 
 }  // namespace
 
 writer_barrier::writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table,
-                               const column& cursor, broker::guarantee& guarantee)
+                               const column& cursor)
     : host_(host), database_(database) {
     const writer_detection writers = database.language.traits.writers;
     const bool is_integer = cursor.kind == type::integer;
     delay_ = milliseconds(with.cursor_delay_ms.value_or(usual_delay_ms(with, writers, table, cursor)));
-    if (lower_case(cursor.declared_type) == "date")
-        guarantee.weakened(
+    if (lower_case(cursor.declared_type) == "date" && !is_unique(table, cursor))
+        risks_.emplace_back(
             "cursor_column is a date, so a row that is added later on the same day can be skipped; use a timestamp or a sequence");
     locks_rows_ = writers == writer_detection::locking_read && with.connect_record && !with.single_writer;
-    if (locks_rows_) database.language.check_share_locks(database, table, guarantee);
+    if (locks_rows_) database.language.check_share_locks(database, table, risks_);
     if (locks_rows_ && !is_integer && !with.cursor_delay_ms)
-        guarantee.weakened("the cursor can skip the rows of a slow statement; set cursor_delay above the duration of the longest write");
-    if (!with.single_writer) writers_query_ = database.language.writers_query(database, table, cursor, guarantee);
+        risks_.emplace_back("the cursor can skip the rows of a slow statement; set cursor_delay above the duration of the longest write");
+    if (!with.single_writer) writers_query_ = database.language.writers_query(database, table, cursor, risks_);
 }
 
 bool writer_barrier::read(statement query, const stoppable_visitor& each) {

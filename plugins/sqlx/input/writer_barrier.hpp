@@ -8,8 +8,6 @@
 #include "options/config.hpp"
 #include "source/source.hpp"
 
-#include <mqb/sdk/broker/guarantee.hpp>
-
 #include <map>
 
 namespace mqb::sqlx {
@@ -17,10 +15,11 @@ namespace mqb::sqlx {
 // Threads: one. Errors: as for connection.
 class writer_barrier {
 public:
-    // `database` must outlive it. Reports to `guarantee` what makes waiting insufficient.
-    writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table, const column& cursor,
-                   broker::guarantee& guarantee);
+    // `database` must outlive it.
+    writer_barrier(sdk::host_ref host, const config& with, connection& database, const table_description& table, const column& cursor);
 
+    // The ways in which the cursor can skip rows although it waits.
+    std::span<const std::string> risks() const noexcept { return risks_; }
     // Call it after discovering new rows.
     void begin();
     // Whether every transaction that could still add a row before those has ended.
@@ -35,6 +34,7 @@ private:
     sdk::host_ref host_;
     connection& database_;
     std::string writers_query_;  // empty if there is nothing to look up
+    std::vector<std::string> risks_;
     milliseconds delay_{};
     broker::clock::time_point began_;
     std::optional<transactions> awaited_;

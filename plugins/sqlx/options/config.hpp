@@ -45,7 +45,7 @@ struct config : server_settings {
     std::optional<std::string> version_column, date_order;
     std::optional<rounding_policy> on_rounding;
     std::optional<changes::guess_policy> on_unknown_encoding;
-    bool flattened = false;
+    bool flattened = false, refuse_skips = false;
     sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
     std::optional<std::vector<std::string>> schemas;
     std::optional<std::string> slot_name;
@@ -130,6 +130,11 @@ struct config : server_settings {
                 .by_default(false)
                 .consumer_only()
                 .doc("Declares that rows are committed in the order of `cursor_column`, so the cursor need not wait for other writers."),
+            option("refuse_skips", &config::refuse_skips)
+                .by_default(false)
+                .consumer_only()
+                .doc("Set by the host if the route saves its cursor and names no guarantee in `require`. The input then refuses a table or "
+                     "a server on which the cursor can skip rows. A route file may not contain it."),
             option("cursor_delay", &config::cursor_delay_ms)
                 .duration()
                 .at_least(0)

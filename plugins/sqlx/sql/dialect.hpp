@@ -6,8 +6,6 @@
 #include "statement.hpp"
 #include "table.hpp"
 
-#include <mqb/sdk/broker/guarantee.hpp>
-
 #include <memory>
 
 namespace mqb::sqlx {
@@ -164,13 +162,14 @@ public:
     // A hidden column that identifies the rows, or an empty text.
     virtual std::string_view hidden_row_key(connection& /*database*/, const table_description& /*table*/) const { return {}; }
     // A query for the name and process of each transaction that could add a row behind the cursor. The process of a prepared transaction
-    // is empty. The result is empty if they cannot be listed. Reports to `guarantee` what makes waiting for them insufficient.
+    // is empty. The result is empty if they cannot be listed. Adds to `risks` what makes waiting for them insufficient.
     virtual std::string writers_query(connection& /*database*/, const table_description& /*table*/, const column& /*cursor*/,
-                                      broker::guarantee& /*guarantee*/) const {
+                                      std::vector<std::string>& /*risks*/) const {
         return {};
     }
-    // Reports to `guarantee` if dialect_text::share_lock would not wait for the table's writers.
-    virtual void check_share_locks(connection& /*database*/, const table_description& /*table*/, broker::guarantee& /*guarantee*/) const {}
+    // Adds to `risks` if dialect_text::share_lock would not wait for the table's writers.
+    virtual void check_share_locks(connection& /*database*/, const table_description& /*table*/,
+                                   std::vector<std::string>& /*risks*/) const {}
 
     // Sessions
 

@@ -48,7 +48,7 @@ class Mirror(mirror_states_test.Mirror):
         backup = restored_sources.FileCopy(self.source, self.folder)
         self.write_after_backup()
         backup.restore()
-        self.has_gap = not self.source.is_postgres
+        self.has_gap = True
 
     def lose_changes(self):
         self.has_gap = True

@@ -220,7 +220,7 @@ class Capture(Case):
         got = self.received(self.source(**options), "envelope_json")
         self.assertEqual([one["metadata"]["postgres.table"] for one in got], [self.name + "_p", self.name])
         self.assert_fails(self.source(**options | {"publication": "new"}), None, "give each route a slot of its own")
-        self.assertIn("does not list", self.drain(self.source(**options | {"publication": self.name}), None).text)
+        self.assertIn("does not list", self.drain(self.source(**options | {"publication": self.name}), None, code=3).text)
         self.sql("CREATE TABLE {t}_copy (id INT PRIMARY KEY); ALTER PUBLICATION {t} SET TABLE {t}_p", "TRUNCATE {t}_p0 CASCADE")
         self.assertRegex(self.dead_letters(self.drain(self.source(), self.mirror(on_truncate="delete")))[0]["error"], "a partition")
 
