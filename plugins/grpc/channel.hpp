@@ -28,6 +28,10 @@ public:
     // Does nothing unless the operation is the pending connect or probe.
     void cancel(std::uint64_t operation);
     void stop() { loop_.stop(); }
+    // Waits for `work` on the loop. Does nothing if the loop is not running.
+    void call(const std::function<void()>& work) {
+        if (loop_.is_running()) loop_.call(work);
+    }
 
     template <class Work>
     void post(Work&& work) {

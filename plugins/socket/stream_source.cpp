@@ -2,8 +2,6 @@
 #include "net/tls.hpp"
 #include "source.hpp"
 
-#include <mqb/sdk/broker/guarantee.hpp>
-
 #include <sys/epoll.h>
 
 #include <deque>
@@ -35,8 +33,9 @@ public:
 
     void report_unread() override {
         pollfd unread{descriptor(), POLLIN, 0};
-        if (::poll(&unread, 1, 0) > 0)
-            sdk::broker::report_gap(host_, "the input stops with unread data in its sockets, which is lost; stop the senders first");
+        if (::poll(&unread, 1, 0) <= 0) return;
+        host_.count("messages_lost", 1);  // the number of records is unknown
+        host_.warning("the input stops with unread data in its sockets, which is lost; stop the senders first");
     }
 
     void finish() override {

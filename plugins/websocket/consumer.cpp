@@ -11,6 +11,15 @@ consumer::consumer(const sdk::context& made, const config& with)
       }),
       max_queued_bytes_(std::clamp<std::uint64_t>(made.byte_budget(), 64U << 10, 64U << 20)) {}
 
+// The host accepts a count from the loop, but not from the thread that frees the endpoint.
+consumer::~consumer() {
+    const auto count_unread = [this] {
+        if (queue_.size() != 0) log_.count("messages_lost", static_cast<std::int64_t>(queue_.size()));
+    };
+    if (loop_.is_running()) loop_.call(count_unread);
+    stop();
+}
+
 // The protocol has no acknowledgements, so acknowledges() is not declared. A client is not drained at a stop, because the host would
 // wait for a server that is down.
 sdk::promises consumer::promise(const config& with) {
@@ -125,6 +134,7 @@ void consumer::on_tick(net::clock::time_point now) {
 
 void consumer::on_message(channel& of, frame message) {
     if (is_stopping_) {
+        log_.count("messages_lost", 1);
         if (!is_stopped() && !std::exchange(has_warned_of_stop_, true)) log_.warn("messages that arrive after the stop has begun are lost");
         return of.pause();
     }

@@ -13,7 +13,7 @@ namespace mqb::websocket {
 class consumer final : public sdk::consumer, public hub {
 public:
     consumer(const sdk::context& made, const config& with);
-    ~consumer() override { stop(); }
+    ~consumer() override;
     static sdk::promises promise(const config& with);
 
     sdk::status receive(sdk::receive_call& call) { return queue_.receive(call); }

@@ -138,9 +138,10 @@ connection::~connection() {
     zmq_socket_monitor(data_->get(), nullptr, 0);
     broker::pace waited;
     data_.reset(), monitor_.reset(), logins_.reset(), context_.reset();
-    if (linger != 0 && !is_queue_abandoned_ && waited.is_due(std::chrono::milliseconds(linger - 1)))
-        host_.warning(config_.url, ": messages that were not sent within linger (", linger,
-                      " ms) are lost; to wait longer for a slow peer, raise linger and the route's shutdown_timeout");
+    if (linger == 0 || is_queue_abandoned_ || !waited.is_due(std::chrono::milliseconds(linger - 1))) return;
+    if (config_.is_output && !config_.is_answered()) host_.count("messages_lost", 1);  // libzmq does not tell how many
+    host_.warning(config_.url, ": messages that were not sent within linger (", linger,
+                  " ms) are lost; to wait longer for a slow peer, raise linger and the route's shutdown_timeout");
 }
 
 // A peer hands its messages to any socket of the matching type. So the check of an input connects with a type that the peer refuses,

@@ -24,6 +24,8 @@ public:
     pollfd watched() const noexcept { return {all_.descriptor, POLLIN, 0}; }
     // ZMQ_POLLIN, ZMQ_POLLOUT. The last thing before each wait: the descriptor tells only of changes.
     bool is_ready(int events) const noexcept { return (data_->number(ZMQ_EVENTS) & events) != 0; }
+    // Whether the next serve() has something to report, such as the loss of a peer.
+    bool has_event() const noexcept { return (monitor_->number(ZMQ_EVENTS) & ZMQ_POLLIN) != 0; }
     // True: a peer has gone since the last call.
     bool serve();
     // When serve() is due if nothing arrives.

@@ -14,7 +14,17 @@ sdk::promises consumer::promise(const config& with) {
     return all.takes(MQB_ACK).emptied_at_stop();
 }
 
+// Each message that is read makes room for another, so the count has a limit. A peer that awaits a response notices the loss itself.
+void consumer::count_unread() noexcept try {
+    if (config_.is_check || config_.is_answered()) return;
+    constexpr std::int64_t max_counted_unread = 1000;
+    std::int64_t unread = has_next_ ? 1 : 0;
+    while (unread < max_counted_unread && connection_->data().receive(frames_, 0)) ++unread;
+    if (unread != 0) host().count("messages_lost", unread);
+} catch (const std::exception& error) { host().warning("cannot count the unread messages: ", error.what()); }
+
 void consumer::close() noexcept {
+    if (connection_) count_unread();
     reader_.begin(framing::raw, {});
     has_next_ = false;
     current_.reset();

@@ -32,6 +32,7 @@ private:
         quiet_since_ = broker::clock::now();
     }
     void close() noexcept override;
+    void count_unread() noexcept;
     void serve() override { connection_->serve(); }
     pollfd watched() override;
     broker::clock::time_point next_idle_turn() noexcept override { return connection_->next_deadline(); }

@@ -20,10 +20,15 @@ void publisher::close() noexcept {
 // PUB and ROUTER say that there is room while any peer has some.
 pollfd publisher::watched() {
     const bool tells_of_room = !config_.is(pattern::pub) && !config_.is(pattern::router);
+    // As late as possible, so that a peer which takes the last message and leaves does not seem to have missed it.
+    if (!waits_for_room_) queue_.note_releases();
     if (connection_->is_ready(ZMQ_POLLIN | (waits_for_room_ && tells_of_room ? ZMQ_POLLOUT : 0))) hurry();
     if (waits_for_room_ && !tells_of_room) hurry(std::chrono::milliseconds(5));
     // Neither libzmq nor the kernel signals that a message has left.
     if (!queue_.is_empty()) hurry(std::chrono::milliseconds(has_moved_ ? 1 : 5));
+    // libzmq drops a lost peer's frames after it has reported the loss, and after a later call on the socket, such as the one above.
+    may_drop_frames_ = !queue_.is_empty() && connection_->has_event();
+    if (may_drop_frames_) hurry();
     return connection_->watched();
 }
 
@@ -96,22 +101,22 @@ void publisher::flush() {
 }
 
 // libzmq drops the queue of a lost peer, and does not tell which messages were in it. Ending the connection returns them all to the route.
-void publisher::confirm_sent(bool has_lost_peer, bool has_queued) {
+void publisher::confirm_sent(bool has_lost_peer) {
     const peer_sockets& peers = connection_->peers();
     const std::vector<broker::ticket> sent = queue_.take_sent(peers.unsent_bytes(), peers.count());
     for (const broker::ticket number : sent) confirmed(number);
     has_moved_ = !sent.empty();
     const bool has_other_subscribers = config_.is(pattern::pub) && peers.count() != 0;
-    if (has_lost_peer && has_queued && !has_other_subscribers)
+    if (has_lost_peer && queue_.has_queued() && !has_other_subscribers)
         throw sdk::disconnected("a peer disconnected before it had taken its messages");
 }
 
 void publisher::serve() {
     constexpr int most_at_once = 4096;
     waits_for_room_ = false;
-    const bool has_queued = queue_.note_releases();  // before the loss of a peer can release its frames
+    if (!may_drop_frames_) queue_.note_releases();  // before the loss of a peer can release its frames
     const bool has_lost_peer = connection_->serve();
-    if (!queue_.is_empty()) confirm_sent(has_lost_peer, has_queued);
+    if (!queue_.is_empty()) confirm_sent(has_lost_peer);
     for (int i = 0; i < most_at_once && !config_.is(pattern::push) && connection_->data().receive(frames_, config_.max_message_bytes);
          ++i) {
         if (config_.is(pattern::pub) && frames_.all().size() == 1) take_subscription(frames_.all()[0]);

@@ -37,7 +37,7 @@ private:
     bool awaits_subscribers();
     std::size_t write(broker::ticket number, sdk::message_view message);
     socket::outcome send_message(broker::ticket number, sdk::message_view message);
-    void confirm_sent(bool has_lost_peer, bool has_queued);
+    void confirm_sent(bool has_lost_peer);
     void take_subscription(std::string_view frame);
     void take_answer();
 
@@ -55,6 +55,7 @@ private:
     std::int64_t dropped_ = 0, unheard_ = 0;  // since the last flush
     bool waits_for_room_ = false, has_told_of_waiting_ = false;
     bool has_confirmed_queued_ = false;  // on this connection: a message that the socket may still hold
+    bool may_drop_frames_ = false;       // until the next serve(): a released frame need not have been sent
     bool has_moved_ = false;             // in this turn: a message has entered or left `queue_`
 };
 

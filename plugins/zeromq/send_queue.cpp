@@ -1,5 +1,6 @@
 #include "send_queue.hpp"
 
+#include <algorithm>
 #include <ranges>
 
 namespace mqb::zeromq {
@@ -11,17 +12,12 @@ watched_frame& send_queue::add(sdk::broker::ticket number, std::size_t bytes) {
     return added.frame;
 }
 
-bool send_queue::note_releases() noexcept {
-    bool holds_any = false;
-    for (entry& one : entries_) {
-        if (one.reached != stage::queued) continue;
-        if (one.frame.is_released.load(std::memory_order_acquire))
-            one.reached = stage::released;
-        else
-            holds_any = true;
-    }
-    return holds_any;
+void send_queue::note_releases() noexcept {
+    for (entry& one : entries_)
+        if (one.reached == stage::queued && one.frame.is_released.load(std::memory_order_acquire)) one.reached = stage::released;
 }
+
+bool send_queue::has_queued() const noexcept { return std::ranges::contains(entries_, stage::queued, &entry::reached); }
 
 // A single connection keeps the order, so a message has left if the later ones fill libzmq's write buffer and the kernel's.
 std::size_t send_queue::count_ahead_of(std::size_t unsent) const noexcept {

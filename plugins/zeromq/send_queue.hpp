@@ -20,8 +20,10 @@ public:
     void clear() noexcept { entries_.clear(); }
     bool is_empty() const noexcept { return entries_.empty(); }
 
-    // Notes the frames that libzmq has released by now. Returns whether it holds any other.
-    bool note_releases() noexcept;
+    // Notes the frames that libzmq has released by now.
+    void note_releases() noexcept;
+    // Whether it still held any at that time.
+    bool has_queued() const noexcept;
     // Returns and removes the released messages that are not among the `unsent` bytes in the kernel, measured after note_releases().
     std::vector<sdk::broker::ticket> take_sent(std::size_t unsent, std::size_t peers);
 

@@ -1,5 +1,6 @@
 #include "host/tools/copy/copy_meter.hpp"
 
+#include "core/event_relay.hpp"
 #include "core/passing.hpp"
 #include "host/server/routes/passing_factory.hpp"
 
@@ -18,8 +19,8 @@ public:
     }
 
     core::status receive(core::receive_call& c) override {
+        if (meter_.has_reached_limit()) return core::status::end;
         const std::uint64_t counted = meter_.limited->messages.load(std::memory_order_relaxed);
-        if (meter_.limit != 0 && counted >= meter_.limit) return core::status::end;
         asked_.max_messages = c.max_messages;
         if (meter_.limit != 0)
             asked_.max_messages = static_cast<std::uint32_t>(std::min<std::uint64_t>(c.max_messages, meter_.limit - counted));
@@ -63,19 +64,28 @@ private:
 };
 
 // Sits on the leaf, below the ledger: what is presented again counts once.
-class metered_consumer final : public counting_consumer {
+class metered_consumer final : public counting_consumer, private core::event_relay {
 public:
     metered_consumer(std::unique_ptr<core::consumer> inner, copy_meter& meter)
-        : counting_consumer(*inner, meter), source_(std::move(inner)) {}
+        : counting_consumer(*inner, meter), measured_(meter), source_(std::move(inner)) {}
 
     core::status connect(core::call& c) override { return source_->connect(c); }
     void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns) override {
         source_->lanes_ending(lanes, deadline_ns);
     }
     core::status close(core::call& c) override { return source_->close(c); }
-    void listen(core::event_sink* sink) override { source_->listen(sink); }
+    void listen(core::event_sink* sink) override {
+        above_ = sink;
+        source_->listen(sink != nullptr ? this : nullptr);
+    }
 
 private:
+    // What the source has received beyond the limit was not asked for.
+    void on_count(std::string_view name, std::int64_t delta) override {
+        if (name != "messages_lost" || !measured_.has_reached_limit()) event_relay::on_count(name, delta);
+    }
+
+    const copy_meter& measured_;
     std::unique_ptr<core::consumer> source_;
 };
 

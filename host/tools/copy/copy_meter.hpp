@@ -17,6 +17,10 @@ struct copy_meter {
     bool waits_for_first_message = false;  // a drain does not end before it
     std::atomic<std::uint64_t> messages{0};
     std::atomic<std::uint64_t> payload_bytes{0};
+
+    [[nodiscard]] bool has_reached_limit() const noexcept {
+        return limit != 0 && limited->messages.load(std::memory_order_relaxed) >= limit;
+    }
 };
 
 // Makes the consumers of `inner` with a meter on the one that is the input of its route; everything else is as `inner` makes it.

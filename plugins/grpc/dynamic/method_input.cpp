@@ -25,6 +25,10 @@ public:
         : host_(host), settings_(std::move(settings)), channel_(host, settings_, [this](net::clock::time_point now) { tick(now); }),
           method_(host, channel_, settings_) {}
     ~method_input() override {
+        // The host accepts a count from the loop, but not from the thread that frees the endpoint.
+        channel_.call([this] {
+            if (!queue_.empty()) host_.count("messages_lost", static_cast<std::int64_t>(queue_.size()));
+        });
         channel_.stop();
         if (!queue_.empty()) host_.warning("at least ", queue_.size(), " responses are lost, because the route ended before it read them");
     }
@@ -149,7 +153,10 @@ private:
         if (call_) call_->resume();
         channel_.post([this, next] {
             if (phase_ == phase::ended) return;
-            if (is_full()) host_.warn("responses that the server had already sent are lost, because the call ended with a full queue");
+            if (is_full()) {
+                host_.count("messages_lost", 1);  // their number is unknown
+                host_.warn("responses that the server had already sent are lost, because the call ended with a full queue");
+            }
             end_call(next);
         });
     }

@@ -341,6 +341,22 @@ class Input(shop.Case):
         self.assertTrue(unconnected.wait_for("cannot connect"))
         self.stop(unconnected)
 
+    def test_responses_that_a_stop_leaves_unread_are_counted(self):
+        sent = threading.Event()
+
+        def watch(_, context):
+            yield from (Order(n=number) for number in range(50))
+            sent.set()
+            wait_for_end(context)
+
+        self.serve(watch)
+        stalled = file("out") | {"steps": [{"delay": {"delay": "10m"}}]}
+        running = self.host(r=route(self.endpoint("Watch"), stalled, batch_size=1, shutdown_timeout="2s"))
+        self.until(lambda: sent.is_set() and self.status(running).get("received"))
+        running.process.terminate()
+        running.end()
+        self.assertIn("messages_lost", self.counts(running), running.text)
+
     def test_a_rejected_request_fails_the_route(self):
         self.serve(lambda _, context: context.abort(grpc.StatusCode.INVALID_ARGUMENT, "no filter"))
         self.assertIn("INVALID_ARGUMENT: no filter", self.drain(self.endpoint(), file("out"), code=1).text)

@@ -42,6 +42,26 @@ class Session(websocket_test.Case):
         self.until(lambda: len(received) >= before + 5)
         self.assertEqual(set(received), {"ping"})
 
+    def test_messages_that_a_stop_leaves_unread_are_lost_unless_a_limit_excludes_them(self):
+        arrived = []
+
+        async def feed(link):
+            with contextlib.suppress(websockets.ConnectionClosed):
+                for payload in numbers(50):
+                    await link.send(payload)
+                arrived.append(await (await link.ping()))
+                await link.wait_closed()
+
+        self.serve(feed)
+        stalled = file("out") | {"steps": [{"delay": {"delay": "10m"}}]}
+        running = self.host(r=route(self.remote(mode="connect"), stalled, batch_size=1, shutdown_timeout="2s"))
+        self.until(lambda: arrived)
+        running.process.terminate()
+        running.end()
+        self.assertEqual(running.ledgers()["r"]["received"] + self.counts(running)["messages_lost"], 50)
+        done = self.bridge("transfer", f"ws://127.0.0.1:{self.port}/feed?mode=connect", "first.txt", "--limit", "2")
+        self.assertEqual((done.returncode, self.lines("first.txt")), (0, numbers(2)), done.stderr)
+
     def test_the_heartbeats_of_an_output_confirm_no_message(self):
         received = self.record("pong")
         source = file(self.write("in", "".join(f"{number}\n" for number in numbers(20))))

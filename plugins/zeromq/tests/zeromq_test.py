@@ -238,9 +238,21 @@ class ZeroMq(Case):
 
     def test_the_end_waits_for_a_peer_that_reads_nothing_only_as_long_as_linger(self):
         self.peer(zmq.PULL, True, rcvhwm=1, rcvbuf=4096)
-        log = self.send(["x" * 100000] * 200, self.at("push", linger="300ms")).text
-        self.assertIn("within linger (300 ms) are lost", log)
-        self.assertIn("raise linger and the route's shutdown_timeout", log)
+        running = self.drain(self.append(["x" * 100000] * 200), self.at("push", linger="300ms"), code=3)
+        self.assertEqual(self.counts(running), {"messages_lost": 1})
+        self.assertIn("within linger (300 ms) are lost", running.text)
+        self.assertIn("raise linger and the route's shutdown_timeout", running.text)
+
+    def test_an_input_counts_the_messages_that_a_stop_leaves_unread(self):
+        stalled = file("out") | {"steps": [{"delay": {"delay": "10m"}}]}
+        running = self.host(r=route(self.at("pull", bind=True, format="plain"), stalled, batch_size=1, shutdown_timeout="2s"))
+        with self.peer(zmq.PUSH) as sender:
+            for payload in numbers(50):
+                sender.send_string(payload)
+            self.until(lambda: self.status(running).get("received"))
+            running.process.terminate()
+            running.end()
+        self.assertEqual(running.ledgers()["r"]["received"] + self.counts(running)["messages_lost"], 50)
 
     def test_bad_input(self):
         self.assert_refused([("input", {"socket_type": "push"}, "an input must be"), ("output", {"ack": True}, "needs socket_type: dealer"),
