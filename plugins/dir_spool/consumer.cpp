@@ -89,6 +89,10 @@ bool consumer::look(bool drains) {
     listing found = list_chunks(spool_, files_, shards_, most_listed, config_.drain_on_read,
                                 [this](std::string_view payload) { return payload > listed_until_ && is_new(payload); });
     if (found.error != 0) throw unreadable(config_.path, found.error);
+    if (!found.unread_shard.empty())
+        throw sdk::bad_config("spool '", config_.path, "' has chunks in '", found.unread_shard, "', which does not match shard_depth ",
+                              config_.shard_depth, " and shard_width ", config_.shard_width,
+                              "; set both as the producer does, or move that directory away");
     if (!found.has_more) backlog_.end_listing();
     listed_until_ = found.has_more && !config_.drain_on_read ? found.payloads.back() : std::string{};
     if (found.has_strange_directories && !std::exchange(warned_of_directories_, true))

@@ -337,7 +337,7 @@ TEST_CASE("a second consumer is refused, warned, or nothing") {
 
 TEST_CASE("directories in which nobody looks are told once") {
     const scratch dir;
-    dir.write("000/1.bin", "x");
+    dir.write("archive/1.bin", "x");
     reader r(dir.config());
     CHECK(r.drain().empty());
     CHECK(r.drain().empty());

@@ -88,11 +88,26 @@ private:
         if (is_directory) {
             const bool is_shard = deeper > 0 && shards_.are_named(name);
             found_.has_strange_directories = found_.has_strange_directories || !is_shard;
+            if (!is_shard && found_.unread_shard.empty() && is_shard_with_chunk(prefix, name))
+                found_.unread_shard = prefix + std::string(name);
             return is_shard ? std::string(name) + '/' : std::string{};
         }
         if (files_.role_of(name).kind != file_kind::payload) return {};
         const bool is_wanted = prefix.empty() ? is_wanted_(name) : is_wanted_(prefix + std::string(name));
         return is_wanted ? std::string(name) : std::string{};
+    }
+
+    // With any shard options.
+    bool is_shard_with_chunk(const std::string& prefix, std::string_view name) const {
+        if (name.find_first_not_of("0123456789") != name.npos) return false;
+        const std::string path = prefix + std::string(name) + '/';
+        const sdk::unique_fd here(::openat(spool_.root(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+        if (!here) return false;
+        bool has_chunk = false;
+        (void)each_entry(here.get(), [&](std::string_view entry, bool is_directory) {
+            if (!has_chunk) has_chunk = is_directory ? is_shard_with_chunk(path, entry) : files_.role_of(entry).kind == file_kind::payload;
+        });
+        return has_chunk;
     }
 
     const spool_directory& spool_;

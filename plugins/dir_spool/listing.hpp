@@ -19,6 +19,7 @@ struct listing {
     std::vector<std::string> payloads;     // paths, in order
     bool has_more = false;                 // than were asked for
     bool has_strange_directories = false;  // in which a reader with these shards does not look
+    std::string unread_shard;              // one of those that is named like a shard and holds a chunk
     int error = 0;                         // errno of a directory that could not be read
 };
 

@@ -150,6 +150,14 @@ class Ends(Case):
         self.assertEqual(self.lines(), [str(i) for i in range(5000)])
         self.assertEqual(self.files(), ["DONE"])
 
+    def test_an_input_refuses_chunks_in_the_shards_of_other_options(self):
+        (self.folder / "spool/000/000").mkdir(parents=True)
+        path = self.write("read.yaml", "routes: {r: {input: {dir_spool: {path: spool}}, output: {'null': {}}}}")
+        self.assertEqual(self.bridge("run", path, "--drain").returncode, 0)
+        self.write("spool/000/000/001.bin", "x")
+        done = self.bridge("run", path, "--drain")
+        self.assertEqual((done.returncode, "has chunks in '000'" in done.stderr), (1, True), done.stderr)
+
     def test_shards_are_gone_when_they_are_empty_while_a_producer_writes_into_them(self):
         self.write("in.txt", "".join(f"{i}\n" for i in range(20000)))
         shards = "shard_depth: 2, shard_width: 2, fsync: 'off'"

@@ -135,13 +135,11 @@ bool publisher::holds_envelopes() try {
 } catch (const sdk::failure&) { return false; }
 
 // A route that copies the lines of another file of envelopes mixes nothing.
-void publisher::report_mixed_records(const sdk::send_call& call) {
-    follows_envelopes_ = false;
+bool publisher::would_mix_records(const sdk::send_call& call) {
     mqb_message first;
     mqb_message_copy(&call.raw().messages, 0, &first);
-    if (starts_with_envelope(sdk::view(first.payload))) return;
-    host().warning("file target '", config_.path,
-                   "' holds envelopes, but plain payloads are appended; set `format: envelope` to continue it, or use another path");
+    follows_envelopes_ = !starts_with_envelope(sdk::view(first.payload));
+    return follows_envelopes_;
 }
 
 // Behind half a member or block nothing can be read: none may stay, and none may be left that the next publisher does not know of.
@@ -247,7 +245,10 @@ sdk::status publisher::send(sdk::send_call& call) {
     runs_ = 0;
     for (std::uint32_t first = 0; first < call.size();) {
         if (!begin()) return call.fail(sdk::status::disconnected, sdk::join("file target '", config_.path, "' was removed"));
-        if (follows_envelopes_) report_mixed_records(call);
+        if (follows_envelopes_ && would_mix_records(call))
+            return call.fail(sdk::status::bad_config,
+                             sdk::join("file target '", config_.path, "' holds envelopes, but the route writes plain payloads; ",
+                                       "set `format: envelope` to continue it, or use another path"));
         std::uint32_t end = first;
         ++runs_;
         mend_before_ = mend_;

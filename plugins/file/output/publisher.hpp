@@ -62,7 +62,7 @@ private:
     void follow_start();
     std::optional<std::string> start_of_text(std::size_t max_bytes);
     bool holds_envelopes();
-    void report_mixed_records(const sdk::send_call& call);
+    bool would_mix_records(const sdk::send_call& call);
     // Begins to write into the file that the path names. False: it was removed.
     bool begin();
     void roll();

@@ -182,12 +182,15 @@ class Pipes(Case):
 
 
 class Envelopes(Case):
-    def test_plain_payloads_after_envelopes_are_reported(self):
+    def test_plain_payloads_after_envelopes_are_refused(self):
         self.write("in", ROW)
         source = file("in", format="lines", resume=False)
         for name in ("out.jsonl", "out.jsonl.gz"):
             self.drain(self.routes(source, file(name, format="envelope")))
-            self.assertIn("holds envelopes, but plain payloads are appended", self.drain(self.routes(source, file(name))).stderr)
+            before = (self.folder / name).read_bytes()
+            result = self.bridge("run", self.routes(source, file(name)), "--drain")
+            self.assertIn("holds envelopes, but the route writes plain payloads", result.stderr)
+            self.assertEqual((result.returncode, (self.folder / name).read_bytes()), (1, before))
 
     def test_copied_envelopes_are_not(self):
         self.write("in", ROW)

@@ -17,7 +17,7 @@ public:
     // The settings must outlive it.
     file_remover(sdk::host_ref host, const config& settings) : host_(host), settings_(settings), late_writes_(host) {}
 
-    // Checks that files can be removed, and restores those that a crash has left hidden.
+    // Checks that files can be removed.
     void prepare(bool drains) const;
     // Restores the files that a crash has left hidden. A running route hides files in the same way.
     void recover_all(bool drains) const;
