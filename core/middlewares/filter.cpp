@@ -7,6 +7,7 @@
 #include "core/middlewares/expression_warnings.hpp"
 #include "core/middlewares/field_case_check.hpp"
 #include "core/table_marker.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -26,10 +27,16 @@ staged mark_as_filtered(message& marker, std::vector<counted_block>& blocks) {
     return staged::changed;
 }
 
+std::unique_ptr<change_rules> change_rules_of(const boost::json::value& plan, const expressions::program& condition) {
+    if (plan.is_null()) return nullptr;
+    return lenient::text(plan, "format") == "debezium" ? debezium_rules(condition) : row_rules(condition);
+}
+
 class filter_stage final : public message_stage {
 public:
-    filter_stage(expressions::program condition, bool discards, std::unique_ptr<change_rules> changes)
-        : condition_(std::move(condition)), discards_(discards), changes_(std::move(changes)) {
+    filter_stage(expressions::program condition, bool discards, const boost::json::value& change_plan)
+        : condition_(std::move(condition)), discards_(discards), shares_table_(lenient::member(change_plan, "shares_table") == true),
+          changes_(change_rules_of(change_plan, condition_)) {
         add_warnings(warnings_, condition_);
         if (!is_stateless()) watch_ = make_field_watch();
     }
@@ -40,7 +47,7 @@ public:
         if (case_check_.is_due()) case_check_.inspect(m.payload.text(), condition_.internal().fields);
         if (watch_) watch_->observe(m);
         const auto holds = evaluator_.holds(condition_, m);
-        if (holds && changes_) return *holds ? changes_->after_match(m, blocks) : changes_->after_mismatch(m, blocks);
+        if (holds && changes_) return *holds ? changes_->after_match(m, blocks) : after_mismatch(m, blocks, why);
         if (holds) return *holds ? staged::passes : staged::filtered;
         why = holds.error().full_text();
         return discards_ ? staged::discarded : staged::refused;
@@ -64,20 +71,22 @@ public:
     void use_document(const std::shared_ptr<expressions::json_document>& shared) override { evaluator_ = expressions::evaluator{shared}; }
 
 private:
+    staged after_mismatch(message& change, std::vector<counted_block>& blocks, std::string& why) {
+        if (!shares_table_) return changes_->after_mismatch(change, blocks);
+        message removal = change;
+        if (const staged fate = changes_->after_mismatch(removal, blocks); fate != staged::changed) return fate;
+        why = "this update would delete a row that another route or branch may keep. " + std::string{shared_table_remedy};
+        return staged::refused;
+    }
+
     const expressions::program condition_;
-    const bool discards_;
+    const bool discards_, shares_table_;
     const std::unique_ptr<change_rules> changes_;  // null unless a later component applies deletes
     expressions::evaluator evaluator_;
     field_case_check case_check_;
     std::shared_ptr<absent_field_watch> watch_;
     std::string warnings_;
 };
-
-std::unique_ptr<change_rules> change_rules_of(const boost::json::object* options, const expressions::program& condition) {
-    const boost::json::value* const format = options ? options->if_contains(change_format_key) : nullptr;
-    if (!format) return nullptr;
-    return *format == "debezium" ? debezium_rules(condition) : row_rules(condition);
-}
 
 }  // namespace
 
@@ -115,7 +124,7 @@ result<std::unique_ptr<message_stage>> filter_factory::make(std::string_view con
         return failure{
             status::bad_config, condition.error().text, expressions::excerpt(text, condition.error()), {}, condition.error().offset};
     const bool discards = on_error && on_error->is_string() && on_error->get_string() == "drop";
-    return std::unique_ptr<message_stage>{std::make_unique<filter_stage>(*condition, discards, change_rules_of(all, *condition))};
+    return std::unique_ptr<message_stage>{std::make_unique<filter_stage>(*condition, discards, lenient::member(value, change_format_key))};
 }
 
 }  // namespace mqb::core

@@ -64,6 +64,7 @@ add_library(mqb_config STATIC
     secret_file.cpp
     send_window.cpp
     settings.cpp
+    shared_copies.cpp
     shared_positions.cpp
     stamp_rules.cpp
     stamp_scopes.cpp

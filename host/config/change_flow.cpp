@@ -22,6 +22,7 @@ namespace {
 struct unhandled_keys {
     std::vector<std::string> possible;  // a message may have them
     std::vector<std::string> certain;   // those of them that the route's input sets
+    bool may_arrive = true;             // false while the messages come straight from an input that reads only payloads
 
     void remove_if(const auto& is_handled) {
         std::erase_if(possible, is_handled);
@@ -29,10 +30,13 @@ struct unhandled_keys {
     }
 };
 
+// Stands for a format where a step removes the operation, so that a delete would be written as a row.
+constexpr std::string_view lost_format = "lost";
+
 bool removes(const core::middleware_definition& step, std::string_view key) {
     if (step.type != "metadata") return false;
     return std::ranges::any_of(core::lenient::texts(core::lenient::parse(step.config), "remove"), [key](std::string_view pattern) {
-        return pattern.ends_with('*') && key.starts_with(pattern.substr(0, pattern.size() - 1));
+        return pattern.ends_with('*') ? key.starts_with(pattern.substr(0, pattern.size() - 1)) : key == pattern;
     });
 }
 
@@ -67,7 +71,11 @@ class change_flow {
 public:
     change_flow(const planned_ends& ends, const known_types& types, findings& to) : ends_(ends), types_(types), to_(to) {}
 
-    void follow(core::route_definition& route, unhandled_keys keys) { follow_output(steps_of(route.input), route.output, std::move(keys)); }
+    void follow(core::route_definition& route, unhandled_keys keys) {
+        keys.may_arrive = ends_.facts.input.contains("capture") || !has_link_without_metadata(route.input);
+        own_keys_ = keys.certain.empty() ? keys.possible : keys.certain;
+        follow_output(steps_of(route.input), route.output, std::move(keys));
+    }
 
 private:
     static std::vector<core::middleware_definition*> steps_of(core::endpoint_definition& endpoint) {
@@ -96,9 +104,12 @@ private:
             const core::component_traits traits = core::step_traits(*step, types_.middlewares);
             const bool may_replace_messages = !traits.keeps_payload && traits.in_comparison.empty();
             if (may_replace_messages) keys.certain.clear();
+            keys.may_arrive = keys.may_arrive || may_replace_messages;
         }
         std::string format = follow_endpoint(output, std::move(keys));
         for (const auto [step, state] : std::views::zip(steps, states) | std::views::reverse) {
+            const bool removes_operation = std::ranges::any_of(own_keys_, [step](const std::string& key) { return removes(*step, key); });
+            if (removes_operation && format != "debezium") format = lost_format;
             if (format.empty() && has_fact(step->path, "applies_deletes")) format = "row";
             if (step->type == "filter") plan_filter(*step, format, state);
         }
@@ -116,7 +127,7 @@ private:
         for (core::nested_definition& branch : output.nested) {
             if (!has_branches || branch.store) continue;
             const std::string own = follow_output({}, branch.endpoint, keys);
-            if (format.empty()) format = own;
+            if (format.empty() || own == lost_format) format = own;
         }
         if (writes_only_payload(output)) guard(output, keys);
         return format;
@@ -129,11 +140,14 @@ private:
     }
 
     [[nodiscard]] bool writes_only_payload(const core::endpoint_definition& output) const {
-        if (has_fact(output.path, "payload_only")) return true;
-        const typed_config* const component = component_at(output.path);
+        return has_fact(output.path, "payload_only") || has_link_without_metadata(output);
+    }
+
+    [[nodiscard]] bool has_link_without_metadata(const core::endpoint_definition& endpoint) const {
+        const typed_config* const component = component_at(endpoint.path);
         const surface* const declared = component && component->options ? component->options->appearance.get() : nullptr;
         if (declared == nullptr || !declared->link) return false;
-        const auto link = evaluate_on(*declared->link, output.config);
+        const auto link = evaluate_on(*declared->link, endpoint.config);
         return link && core::lenient::text(*link, "metadata") == "none";
     }
 
@@ -145,7 +159,7 @@ private:
     }
 
     void guard(core::endpoint_definition& output, const unhandled_keys& keys) {
-        output.refused_deletes = keys.possible;
+        if (keys.may_arrive) output.refused_deletes = keys.possible;
         const typed_config* const component = component_at(output.path);
         if (keys.certain.empty() || component == nullptr) return;
         to_.error(component->at, component->path,
@@ -158,8 +172,10 @@ private:
     void plan_filter(core::middleware_definition& filter, const std::string& format, const unhandled_keys& keys) {
         boost::json::object options = filter_options(filter);
         if (!reads_fields(options)) return;
-        if (!format.empty()) {
-            options[core::change_format_key] = format;
+        if (!format.empty() && format != lost_format) {
+            boost::json::object plan{{"format", format}};
+            if (!keys.certain.empty()) plan["follows_capture"] = true;
+            options[core::change_format_key] = std::move(plan);
             filter.config = boost::json::serialize(options);
             return;
         }
@@ -174,6 +190,7 @@ private:
     const planned_ends& ends_;
     const known_types& types_;
     findings& to_;
+    std::vector<std::string> own_keys_;  // the operation keys of the route's capture, or all if it has none
 };
 
 }  // namespace

@@ -14,6 +14,7 @@
 #include "host/config/other_writers.hpp"
 #include "host/config/replicas.hpp"
 #include "host/config/send_window.hpp"
+#include "host/config/shared_copies.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/config/state_placement.hpp"
 #include "host/config/tracing.hpp"
@@ -436,7 +437,10 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     check_shared_positions(out, to);
     auto planned = out.begin();
     for (const route_file& file : set.files)
-        for (const route_shape& route : file.routes) name_other_writers(*planned++, route, out, types, to);
+        for (const route_shape& route : file.routes) {
+            guard_shared_copies(*planned, route, out, to);
+            name_other_writers(*planned++, route, out, types, to);
+        }
     warn_of_local_dead_letters(set, to);
     if (to.has_errors()) return out;
     refuse_deadlocks(each.addresses(), to);

@@ -11,8 +11,14 @@
 
 namespace mqb::core {
 
-// The planner adds this member to the configuration of a filter whose output applies deletes. Its value is `row` or `debezium`.
+// The planner adds this member to the configuration of a filter whose output applies deletes. It is a map with:
+// - `format`: `row` or `debezium`;
+// - `follows_capture`, if changes are certain to arrive;
+// - `shares_table`, if another route or branch may keep a row that the filter would delete.
 inline constexpr std::string_view change_format_key = "x-mqb-changes";
+
+inline constexpr std::string_view shared_table_remedy =
+    "Join the conditions in one filter, or divide the rows by the output's key or by metadata (see docs/deletions.md)";
 
 // Threads: one.
 class change_rules {

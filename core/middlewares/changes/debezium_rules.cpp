@@ -9,6 +9,8 @@ namespace {
 
 // The two halves of a key change name each other.
 constexpr std::string_view new_key_entry = "__debezium.newkey", old_key_entry = "__debezium.oldkey";
+// It stands for a large value that an update has not changed.
+constexpr std::string_view placeholder = "__debezium_unavailable_value";
 
 expressions::program compiled(const std::string& source) { return *expressions::compile(source, expressions::purpose::transform); }
 
@@ -26,9 +28,15 @@ bool is_in_row(const expressions::path& field) noexcept {
     return member == "after" || member == "before" || member == "updateDescription" || member.empty();
 }
 
+// A condition such as `before.price != after.price` selects changes. That it is false says nothing about the row.
+bool ignores_history(const expressions::path& field) noexcept {
+    const std::string_view member = name_at(field, event_level(field));
+    return member != "before" && member != "updateDescription";
+}
+
 class rules final : public change_rules {
 public:
-    explicit rules(const expressions::program& condition) : condition_(condition) {}
+    explicit rules(const expressions::program& condition) : condition_(condition), selects_rows_(condition_.reads_only(ignores_history)) {}
 
     std::optional<staged> decide_without_row(message& subject, std::vector<counted_block>& blocks) override {
         if (is_tombstone(subject.payload, subject.metadata)) {
@@ -49,7 +57,8 @@ public:
     staged after_mismatch(message& subject, std::vector<counted_block>& blocks) override {
         // The output may have moved the row to its new key already.
         const bool may_be_stored = has_key(subject.metadata, old_key_entry) || operation_of(subject) == "u";
-        if (!may_be_stored || !may_hold(subject, subject.payload.text())) return staged::filtered;
+        if (!may_be_stored || !selects_rows_ || !may_hold(subject, subject.payload.text())) return staged::filtered;
+        if (may_match_by_omitted_column(subject)) return staged::passes;
         const std::string event = result_of(as_delete_, subject);
         if (event.empty()) return staged::filtered;
         message removal = subject;
@@ -80,6 +89,16 @@ private:
         return result_of(key_as_event_, key);
     }
 
+    bool may_match_by_omitted_column(const message& update) {
+        if (!update.payload.text().contains(placeholder)) return false;
+        const boost::json::value event = lenient::parse(update.payload.text());
+        const boost::json::value& row = lenient::member(has_member(event, "op") ? event : lenient::member(event, "payload"), "after");
+        const auto is_known = [&](const expressions::path& field) {
+            return lenient::text(row, name_at(field, event_level(field) + 1)) != placeholder;
+        };
+        return !condition_.reads_only(is_known) && condition_.may_hold(update, update.payload.text(), is_known);
+    }
+
     // Of the row, only the columns of the key are known.
     bool may_hold(const message& subject, std::string_view event, bool has_only_row = false) {
         const boost::json::value record = lenient::parse(last_entry(subject.metadata, "key").value);
@@ -92,6 +111,7 @@ private:
     }
 
     partial_condition condition_;
+    const bool selects_rows_;
     expressions::evaluator evaluator_;
     const expressions::program operation_ = compiled("op ?? payload.op");
     const expressions::program with_old_row_ = event_editor("{after: event.before}");

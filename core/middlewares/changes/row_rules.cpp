@@ -60,6 +60,7 @@ public:
     staged after_mismatch(message& subject, std::vector<counted_block>& blocks) override {
         const row_change change{subject.metadata};
         if (!change.operation.is_update()) return staged::filtered;
+        if (may_match_by_omitted_column(subject, change)) return staged::passes;
         const std::string key = change.row_key();
         // If the delete of the old key has been sent separately, the output may have taken it for a move, so the new key is deleted.
         const std::string_view old_identity =
@@ -82,6 +83,15 @@ private:
     bool may_hold(const message& subject, std::string_view row, std::string_view known) {
         const boost::json::value names = lenient::parse(known);
         return condition_.may_hold(subject, row, [&](const expressions::path& field) { return has_member(names, name_at(field, 0)); });
+    }
+
+    bool may_match_by_omitted_column(const message& update, const row_change& change) {
+        if (change.entry("unchanged").empty()) return false;
+        const boost::json::value omitted = lenient::parse(change.entry("unchanged"));
+        const auto is_known = [&](const expressions::path& field) {
+            return !omitted.is_array() || !std::ranges::contains(omitted.get_array(), boost::json::value(name_at(field, 0)));
+        };
+        return !condition_.reads_only(is_known) && condition_.may_hold(update, update.payload.text(), is_known);
     }
 
     // The row stays as the payload, because an earlier step may have renamed its key, and a later one may need other fields.

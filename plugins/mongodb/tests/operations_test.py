@@ -1,13 +1,14 @@
 """A captured change keeps its operation on the way through a filter and into an output."""
 
 import json
+import unittest
 
 import bridge
 import databases
 import pymongo
 import servers
 from database_options import Case
-from routes import file
+from routes import LONG, file
 
 BINLOG = "--log-bin=HOME/data/bin --binlog-format=ROW --binlog-row-metadata=FULL --server-id=1"
 PAID = [{"filter": "state == 'paid'"}]
@@ -19,6 +20,7 @@ CHANGES = (
     "UPDATE {t} SET id = 6, state = 'refunded' WHERE id = 5",
 )
 KEPT = [(3, "paid"), (4, "paid")]
+only_long = unittest.skipUnless(LONG, "runs with MQB_LONG=1")
 
 
 def change(operation, key, state=None, table="t"):
@@ -79,11 +81,13 @@ class Operations(Case):
         self.follow(self.postgres, self.capture(), self.copy, steps=PAID)
         self.assertEqual(self.copied_rows(), KEPT)
 
+    @only_long
     def test_a_filtered_copy_of_mysql_does_too(self):
         server = self.enterContext(databases.MariaDb(BINLOG))
         self.follow(server, {"mysql_cdc": {"url": server.url(), "tables": [self.name]}}, self.copy, steps=PAID)
         self.assertEqual(self.copied_rows(), KEPT)
 
+    @only_long
     def test_a_filtered_mirror_of_a_table_without_a_key_does_too(self):
         target = self.postgres.table("m" + self.name, mirror=True, create=True)
         self.follow(self.postgres, self.capture(), target, key="", steps=PAID)
@@ -94,11 +98,13 @@ class Operations(Case):
         self.follow(self.postgres, self.capture(format="debezium"), target, steps=[{"filter": "after.state == 'paid'"}])
         self.assertEqual(self.copied_rows(), KEPT)
 
+    @only_long
     def test_a_row_leaves_the_copy_if_its_new_key_is_excluded(self):
         target = self.sqlite.table(self.name, key="id", format="debezium")
         self.follow(self.postgres, self.capture(format="debezium"), target, steps=[{"filter": "after.id in [1, 3, 5]"}])
         self.assertEqual(self.copied_rows(), [(3, "paid")])
 
+    @only_long
     def test_a_filtered_collection_does_too(self):
         self.assertEqual(self.follow_documents(self.collection(), self.collection(self.name + "c"), steps=PAID), KEPT)
 
@@ -106,6 +112,7 @@ class Operations(Case):
         source = self.collection(receive_query='{"state": "paid"}')
         self.assertEqual(self.follow_documents(source, self.collection(self.name + "c")), KEPT)
 
+    @only_long
     def test_a_query_of_ids_deletes_no_document_of_another_route(self):
         self.documents[self.name + "c"].insert_one({"_id": 5, "state": "other"})
         source = self.collection(receive_query='{"_id": {"$lt": 5}, "state": "paid"}')
@@ -129,6 +136,43 @@ class Operations(Case):
         log = file("out", format="envelope_text") | {"steps": PAID}
         self.replay([change("update", 1, "new"), change("delete", 2)], {"fanout": [self.copy, log]})
         self.assertEqual((self.copied_rows(), self.lines()), ([(1, "new")], []))
+
+    def test_branches_that_fill_one_table_delete_no_row_of_each_other(self):
+        branches = [self.copy | {"steps": [{"filter": f"state == '{state}'"}]} for state in ("paid", "sent")]
+        running = self.replay([change("insert", 1, "paid"), change("update", 1, "sent")], {"fanout": branches}, code=3)
+        self.assertIn("another route or branch", self.dead_letters(running)[0]["error"])
+        self.assertEqual([key for key, _ in self.copied_rows()], [1])
+
+    def test_check_refuses_routes_that_would_delete_each_others_rows(self):
+        def check(text, first, second):
+            routes = {name: {"output": self.copy} | route for name, route in (("a", first), ("b", second))}
+            self.assert_check(self.write("two.json", json.dumps({"routes": routes})), text)
+
+        def filtered(condition):
+            return {"input": self.capture(), "steps": [{"filter": condition}]}
+
+        refusal = "would delete the rows that the route b keeps"
+        check(refusal, filtered("state == 'paid'"), filtered("state == 'sent'"))
+        check(refusal, *({"input": self.collection(receive_query=json.dumps({"state": state}))} for state in ("paid", "sent")))
+        check(None, filtered("id < 5 and state == 'paid'"), filtered("id >= 5"))
+
+    def test_a_filter_deletes_no_row_that_it_cannot_judge(self):
+        def event(**after):
+            return {"payload": json.dumps({"op": "u", "before": {"id": 1, "state": "paid"}, "after": {"id": 1} | after, "source": {}})}
+
+        omitting = change("update", 1)
+        omitting["metadata"]["postgres.unchanged"] = '["state"]'
+        events = self.sqlite.table(self.name, key="id", format="debezium")
+        self.sqlite.sql(f"INSERT INTO {self.name} VALUES (1, 'paid')")
+        for update, target, steps in (
+            (event(state="paid"), events, [{"filter": "before.state != after.state"}]),
+            (event(state="__debezium_unavailable_value"), events, [{"filter": "after.state == 'paid'"}]),
+            (omitting, self.copy, PAID),
+            (change("update", 1, "new"), self.copy, [*PAID, {"metadata": {"remove": ["postgres.operation"]}}]),
+        ):
+            with self.subTest(steps):
+                self.replay([update], target, steps=steps)
+                self.assertEqual(self.copied_rows(), [(1, "paid")])
 
     def test_check_refuses_an_output_that_cannot_represent_a_delete(self):
         files = [{"file": {"path": "out." + extension}} for extension in ("jsonl", "csv")]
@@ -158,6 +202,7 @@ class Operations(Case):
             self.assertEqual(["format: debezium" in error for error in errors], [True, True])
         self.assertEqual((len(self.lines()), self.copied_rows()), (1, [(1, "paid")]))
 
+    @only_long
     def test_a_file_records_debezium_events_without_tombstones(self):
         events = self.follow(self.postgres, self.capture(format="debezium"), file("out", format="jsonl"), changes=CHANGES[:2])
         self.assertEqual([event["op"] for event in events], ["d", "u"])

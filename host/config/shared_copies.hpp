@@ -1,0 +1,11 @@
+// Finds the routes and branches that fill one table from one source, where each would delete the rows that the other keeps.
+#pragma once
+
+#include "host/config/plan.hpp"
+
+namespace mqb::config {
+
+// Runs after plan_change_flow. Behind a capture, such a filter is an error. Elsewhere, the update that it would turn into a delete fails.
+void guard_shared_copies(planned_route& route, const route_shape& shape, std::vector<planned_route>& routes, findings& found);
+
+}  // namespace mqb::config
