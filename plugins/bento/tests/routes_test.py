@@ -10,7 +10,8 @@ import bridge
 import promise
 import systems  # noqa: F401 (it checks the environment)
 
-SFTP = {"address": "127.0.0.1:22", "path": "${! content() }"}
+HOST_KEY = {"credentials": {"host_public_key": "ssh-ed25519 AAAA"}}
+SFTP = {"address": "127.0.0.1:22", "path": "${! content() }"} | HOST_KEY
 GENERATE = {"generate": {"mapping": "root.n = counter()", "interval": "", "count": 3}}
 
 
@@ -47,9 +48,12 @@ class Routes(bridge.Case):
             self.assertIn(text, report)
 
     def test_check_names_what_sftp_relies_on(self):
-        _, report = self.check("input", {"sftp": {"paths": ["*"], "delete_on_finish": True}})
+        _, report = self.check("input", {"sftp": {"paths": ["*"], "delete_on_finish": True} | HOST_KEY})
         self.assertIn("upload under another name", report)
-        self.assertIn("any host key", report)
+
+    def test_sftp_needs_the_key_of_its_server(self):
+        code, report = self.check("input", {"sftp": {"paths": ["*"]}})
+        self.assertEqual((code, "any host key" in report), (2, True), report)
 
     def test_an_unescaped_interpolation_is_told_its_escape(self):
         routes = {"r": promise.unlimited_route("output", {"bento": {"sftp": SFTP}})}
