@@ -45,7 +45,7 @@ struct rolling_config {
 };
 
 struct config : aws::settings, object_properties, formats::format_options {
-    // The surface leaves the format of an output unset if the input has keys, so that the output warns when it drops one.
+    // In a route, the surface sets the format or asks for it.
     config() { format = "jsonl"; }
 
     std::string url, name_by, date_partition_style, date_partition_unit, on_decode_error, fsync;
