@@ -344,14 +344,13 @@ class Input(shop.Case):
     def test_responses_that_a_stop_leaves_unread_are_counted(self):
         sent = threading.Event()
 
-        def watch(_, context):
-            yield from (Order(n=number) for number in range(50))
+        def watch(context):
+            yield from (Order(n=number) for number in range(1, 101))
             sent.set()
             wait_for_end(context)
 
-        self.serve(watch)
-        stalled = file("out") | {"steps": [{"delay": {"delay": "10m"}}]}
-        running = self.host(r=route(self.endpoint("Watch"), stalled, batch_size=1, shutdown_timeout="2s"))
+        self.serve(lambda request, context: wait_for_end(context) if request.n else watch(context))
+        running = self.host(r=route(self.endpoint("Watch"), self.endpoint("Put"), batch_size=1, shutdown_timeout="2s"))
         self.until(lambda: sent.is_set() and self.status(running).get("received"))
         running.process.terminate()
         running.end()

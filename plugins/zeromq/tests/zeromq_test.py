@@ -244,7 +244,7 @@ class ZeroMq(Case):
         self.assertIn("raise linger and the route's shutdown_timeout", running.text)
 
     def test_an_input_counts_the_messages_that_a_stop_leaves_unread(self):
-        stalled = file("out") | {"steps": [{"delay": {"delay": "10m"}}]}
+        stalled = self.at("push", url=f"ipc://{self.folder}/nobody", bind=True)
         running = self.host(r=route(self.at("pull", bind=True, format="plain"), stalled, batch_size=1, shutdown_timeout="2s"))
         with self.peer(zmq.PUSH) as sender:
             for payload in numbers(50):
