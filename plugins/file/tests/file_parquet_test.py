@@ -58,7 +58,8 @@ class Parquet(Routes):
         self.assertIn('record 2: the field "a"', result.stderr)
         self.assertEqual(self.select("a", "out.parquet.interrupted-*"), [(1,), (3,)])
         self.assert_no_hidden_files()
-        self.transfer("in?format=lines", "out.parquet|retry|buffer?max_messages=2&every=1ms", "--state-dir", "state")
+        result = self.bridge("transfer", "in?format=lines", "out.parquet|retry|buffer?max_messages=2&every=1ms", "--state-dir", "state")
+        self.assertEqual(result.returncode, 3, result.stderr)
         self.assertEqual(self.select("a", "out.parquet"), [(1,), (3,)])
 
     def test_a_transfer_that_starts_again_infers_its_own_schema(self):
