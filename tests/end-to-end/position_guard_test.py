@@ -1,6 +1,7 @@
 """The host's record of positions, with file inputs."""
 
 import json
+import subprocess
 
 import bridge
 
@@ -101,6 +102,16 @@ class Unnamed(bridge.Case):
         self.assertEqual(self.drain(self.define("a.json", "a.txt")), ["route"])
         self.assertEqual(self.bridge("dlq", "replay", "a.json").returncode, 0)
         self.assertEqual(self.text("a.txt"), "1\n2\nlong\n")
+
+    def test_a_copy_in_another_directory_does_not_abandon_a_position_under_the_former_name(self):
+        self.drain(self.define("v1/load.json", "a.txt", name="route"))
+        self.assertIn('with the name "route" to continue', self.drain(self.define("v2/load.json", "a.txt"), code=2))
+
+    def test_standard_input_does_not_name_the_route(self):
+        with open(self.define("a.json", "a.txt")) as routes:
+            command = [bridge.BINARY, "check", "--json", "/dev/stdin"]
+            done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), stdin=routes, capture_output=True, timeout=bridge.PATIENCE)
+        self.assertEqual([route["name"] for route in json.loads(done.stdout)["routes"]], ["route"])
 
     def test_state_without_a_position_is_adopted_by_one_file(self):
         source = {"static": {"body": "1", "count": 1}}

@@ -62,11 +62,6 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     refuse_no_routes(set, out.found);
     for (config::route_file& file : set.files)
         for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;
-    for (const config::route_file& file : set.files)
-        for (const config::route_shape& route : file.routes) {
-            out.file_of_route.emplace(route.definition.name, file.name);
-            if (!route.is_named) out.unnamed_routes.insert(route.definition.name);
-        }
     if (!set.files.empty()) set.files.back().set.state = state_flags::of_process().applied_to(set.all_settings().state, out.found);
     out.set = set.all_settings();
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
@@ -81,6 +76,12 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
         if (instead.add_types) instead.add_types(unknown, out.types);
         look_up(unknown, catalogue, out.types);
     }
+    keep_names_of_outside_positions(set, out.types, out.found);
+    for (const config::route_file& file : set.files)
+        for (const config::route_shape& route : file.routes) {
+            out.file_of_route.emplace(route.definition.name, file.name);
+            if (!route.is_named) out.unnamed_routes.insert(route.definition.name);
+        }
     if (!instead.add_types) out.helpers = load_services(set, options.metrics_addr, catalogue, out.found, out.secrets);
     out.plugin_search = plugins;
     out.plugins = catalogue.loaded();

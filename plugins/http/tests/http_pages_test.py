@@ -82,6 +82,14 @@ class Styles(listings.Case):
         self.checkpoint("set", "--to", '{"at":3}')
         self.assertEqual(self.read(self.source("offset", **store)), rows(5)[3:])
 
+    def test_the_name_of_a_position_in_a_store_does_not_depend_on_the_route_file(self):
+        def name(**options):
+            source = self.source("item", checkpoint_store=f"sqlite://{self.folder}/positions.db", **options)
+            path = self.write("orders.json", json.dumps({"input": source, "output": file("out")}))
+            return json.loads(self.bridge("check", "--json", path).stdout)["routes"][0]["name"]
+
+        self.assertEqual((name(), name(group="c")), ("route", "orders"))
+
 
 class Requests(listings.Case):
     def test_a_cursor_cannot_change_the_url_or_the_body(self):
