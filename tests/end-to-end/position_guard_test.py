@@ -110,7 +110,8 @@ class Unnamed(bridge.Case):
     def test_standard_input_does_not_name_the_route(self):
         with open(self.define("a.json", "a.txt")) as routes:
             command = [bridge.BINARY, "check", "--json", "/dev/stdin"]
-            done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), stdin=routes, capture_output=True, timeout=bridge.PATIENCE)
+            done = subprocess.run(command, cwd=self.folder, env=bridge.environment(), stdin=routes, capture_output=True,
+                                  timeout=bridge.PATIENCE, check=False)
         self.assertEqual([route["name"] for route in json.loads(done.stdout)["routes"]], ["route"])
 
     def test_state_without_a_position_is_adopted_by_one_file(self):

@@ -122,7 +122,8 @@ class Notations(Routes):
                            ({"metadata": {"set": {"k": "${payload:$.status}"}}}, "begins with a name"),
                            ({"metadata": {"set": {"k": "${metadata:a ?? b}"}}}, "takes a key, not an expression"),
                            ({"aggregate": aggregate}, "expected sum(path)"),
-                           ({"weak_join": {"group_by": "lower(customer)", "expected_count": 2, "timeout": "1s"}}, "name of a metadata key")):
+                           ({"weak_join": {"group_by": "lower(customer)", "expected_count": 2, "timeout": "1s"}},
+                            "name of a metadata key")):
             with self.subTest(step):
                 self.assertIn(text, self.refusal(step))
         self.assertIn("name of a metadata key", self.refusal(output={"switch": {"metadata_key": "lower(kind)", "cases": {"a": TARGET}}}))

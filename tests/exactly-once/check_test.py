@@ -41,7 +41,8 @@ class Check(routes.Case):
     def test_mysql_cdc_needs_a_position_that_outlives_the_host_and_the_name(self):
         name, store = {"group": "c"}, {"checkpoint_store": "shared/positions.json"}
         for options in ({}, name, store):
-            self.assertRegex(self.check(2, r=once({"mysql_cdc": CAPTURE | options}, table(key="id"))), "needs a group, a checkpoint_store.* start: latest")
+            refusal = self.check(2, r=once({"mysql_cdc": CAPTURE | options}, table(key="id")))
+            self.assertRegex(refusal, "needs a group, a checkpoint_store.* start: latest")
         self.assertRegex(self.check(0, r=once({"mysql_cdc": CAPTURE | name | store}, table(key="id"))), "limit: .*another checkpoint_store")
 
     def test_an_exclusive_mysql_cdc_route_warns_of_a_local_position(self):

@@ -279,7 +279,7 @@ class Repeats(web.Case):
                 self.assertIn("is sent again", running.text)
 
     def test_a_first_request_without_a_response_is_a_possible_duplicate(self):
-        stub = self.stub(lambda request: request.reply() if len(request.server.requests) > 1 else setattr(request, "close_connection", True))
+        stub = self.stub(lambda call: call.reply() if len(call.server.requests) > 1 else setattr(call, "close_connection", True))
         running = self.send("a", {"http": {"url": stub.url}})
         self.assertEqual((stub.bodies(), self.counts(running).get("possible_duplicates")), (["a", "a"], 1))
 

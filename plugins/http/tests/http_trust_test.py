@@ -47,7 +47,8 @@ class Credentials(web.Case):
     def test_a_proxy_forwards_credentials_only_on_request(self):
         stub = self.stub()
         for options, forwards in (({}, False), ({"forward_credentials": True}, True)):
-            running = self.listen(with_steps({"http": {"url": stub.url, "forward_method": True} | options}, {"metadata": {"remove": ["api_key"]}}))
+            proxy = {"http": {"url": stub.url, "forward_method": True} | options}
+            running = self.listen(with_steps(proxy, {"metadata": {"remove": ["api_key"]}}))
             self.post(b"1", CREDENTIALS, f"/p?token={SECRET}")
             self.stop(running)
             request = stub.requests.pop()

@@ -134,7 +134,8 @@ class Listeners(web.Case):
         token = self.listener(path="/token", token=self.secret("old-key", "token"))
         signed = self.listener(path="/hmac", hmac={"secret": self.secret("old-key", "hmac")})
         definition = {"routes": {"r": route(token, ECHO), "s": route(signed, ECHO)}}
-        running = self.start("run", self.write("routes.json", re.sub(r"\$(?!\{file:)", "$$", json.dumps(definition))), "--state-dir", "state")
+        routes = self.write("routes.json", re.sub(r"\$(?!\{file:)", "$$", json.dumps(definition)))
+        running = self.start("run", routes, "--state-dir", "state")
         running.state = "state"
         self.until_state(self.until_state(running), name="s")
         self.assertEqual(statuses("old-key"), [200, 200])

@@ -288,7 +288,8 @@ class Presets(bulk.Case):
 
     def test_qdrant(self):
         stub = self.stub()
-        messages = [{"id": 1, "vector": [0.5]}, {"id": 2, "vector": [0.5], "title": "x"}, change("delete", {"id": 1}), change("truncate", {})]
+        messages = [{"id": 1, "vector": [0.5]}, {"id": 2, "vector": [0.5], "title": "x"}]
+        messages += [change("delete", {"id": 1}), change("truncate", {})]
         output = {"qdrant": {"url": stub.url, "collection": "c", "key": "id", "api_key": "test-key", "on_truncate": "delete"}}
         self.deliver(messages, output, "does not store the top-level field")
         expected = [

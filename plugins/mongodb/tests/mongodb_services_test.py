@@ -234,7 +234,8 @@ class TimeSeries(WithServer):
             (self.series(time_field="a.b"), "top-level field"),
         ]
         self.assert_defaults("output", rows)
-        self.assert_defaults("output", [(self.series(), {"format": "raw", "on_delete": None})], source=self.endpoint(collection="other") | {"steps": [{"filter": "meta['mongodb.operation'] == 'insert'"}]})
+        inserts = self.endpoint(collection="other") | {"steps": [{"filter": "meta['mongodb.operation'] == 'insert'"}]}
+        self.assert_defaults("output", [(self.series(), {"format": "raw", "on_delete": None})], source=inserts)
 
 
 if __name__ == "__main__":

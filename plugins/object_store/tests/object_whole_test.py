@@ -77,7 +77,8 @@ class S3(Whole, Case):
         """The join withholds the first acknowledgement until a second message arrives."""
         self.put({"a": b"1"})
         join = {"weak_join": {"group_by": "group", "expected_count": 2, "timeout": "10m"}}
-        source = self.place("in", delete=True, poll_interval="20ms", **self.removal) | {"steps": [{"metadata": {"set": {"group": "all"}}}, join]}
+        steps = [{"metadata": {"set": {"group": "all"}}}, join]
+        source = self.place("in", delete=True, poll_interval="20ms", **self.removal) | {"steps": steps}
         running = self.host(r=route(source, file("out")))
         self.until(lambda: self.status(running).get("received") == 1)
         self.put({"a": b"2", "b": b"3"})

@@ -5,7 +5,7 @@ import json
 import binlog_servers
 import bridge
 import databases
-from database_options import TARGET, Case
+from database_options import Case
 
 POSTGRES, MYSQL = "postgres://127.0.0.1:1/d", "mysql://127.0.0.1:1/d"
 

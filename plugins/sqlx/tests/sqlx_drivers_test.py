@@ -18,7 +18,8 @@ POSTGRES_SETTINGS = """timezone='Asia/Kathmandu' datestyle='SQL,DMY' intervalsty
 
 
 def printed(case, source):
-    routes = case.write("print.json", json.dumps({"routes": {"r": {"input": source, "output": {"stdout": {}, "steps": [WITHOUT_OPERATION]}}}}))
+    output = {"stdout": {}, "steps": [WITHOUT_OPERATION]}
+    routes = case.write("print.json", json.dumps({"routes": {"r": {"input": source, "output": output}}}))
     done = case.bridge("run", routes, "--drain", "--state-dir", f"state{next(case.hosts)}")
     case.assertEqual(done.returncode, 0, done.stderr)
     return done.stdout
