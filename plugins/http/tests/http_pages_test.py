@@ -84,7 +84,7 @@ class Styles(listings.Case):
 
     def test_the_name_of_a_position_in_a_store_does_not_depend_on_the_route_file(self):
         def name(**options):
-            source = self.source("item", checkpoint_store=f"sqlite://{self.folder}/positions.db", **options)
+            source = poll(self.api.url, BY_LINK | {"checkpoint_store": f"sqlite://{self.folder}/positions.db"} | options)
             path = self.write("orders.json", json.dumps({"input": source, "output": file("out")}))
             return json.loads(self.bridge("check", "--json", path).stdout)["routes"][0]["name"]
 
