@@ -81,6 +81,9 @@ class Unnamed(bridge.Case):
         self.assertEqual((self.text("a.txt"), self.text("b.txt"), names), ("1\n", "1\n", [["a"], ["b"]]))
         self.assertEqual(self.drain(*paths), ["a", "b"])
 
+    def test_a_file_does_not_take_the_name_of_a_transfer(self):
+        self.assertEqual(self.drain(self.define("copy.json", "a.txt")), ["route"])
+
     def test_a_file_of_the_same_name_cannot_take_the_position(self):
         self.drain(self.define("a/load.json", "a.txt"))
         self.assertRegex(self.drain(self.define("b/load.json", "b.txt"), code=2), r"would continue at the position of .*/a/load.json")

@@ -16,7 +16,10 @@ namespace {
 
 constexpr const char* generic_name = "route";
 
-std::string name_of(const std::filesystem::path& file) { return core::readable(file.stem().string()); }
+// The route of `transfer` is called "copy", and a file must not share its dead letters.
+std::string name_of(const std::filesystem::path& file) {
+    return file.stem() == "copy" ? generic_name : core::readable(file.stem().string());
+}
 
 // A shell passes standard input as a pipe or as a regular file, for a here-document even depending on its size.
 bool is_stream(const std::string& file) {
