@@ -445,7 +445,7 @@ export interface _InputHttp {
   "listen"?: string | ReadonlyArray<string>;
   "url"?: string | ReadonlyArray<string>;
   "path"?: string;
-  "method"?: string;
+  "method"?: string | null;
   "headers"?: Record<string, string>;
   "message_id_header"?: string;
   "keep_names"?: ReadonlyArray<string>;
@@ -478,6 +478,7 @@ export interface _InputHttp {
   "forward_headers"?: ReadonlyArray<string>;
   "fire_and_forget"?: boolean | Variable;
   "hmac"?: _InputHttpHmac;
+  "allowed_origins"?: ReadonlyArray<string>;
   "answer_head_and_options"?: boolean | Variable | null;
   "server_protocol"?: "auto" | "http1_only" | "http2_only" | Variable;
   "internal_buffer_size"?: number | bigint | Variable;
@@ -691,7 +692,7 @@ export interface _InputKafka {
 export interface _InputMariadb {
   "url": string | ReadonlyArray<string>;
   "table": string;
-  "read_once"?: boolean | Variable;
+  "read_once"?: boolean | Variable | null;
   "reread_interval"?: string | 0 | Variable;
   "delete_after_read"?: boolean | Variable | null;
   "lease"?: string | 0 | Variable;
@@ -702,13 +703,13 @@ export interface _InputMariadb {
   "resume"?: boolean | Variable;
   "checkpoint_store"?: string | Record<string, unknown>;
   "single_writer"?: boolean | Variable;
+  "refuse_skips"?: boolean | Variable | null;
   "cursor_delay"?: string | 0 | Variable;
   "poll_interval"?: string | 0 | Variable;
   "max_poll_interval"?: string | 0 | Variable;
   "timestamps"?: "text" | "rfc3339" | Variable;
   "portable_values"?: boolean | Variable;
   "source_types"?: boolean | Variable | null;
-  "encoding_warnings"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable;
   "connect_record"?: "with_schema" | "without_schema" | Variable;
   "numeric_mapping"?: "none" | "precision_only" | "best_fit" | Variable;
@@ -798,7 +799,8 @@ export interface _InputMongodb {
   "shared"?: boolean | Variable;
   "topic_prefix"?: string;
   "connect_schema"?: boolean | Variable;
-  "deletes"?: "event" | "tombstone" | "both" | Variable;
+  "deletes"?: "event" | "tombstone" | "both" | Variable | null;
+  "deletes_unmatched"?: boolean | Variable | null;
   "full_document"?: "lookup" | "only" | Variable;
   "event_json"?: "legacy" | "canonical" | "simplified" | Variable;
   "event_filter"?: string;
@@ -866,7 +868,7 @@ export interface _InputMysqlCdc {
   "checkpoint_store"?: string | Record<string, unknown>;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
-  "deletes"?: "event" | "tombstone" | "both" | Variable;
+  "deletes"?: "event" | "tombstone" | "both" | Variable | null;
   "truncates"?: "event" | "skip" | Variable | null;
   "column_types"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
@@ -944,7 +946,7 @@ export interface _InputPgcdc {
   "on_gap"?: "fail" | "recreate" | "repair" | Variable | null;
   "create_publication"?: boolean | Variable | null;
   "tables"?: ReadonlyArray<string> | null;
-  "publish_keyless_tables"?: boolean | Variable | null;
+  "publish_keyless_tables"?: boolean | Variable;
   "cursor_id"?: string;
   "checkpoint_store"?: string | Record<string, unknown>;
   "portable_values"?: boolean | Variable;
@@ -954,7 +956,7 @@ export interface _InputPgcdc {
   "on_schema_change"?: "snapshot" | "warn" | "fail" | Variable;
   "format"?: "row" | "debezium" | Variable;
   "topic_prefix"?: string;
-  "deletes"?: "event" | "tombstone" | "both" | Variable;
+  "deletes"?: "event" | "tombstone" | "both" | Variable | null;
   "truncates"?: "event" | "skip" | Variable | null;
   "column_types"?: boolean | Variable | null;
   "source_types"?: boolean | Variable | null;
@@ -1630,6 +1632,7 @@ export interface _OutputGrpc {
   "default_values"?: boolean | Variable;
   "proto_names"?: boolean | Variable;
   "int64_numbers"?: boolean | Variable;
+  "ignore_response"?: boolean | Variable | null;
   "timeout"?: string | 0 | Variable;
   "connect_timeout"?: string | 0 | Variable;
   "request_timeout"?: string | 0 | Variable;
@@ -1651,7 +1654,7 @@ export interface _OutputHttp {
   "method"?: string | null;
   "headers"?: Record<string, string>;
   "message_id_header"?: string;
-  "keep_names"?: ReadonlyArray<string>;
+  "keep_names"?: ReadonlyArray<string> | null;
   "request_timeout"?: string | 0 | Variable;
   "concurrency"?: number | bigint | Variable;
   "pass_through_status"?: boolean | Variable;
@@ -1685,7 +1688,7 @@ export interface _OutputHttp {
   "forward_method"?: boolean | Variable | null;
   "forward_credentials"?: boolean | Variable;
   "reject_statuses"?: ReadonlyArray<number | bigint | Variable>;
-  "ignore_response"?: boolean | Variable;
+  "ignore_response"?: boolean | Variable | null;
   "reply_needs_address"?: boolean | Variable | null;
   "wait_in_outage"?: boolean | Variable | null;
   "stream_response_to"?: null | "null" | OutputConfig;
@@ -1908,7 +1911,7 @@ export interface _OutputKafka {
   "exactly_once_scope"?: string;
   "key"?: string | null;
   "key_metadata"?: string;
-  "on_missing_key"?: "message_id" | "no_key" | "fail" | Variable;
+  "on_missing_key"?: "message_id" | "no_key" | "fail" | Variable | null;
   "compression"?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | Variable;
   "partition"?: string;
   "partitioner"?: "crc32" | "murmur2" | "fnv1a" | Variable;
@@ -1943,7 +1946,6 @@ export interface _OutputMariadb {
   "table": string;
   "timestamps"?: "text" | "rfc3339" | Variable;
   "portable_values"?: boolean | Variable;
-  "encoding_warnings"?: boolean | Variable | null;
   "bits"?: "base64" | "number" | Variable;
   "columns"?: "auto" | Variable | null;
   "key"?: string | ReadonlyArray<string>;
@@ -2331,7 +2333,7 @@ export interface _OutputZeromq {
   "routing_id"?: string;
   "high_water_mark"?: number | bigint | Variable;
   "on_full"?: "wait" | "drop" | Variable;
-  "wait_for_subscribers"?: number | bigint | Variable;
+  "wait_for_subscribers"?: number | bigint | Variable | null;
   "linger"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "request_timeout"?: string | 0 | Variable;
@@ -2467,9 +2469,24 @@ export interface _InputMiddlewareAggregate {
   "consistency"?: "shared" | "single_writer" | Variable;
   "max_keys"?: number | bigint | Variable;
   "max_bytes"?: number | bigint | string | Variable;
+  "on_full"?: "fail" | "evict" | Variable;
   "time"?: string;
   "on_error"?: "fail" | "drop" | "pass" | Variable;
   "read_only"?: boolean | Variable;
+}
+
+export interface _OutputMiddlewareAssociationQmbNumbers {
+  "class"?: number | bigint | Variable | null;
+  "cancel_class"?: number | bigint | Variable;
+  "datagram"?: number | bigint | Variable;
+  "request"?: number | bigint | Variable | null;
+  "reply"?: number | bigint | Variable;
+  "returned"?: number | bigint | Variable;
+  "dump"?: number | bigint | Variable;
+  "trace"?: number | bigint | Variable;
+  "purge"?: number | bigint | Variable;
+  "register"?: number | bigint | Variable;
+  "deregister"?: number | bigint | Variable;
 }
 
 export interface _OutputMiddlewareAssociationQmb {
@@ -2477,7 +2494,7 @@ export interface _OutputMiddlewareAssociationQmb {
   "priorities"?: "0-1" | "0-99" | Variable;
   "priority_levels"?: ReadonlyArray<number | bigint | Variable>;
   "ccsid"?: number | bigint | Variable;
-  "numbers"?: _OutputAssociationControlNumbers;
+  "numbers"?: _OutputMiddlewareAssociationQmbNumbers;
 }
 
 export interface _OutputMiddlewareAssociation {
@@ -2560,6 +2577,7 @@ export interface _InputMiddlewareCommand {
   "request_timeout"?: string | 0 | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "pure"?: boolean | Variable;
+  "single_instance"?: boolean | Variable;
 }
 
 export interface _InputMiddlewareConnect {
@@ -2709,8 +2727,8 @@ export interface _InputMiddlewareMetric {
 }
 
 export interface _InputMiddlewareOtelTls {
+  "required"?: boolean | Variable;
   "ca_file"?: string;
-  "tls"?: Record<string, unknown>;
 }
 
 export interface _InputMiddlewareOtel {
@@ -2718,7 +2736,7 @@ export interface _InputMiddlewareOtel {
   "service_name"?: string;
   "headers"?: string;
   "ca_file"?: string;
-  "tls"?: _InputMiddlewareOtelTls;
+  "tls"?: _InputMiddlewareOtelTls | boolean | Variable;
   "sample_ratio"?: number | Variable;
   "parent_based"?: boolean | Variable;
   "propagate"?: boolean | Variable;
@@ -2845,7 +2863,7 @@ export interface _InputMiddlewareWindow {
   "on_late"?: "fail" | "drop" | Variable;
   "on_error"?: "fail" | "drop" | Variable;
   "on_rejected"?: "fail" | "drop" | Variable;
-  "on_drain"?: "close" | "keep" | Variable;
+  "on_drain"?: "auto" | "close" | "keep" | Variable;
   "max_bytes"?: number | bigint | string | Variable;
   "id"?: string;
   "result_id"?: "ids" | "payloads" | "result" | Variable | null;
@@ -2858,7 +2876,7 @@ export interface _InputMiddlewareXml {
   "arrays"?: ReadonlyArray<string>;
   "objects"?: ReadonlyArray<string>;
   "namespaces"?: "keep" | "strip" | Variable;
-  "mixed_content"?: "warn" | "group" | "keep" | "fail" | Variable;
+  "mixed_content"?: "group" | "keep" | "fail" | Variable;
   "trim"?: boolean | Variable;
   "ignore_doctype"?: boolean | Variable;
   "encoding"?: string;
