@@ -164,6 +164,9 @@ class Translation(DialectCase):
                 result = self.imported("r: {input: {" + kind + ": {url: u, " + options + "}}, output: null}")["routes"]["r"]["input"][kind]
                 self.assertEqual({name: result.get(name) for name in expected}, expected)
 
+    def test_a_subscriber_that_deletes_its_file_is_accepted(self):
+        self.on_text("r: {input: {file: {path: in, mode: subscribe, delete: true}}, output: {file: {path: out}}}", "check")
+
     def test_a_capture_still_writes_its_deletes_as_rows(self):
         route = self.imported("r: {input: {postgres_cdc: {url: u, publication: p}, middlewares: [{filter: a > 1}]}, output: null}")
         first, second = route["routes"]["r"]["input"]["steps"]

@@ -193,7 +193,8 @@ class Isolation(operations.Case):
             (deleting("in"), file("in", mode="subscribe"), None),
         ):
             for isolate in (True, False):
-                self.configure({"a": route(first, file("a"), isolate=isolate), "b": route(second, file("b"))})
+                lossy = {"require": ["at_most_once"]}
+                self.configure({"a": route(first, file("a"), isolate=isolate, **lossy), "b": route(second, file("b"), **lossy)})
                 done = self.bridge("check", "routes.json")
                 is_refused = isolate and refused_at is not None
                 self.assertEqual(done.returncode, 2 * is_refused, done.stderr)

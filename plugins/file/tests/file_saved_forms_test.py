@@ -331,7 +331,7 @@ class Json(Files):
     def test_a_deleting_subscriber_leaves_whole_utf16_characters(self):
         old = "\ufeff1\n".encode("utf-16-le")
         (self.folder / "in").write_bytes(old)
-        running = self.start("run", self.routes({"format": "jsonl", "mode": "subscribe", "delete": True}))
+        running = self.start("run", self.routes({"format": "jsonl", "mode": "subscribe", "delete": True}, require=["at_most_once"]))
         self.until(lambda: '"state":"running"' in self.bridge("status", "--json").stdout)
         with open(self.folder / "in", "ab") as file:
             file.write("2\n".encode("utf-16-le"))
