@@ -75,7 +75,7 @@ class Records(option_routes.Case):
     def test_a_missing_topic_is_reported(self):
         target = self.endpoint(topic="${payload:topic}", create=False)
         running = self.run_file(self.write_route(self.source_of('{"topic":"create_topic"}'), target))
-        self.assertTrue(running.wait_for('"create_topic" does not exist, and create is false'), running.text)
+        self.assertTrue(running.wait_for(r'topic: "\*{3}" does not exist, and create is false'), running.text)  # a value of the payload
 
     def test_a_key_that_names_no_metadata_is_reported_and_counted(self):
         source = self.source_of('{"id":1}', '{"id":1}')
