@@ -65,7 +65,10 @@ void change_source::open() {
     if (has_created_publication_) host_.info("created the publication ", broker::quoted(config_.publication));
     selection_.emplace(host_, config_, *database_);
     // A mirror adds a replaced table to the publication, or sets it aside.
-    if (!config_.repair && !was_open_ && selection_->lacks_existing_table()) host_.count("source_gaps", 1);
+    const auto is_replaced = [this](const table_id& table) {
+        return config_.repair && layout_watch(config_, *database_, records_.layouts).knows(table);
+    };
+    if (!was_open_ && selection_->lacks_existing_table(is_replaced)) host_.count("source_gaps", 1);
     backlog_.reset();
     settled_end_ = backlog_.end();
     must_rewind_ = false;

@@ -96,6 +96,10 @@ void layout_watch::save() {
     record_.save(mirror::to_json_form(saved));
 }
 
+bool layout_watch::knows(const table_id& table) const {
+    return std::ranges::any_of(tables_, [&](const auto& entry) { return entry.second.id == table || entry.second.root == table; });
+}
+
 void layout_watch::await(const std::string& name, std::optional<column_layout> layout) {
     const auto earlier = readings_.find(name);
     if (earlier != readings_.end() && earlier->second.layout == layout) return;

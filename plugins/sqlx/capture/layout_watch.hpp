@@ -37,6 +37,8 @@ public:
     void reach(lsn position, snapshots::engine& engine);
     // Also to the tables that the source no longer has, so that the mirror keeps what a restored source lacks.
     void announce_to_all(const mirror::marker& notice, snapshots::engine& engine) const;
+    // Whether a table of this name has been captured, itself or through its partitions.
+    bool knows(const table_id& table) const;
     bool is_waiting() const noexcept { return !readings_.empty(); }
     void save();
 

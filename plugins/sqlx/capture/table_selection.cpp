@@ -17,8 +17,8 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
     const text_rows family = add_listed_tables();
     for (const auto& row : family)
         if (published.contains(row[1])) std::erase(unpublished, row[0]);
-    lacks_existing_table_ =
-        std::ranges::any_of(family, [&](const auto& row) { return row[4] != "true" && std::ranges::contains(unpublished, row[0]); });
+    for (const auto& row : family)
+        if (std::ranges::contains(unpublished, row[0])) unpublished_.push_back(row);
     has_others_ = !std::ranges::includes(oids_, published);
     if (unpublished.empty()) return;
     const std::string problem = sdk::join("the existing publication ", broker::quoted(settings.publication), " does not list ",
@@ -28,6 +28,13 @@ table_selection::table_selection(sdk::host_ref host, const capture_config& setti
     if (unpublished.size() == names.size() && (!settings.repair || database.rows(slot).empty()))
         throw sdk::bad_config(problem, ", or capture all of its tables with postgres_cdc and without the option tables");
     host.warning(problem);
+}
+
+bool table_selection::lacks_existing_table(const std::function<bool(const table_id&)>& was_captured) const {
+    std::set<std::string> known;
+    for (const auto& row : unpublished_)
+        if (was_captured({row[2], row[3]})) known.insert(row[0]);
+    return std::ranges::any_of(unpublished_, [&](const auto& row) { return row[4] != "true" && !known.contains(row[0]); });
 }
 
 std::set<std::string> table_selection::published_oids() {

@@ -24,7 +24,8 @@ public:
     // Identifies the selection. Empty if it is the whole publication.
     std::string signature() const;
     // Whether the constructor has warned of a table that the route names and the server has, but whose changes cannot arrive.
-    bool lacks_existing_table() const noexcept { return lacks_existing_table_; }
+    // A listed table does not count if it or one of its partitions `was_captured`.
+    bool lacks_existing_table(const std::function<bool(const table_id&)>& was_captured) const;
 
 private:
     text_rows add_listed_tables();
@@ -37,7 +38,8 @@ private:
     std::set<std::string> oids_;
     std::set<std::pair<std::string, std::string>> names_;
     std::set<std::uint32_t> undecidable_;  // tables that may have been selected, until their gap is reported
-    bool has_others_ = false, lacks_existing_table_ = false;
+    text_rows unpublished_;                // of add_listed_tables(), for the listed tables that the publication lacks
+    bool has_others_ = false;
     bool may_have_lost_tables_ = false;  // a listed table is missing, or has partitions
     bool has_warned_ = false;
 };

@@ -196,6 +196,17 @@ class PostgreSql(OnServer, Case):
         self.assertIn("REPLICA IDENTITY FULL", refused.stderr)
         self.assertEqual(self.run_file(self.route_file(self.capture(publish_keyless_tables=True))), [{"id": 2}])
 
+    def test_a_mirror_reports_a_newly_named_table_that_its_publication_lacks(self):
+        other = self.name + "_other"
+        self.server.sql(f"CREATE TABLE {other} (id INT PRIMARY KEY)")
+        target = self.server.table("copy_${metadata:cdc.table}", mirror=True, create=True)
+        self.run_file(self.route_file(self.capture(), target))
+        path = self.route_file(self.capture(tables=[self.name, other]), target)
+        done = self.bridge("run", path, "--drain", "--state-dir", "state")
+        self.assertEqual((done.returncode, "ALTER PUBLICATION" in done.stderr), (3, True), done.stderr)
+        self.server.sql(f"ALTER PUBLICATION mqb_r ADD TABLE {other}")
+        self.run_file(path)
+
     def test_the_name_of_a_zone_is_not_ignored(self):
         self.server.sql(f"ALTER TABLE {self.name} ADD at timestamp")
         self.write("in", '{"id":1,"at":"2026-01-31 10:00:00 UTC"}\n{"id":2,"at":"2026-01-31 10:00:00 CET"}\n')
