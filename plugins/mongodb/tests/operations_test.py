@@ -4,6 +4,7 @@ import json
 import unittest
 
 import bridge
+import bson
 import databases
 import pymongo
 import servers
@@ -211,6 +212,50 @@ class Operations(Case):
         running = self.replay([change("insert", 1, "a"), change("insert", 1, "b", "u")], self.collection(key="id"), code=3)
         self.assertIn("several tables", self.dead_letters(running)[0]["error"])
         self.assertEqual(self.documents[self.name].distinct("state"), ["a"])
+
+    def test_two_tables_share_an_sql_table_only_under_one_name(self):
+        changes = [change("insert", 1, "a"), change("insert", 1, "b", "u")]
+        running = self.replay(changes, self.copy, code=3)
+        self.assertIn("cdc.table", self.dead_letters(running)[0]["error"])
+        self.assertEqual(self.copied_rows(), [(1, "a")])
+        shards = [change("insert", 2, "b"), change("insert", 3, "c", "u")]
+        self.replay(shards, self.copy, steps=[{"metadata": {"set": {"cdc.schema": "all", "cdc.table": "all"}}}])
+        self.assertEqual(self.copied_rows(), [(1, "a"), (2, "b"), (3, "c")])
+
+    def test_a_removed_field_becomes_null(self):
+        collection = self.documents[self.name]
+        collection.insert_many({"_id": n, "name": "a", "phone": "123"} for n in (1, 2, 3))
+        copies = [
+            (self.postgres, {}, {"key": "_id"}),
+            (self.postgres, {}, {"key": "_id", "mirror": True}),
+            (self.sqlite, {"format": "debezium"}, {"format": "debezium"}),
+        ]
+        logs = []
+
+        def drain(number, server, source, target):
+            table = f"{self.name}{number}"
+            path = self.route_file(self.collection(**source), server.table(table, create=True, **target), table)
+            done = self.bridge("run", path, "--drain", "--state-dir", table)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            logs.append(done.stderr)
+            return table
+
+        for number, (server, source, target) in enumerate(copies):
+            table = drain(number, server, source, target)
+            server.sql(f"ALTER TABLE {table} ADD own text DEFAULT 'new'", f"UPDATE {table} SET own = 'kept'")
+        collection.update_one({"_id": 1}, {"$unset": {"phone": ""}})
+        collection.replace_one({"_id": 2}, {"name": "b"})
+        for number, (server, source, target) in enumerate(copies):
+            with self.subTest(target):
+                rows = server.sql(f"SELECT name, phone, own FROM {drain(number, server, source, target)} ORDER BY _id")
+                self.assertEqual(rows, [("a", None, "kept"), ("b", None, "kept"), ("a", "123", "kept")])
+        self.assertNotIn("as input a capture", "".join(logs))
+
+    def test_a_plain_decimal_widens_its_column(self):
+        self.documents[self.name].insert_many([{"_id": 1, "n": 1}, {"_id": 2, "n": bson.Decimal128("19.90")}])
+        target = self.postgres.table(self.name, create=True, key="_id")
+        self.run_file(self.route_file(self.collection(extended_json="plain"), target))
+        self.assertEqual(self.postgres.sql(f"SELECT n::text FROM {self.name} ORDER BY _id"), [("1",), ("19.90",)])
 
 
 if __name__ == "__main__":

@@ -147,8 +147,9 @@ void change_planner::plan_upsert() {
 void change_planner::plan_new_row(const outgoing& item) {
     if (!item.metadata("cdc.snapshot_pending").empty()) return;  // the snapshot delivers the row after its parents
     const changes::row_values& decoded = assign_row(item);
+    if (item.change.server == changes::origin::mongodb) rows_.clear_absent_cells(row_);
     if (policy_.truncates == truncate_policy::apply || config_.mirror) {
-        const bool is_late = !has_several_sources_ && !item.change.is_snapshot && truncates_.note_change(item.metadata("postgres.lsn"));
+        const bool is_late = !item.change.is_snapshot && truncates_.note_change(item.metadata("postgres.lsn"));
         if (is_late) lookup_.note_difference("a change has arrived behind a later truncate");
     }
     // After a separate delete, which may travel in another partition, the old key can already belong to a new row.
@@ -267,7 +268,7 @@ void change_planner::plan_truncate(const outgoing& item) {
             throw sdk::rejected("a partition of the source table was truncated, and its rows cannot be told from the others");
     }
     notice_source_table(item);
-    if (!has_several_sources_) truncates_.admit_truncate(item.metadata("postgres.lsn"));
+    truncates_.admit_truncate(item.metadata("postgres.lsn"));
     actions_.push_back(row_action::remove_all);
 }
 
@@ -279,17 +280,19 @@ bool change_planner::bypasses_cascades(const outgoing& item) {
     return item.change.action != changes::operation::insert && lookup_.has_children(item);  // PostgreSQL needs a privilege for it
 }
 
+// A route that merges shards gives them one name in the metadata, which takes precedence over the name in a Debezium event.
 void change_planner::notice_source_table(const outgoing& item) {
-    const std::string_view schema = item.source_schema(), table = item.source_table();
-    if (has_several_sources_ || table.empty()) return;
+    const std::string_view given_name = config_.mirror ? "" : item.metadata("cdc.table");
+    const std::string_view schema = given_name.empty() ? item.source_schema() : item.metadata("cdc.schema");
+    const std::string_view table = given_name.empty() ? item.source_table() : given_name;
+    if (table.empty()) return;
     if (source_.name.empty()) source_ = {std::string(schema), std::string(table)};
     if (table == source_.name && schema == source_.schema) return;
-    const std::string problem = sdk::join(
-        "changes of both ", source_.schema, '.', source_.name, " and ", schema, '.', table, " are applied to the table ", table_->sql_name,
-        ", where they can overwrite or delete each other's rows; capture one table, or use a template in `table`");
-    if (config_.mirror) throw sdk::rejected(problem, " that tells them apart, and that names no captured table");
-    has_several_sources_ = true;
-    host_.warn(problem);
+    throw sdk::rejected("changes of both ", source_.schema, '.', source_.name, " and ", schema, '.', table,
+                        " would overwrite or delete each other's rows in the table ", table_->sql_name,
+                        "; capture one table, or use a template in `table` that tells them apart",
+                        config_.mirror ? ", and that names no captured table"
+                                       : ". To merge shards with distinct keys, give them the same metadata cdc.schema and cdc.table");
 }
 
 void change_planner::report_difference(std::string_view reason) {

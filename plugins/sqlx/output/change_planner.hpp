@@ -83,7 +83,6 @@ private:
     field_selection selection_{config_};
     truncate_guard truncates_{host_};
     table_id source_;  // of the first captured change
-    bool has_several_sources_ = false;
     std::set<std::string, std::less<>> warnings_;
 
     // Of the current message.

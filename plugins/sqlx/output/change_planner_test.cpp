@@ -240,13 +240,26 @@ TEST_CASE("a truncate behind a later change is rejected") {
     CHECK(subject.plan("postgres.operation=truncate postgres.lsn=0/30", "{}") == "remove_all");
 }
 
-TEST_CASE("a mirror rejects the changes of a second source table, and another output warns of them") {
-    planning mirror(mirrored, "");
-    planning other(keyed, "");
-    for (planning* subject : {&mirror, &other}) CHECK(subject->plan("postgres.operation=insert postgres.table=a", whole_row) == "insert");
-    CHECK(mirror.plan("postgres.operation=delete postgres.table=b", key_only).starts_with("rejected: changes of both"));
-    CHECK(other.plan("postgres.operation=delete postgres.table=b", key_only) == "remove");
-    CHECK(other.warnings().starts_with("changes of both"));
+TEST_CASE("the changes of a second source table are rejected, unless a route that is no mirror gives both one name") {
+    for (const std::string_view options : {mirrored, keyed}) {
+        planning subject(options, "");
+        CHECK(subject.plan("postgres.operation=insert postgres.table=a cdc.table=a", whole_row) == "insert");
+        CHECK(subject.plan("postgres.operation=delete postgres.table=b cdc.table=b", key_only).starts_with("rejected: changes of both"));
+        CHECK((subject.plan("postgres.operation=delete postgres.table=b cdc.table=a", key_only) == "remove") == (options == keyed));
+    }
+}
+
+TEST_CASE("a field that a captured document lacks is cleared, unless the route does not write it") {
+    const auto writes_name = [](std::string_view options, std::string_view facts, std::string_view metadata) {
+        planning subject(options, facts);
+        subject.plan(metadata, partial_row);
+        return subject.planner().row().has(1);
+    };
+    constexpr std::string_view replaced = "mongodb.operation=replace";
+    CHECK(writes_name(keyed, "", replaced));
+    CHECK_FALSE(writes_name(keyed, "", updated));
+    CHECK_FALSE(writes_name(keyed, "required", replaced));
+    CHECK_FALSE(writes_name(R"("key":"id","fields":["stock"])", "", replaced));
 }
 
 TEST_CASE("cascades are bypassed where MySQL has not run them, and on PostgreSQL only for a table with children") {

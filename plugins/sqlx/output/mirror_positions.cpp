@@ -173,7 +173,9 @@ bool mirror_positions::is_applied(const stream& state) const {
 
 bool mirror_positions::admit(const outgoing& item, const table_description& table, batch_writer& writer) {
     stream_ = stream_of(item, table.location);
-    const bool may_repeat = applies_redeliveries_ && (stream_ == nullptr || !is_ordered_);
+    // MongoDB's changes have no position. They are whole documents, so repeating them in order leads to the same rows.
+    const bool needs_stream = item.change.server != changes::origin::mongodb;
+    const bool may_repeat = applies_redeliveries_ && ((needs_stream && stream_ == nullptr) || !is_ordered_);
     if (may_repeat && !std::exchange(has_warned_, true))
         host_.warn(
             "the mirror cannot recognize redelivered changes, so it applies them again; it needs `require: [ordered]`, a concurrency "

@@ -3,11 +3,19 @@
 namespace mqb::sqlx {
 
 row_builder::row_builder(sdk::host_ref host, const config& options, const dialect& language)
-    : host_(host), converter_(host, options, language), policy_(options.policy()) {}
+    : host_(host), converter_(host, options, language), listed_fields_(options.fields.begin(), options.fields.end()),
+      policy_(options.policy()) {}
 
 void row_builder::adopt(const target_table& table) {
     table_ = &table;
     converter_.adopt(table);
+    clearable_.clear();
+    for (std::size_t index = 0; index < table.columns.size(); ++index) {
+        const column& target = table.columns[index];
+        if (!target.is_nullable || target.has_default || target.is_generated) continue;
+        const auto names_it = [&](const std::string& name) { return table.find(name) == &target; };
+        if (listed_fields_.empty() || index == table.extra || std::ranges::any_of(listed_fields_, names_it)) clearable_.push_back(index);
+    }
 }
 
 // Fields usually come in the order of the columns.
@@ -58,6 +66,12 @@ void row_builder::assign_row(field_span fields, std::span<const std::string> jso
     }
     require_key(row);
     if (table_->version) require_version(row);
+}
+
+void row_builder::clear_absent_cells(table_row& row) const {
+    for (const std::size_t index : clearable_)
+        if (!row.has(index)) row.set(index, {});
+    if (table_->extra && !row.has(table_->extra.value())) row.set(table_->extra.value(), {type::json, "{}"});
 }
 
 void row_builder::assign_identity(field_span fields, table_row& row, std::span<const std::string> json_nulls) {

@@ -21,6 +21,9 @@ public:
     // Whether a field has no column, and either its name is new or a second has passed.
     bool suggests_new_column(field_span fields);
     void assign_row(field_span fields, std::span<const std::string> json_nulls, table_row& row);
+    // After assign_row() for a whole document, which lacks the fields that were removed from it. Columns that the table fills itself,
+    // or that `fields` leaves out, are not the document's.
+    void clear_absent_cells(table_row& row) const;
     // Assigns only what finds a row: the key and the version, or all columns of a table without a key.
     void assign_identity(field_span fields, table_row& row, std::span<const std::string> json_nulls = {});
     void require_key(const table_row& row) const;
@@ -32,7 +35,9 @@ private:
 
     sdk::host_ref host_;
     schema::field_converter converter_;
+    const std::vector<std::string> listed_fields_;
     const target_table* table_ = nullptr;
+    std::vector<std::size_t> clearable_;  // columns that can become NULL
     std::set<std::string, std::less<>> unknown_names_;
     broker::pace suggested_;
     const write_policy policy_;

@@ -201,11 +201,16 @@ value field_converter::to_scalar(value given, const target& to, std::string& scr
     if (given.is_null()) return given;
     if (declared_ != nullptr)
         if (const std::optional<value> typed = by_declared_type(given, to, scratch)) return *typed;
-    const bool may_be_text = declared_ == nullptr || declared_->type.kind == types::type_kind::string || declared_->type.is_nested();
-    if (config_.create && may_be_text && source_ == changes::origin::unknown && language_.traits.enforces_types &&
-        is_respelled(given, to.declared))
-        warn_once(to, "converts a string such as \"007\" or \"no\" to its own type; to keep the spelling, alter it to text");
     if (to.kind == type::boolean) given = to_boolean(given, to);
+    const bool may_be_text = declared_ == nullptr || declared_->type.kind == types::type_kind::string || declared_->type.is_nested();
+    const bool may_be_inferred = config_.create && (source_ == changes::origin::unknown || source_ == changes::origin::mongodb);
+    if (may_be_inferred && may_be_text && language_.traits.enforces_types && is_respelled(given, to.declared)) {
+        if (rejects_rounding(to))
+            throw sdk::rejected(to.title, " would change the spelling of the string ", broker::quoted(given.data),
+                                "; alter it to text, or convert the field with the step `types`");
+        host_.count("rounded_values", 1);
+        warn_once(to, "changes the spelling of a string; further ones are only counted. Alter it to text, or set on_rounding: reject");
+    }
     if (to.declared.is_number()) return to_number(given, to, scratch);
     switch (to.declared.group) {
         case family::date:
@@ -237,7 +242,9 @@ value field_converter::to_number(value given, const target& to, std::string& scr
     if (outcome == fit::too_large) throw sdk::rejected("the value ", broker::quoted(given.data), " is out of range for ", to.title);
     if (outcome == fit::malformed) {
         if (language_.may_be_number(given.data)) return given;
-        if (!is_nonfinite_text(given.data)) throw sdk::rejected(to.title, " needs a number, not ", broker::quoted(given.data));
+        if (!is_nonfinite_text(given.data))
+            throw sdk::rejected(to.title, " needs a number, not ", broker::quoted(given.data),
+                                given.data.starts_with(R"({"$number)") ? "; set extended_json: plain on the mongodb input" : "");
         report_invalid("NaN or an infinite number", "NULL", to);
         return {};
     }
@@ -388,9 +395,14 @@ bool field_converter::rejects_rounding(const target& to) const {
 
 void field_converter::report_rounding(std::string_view text, const target& to) {
     const bool is_integer = to.declared.group == family::integer;
-    if (is_integer && !language_.traits.rounds_to_integers) throw sdk::rejected(to.title, " needs an integer, not ", broker::quoted(text));
+    if (is_integer && !language_.traits.rounds_to_integers)
+        throw sdk::rejected(to.title, " needs an integer, not ", broker::quoted(text), "; alter the column to a decimal type");
+    // No number column of SQLite is wider than another.
+    const std::string_view remedy = language_.traits.enforces_types
+                                        ? "widen the column"
+                                        : "use a TEXT column (`create` makes one if the step `types` declares a string)";
     if (rejects_rounding(to))
-        throw sdk::rejected(to.title, " would round ", broker::quoted(text), "; widen the column, or set on_rounding: warn");
+        throw sdk::rejected(to.title, " would round ", broker::quoted(text), "; ", remedy, ", or set on_rounding: warn");
     host_.count("rounded_values", 1);
     warn_once(to, "rounds a value; further ones are only counted. Widen the column, or set on_rounding: reject");
 }

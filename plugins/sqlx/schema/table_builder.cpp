@@ -131,6 +131,7 @@ bool table_builder::awaits_primary_key(const table_description& table, const sam
 }
 
 void table_builder::read_declarations(const sample& row) {
+    has_decimals_in_strings_ = row.change.server == changes::origin::mongodb;
     const auto entry = row.message.metadata().get("cdc.columns");
     const std::string_view definition = entry ? entry->value() : "";
     const bool is_same_table = definition == definition_ && std::ranges::equal(row.change.columns, connect_columns_);
@@ -285,6 +286,7 @@ std::optional<sql_type> table_builder::widening_for(const column_state& state, v
     }
     // A Connect schema declares BIGINT UNSIGNED as a signed integer.
     if (state.source != nullptr && !state.source->is_logical && (!definition_.empty() || state.source->base.name != "bigint")) return {};
+    if (has_decimals_in_strings_ && given.kind == type::text && is_json_number(given.data)) given.kind = type::number;
     if (given.kind != type::number || !state.current.is_exact_number() || holds(state.current, given)) return {};
     std::optional<sql_type> wider = widened(state.current, inferred_type(given, database_.language));
     return wider && wider->is_number() ? wider : std::nullopt;

@@ -82,6 +82,7 @@ private:
     types::field event_type_;  // of the row in a Debezium event
     source_table source_;
     bool are_cascades_checked_ = true;
+    bool has_decimals_in_strings_ = false;  // as MongoDB's plain JSON has
 
     // For each column of this version of the table, compared with `source_`.
     std::optional<std::string> compared_version_;

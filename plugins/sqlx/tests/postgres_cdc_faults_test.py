@@ -164,7 +164,8 @@ class Capture(Faults, Case):
             running = self.drain(source, mirror)
             self.assertEqual(replica.sql("SELECT * FROM mirror ORDER BY id"), [(1, "a"), (2, "b")])
             self.assertIn("are skipped, because the route names only", running.text)
-        self.assertIn("can overwrite or delete each other's rows", self.drain(self.source(start="latest"), mirror).text)
+        refused = self.dead_letters(self.drain(self.source(start="latest"), mirror))
+        self.assertIn("would overwrite or delete each other's rows", refused[0]["error"])
 
     def test_a_named_table_includes_its_partitions(self):
         partition = "CREATE TABLE {t}_p%d PARTITION OF {t}_p FOR VALUES IN (%d)"

@@ -217,8 +217,11 @@ class Servers(Tables):
         self.write_rows([{"schema": schema, "payload": {"id": 2**64 - 1}}], create=True, format="debezium")
         self.assertEqual(self.rows(), [(2**64 - 1,)])
 
-    def test_a_respelled_string_gives_a_warning(self):
-        self.assertIn("to keep the spelling", self.write_rows([{"id": 1}, {"id": "007"}], create=True).text)
+    def test_a_string_is_not_respelled(self):
+        rows = [{"id": 1, "ok": True}, {"id": "007"}, {"id": 2, "ok": "no"}, {"id": "3", "ok": "false"}]
+        self.assert_rejected(self.write_rows(rows, create=True), '"007".*alter it to text', '"ok".*"no"')
+        self.assertEqual(self.rows(), [(1, True), (3, False)])
+        self.assertEqual(self.counts(self.write_rows([{"id": "007"}], create=True, on_rounding="warn")), {"rounded_values": 1})
 
     def test_a_missing_schema_is_created(self):
         self.assert_rejected(self.apply([change({"id": 1}, {"id": "integer"})], ".t"))
@@ -413,7 +416,7 @@ class Sqlite(Tables, Case):
         self.assertIn("SQLite has no schemas", self.apply([change({"id": 1}, {"id": "integer"})], ".t", code=1).text)
 
     def test_a_number_beyond_a_double_is_rejected(self):
-        self.assert_rejected(self.write_rows([{"n": 1}, {"n": 10**30 + 1}], create=True), '"n".*would round')
+        self.assert_rejected(self.write_rows([{"n": 1}, {"n": 10**30 + 1}], create=True), '"n".*would round.*TEXT column')
 
 
 if __name__ == "__main__":
