@@ -249,16 +249,19 @@ TEST_CASE("the changes of a second source table are rejected, unless a route tha
     }
 }
 
-TEST_CASE("a field that a captured document lacks is cleared, unless the route does not write it") {
+TEST_CASE("a field that a captured document lacks is cleared only in a column that comes from the source") {
     const auto writes_name = [](std::string_view options, std::string_view facts, std::string_view metadata) {
         planning subject(options, facts);
         subject.plan(metadata, partial_row);
         return subject.planner().row().has(1);
     };
     constexpr std::string_view replaced = "mongodb.operation=replace";
-    CHECK(writes_name(keyed, "", replaced));
-    CHECK_FALSE(writes_name(keyed, "", updated));
-    CHECK_FALSE(writes_name(keyed, "required", replaced));
+    constexpr std::string_view created = R"("key":"id","create":true)";
+    CHECK(writes_name(created, "", replaced));
+    CHECK(writes_name(R"("key":"id","fields":["name"])", "", replaced));
+    CHECK_FALSE(writes_name(keyed, "", replaced));
+    CHECK_FALSE(writes_name(created, "", updated));
+    CHECK_FALSE(writes_name(created, "required", replaced));
     CHECK_FALSE(writes_name(R"("key":"id","fields":["stock"])", "", replaced));
 }
 

@@ -4,7 +4,7 @@ namespace mqb::sqlx {
 
 row_builder::row_builder(sdk::host_ref host, const config& options, const dialect& language)
     : host_(host), converter_(host, options, language), listed_fields_(options.fields.begin(), options.fields.end()),
-      policy_(options.policy()) {}
+      is_copy_(options.create || options.mirror), policy_(options.policy()) {}
 
 void row_builder::adopt(const target_table& table) {
     table_ = &table;
@@ -14,7 +14,8 @@ void row_builder::adopt(const target_table& table) {
         const column& target = table.columns[index];
         if (!target.is_nullable || target.has_default || target.is_generated) continue;
         const auto names_it = [&](const std::string& name) { return table.find(name) == &target; };
-        if (listed_fields_.empty() || index == table.extra || std::ranges::any_of(listed_fields_, names_it)) clearable_.push_back(index);
+        const bool is_from_source = listed_fields_.empty() ? is_copy_ : std::ranges::any_of(listed_fields_, names_it);
+        if (is_from_source || index == table.extra) clearable_.push_back(index);
     }
 }
 

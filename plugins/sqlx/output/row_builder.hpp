@@ -36,6 +36,7 @@ private:
     sdk::host_ref host_;
     schema::field_converter converter_;
     const std::vector<std::string> listed_fields_;
+    const bool is_copy_;  // otherwise another program may fill some of the table's columns
     const target_table* table_ = nullptr;
     std::vector<std::size_t> clearable_;  // columns that can become NULL
     std::set<std::string, std::less<>> unknown_names_;
