@@ -183,7 +183,7 @@ class Origins(Case):
         self.drain("new")
         self.call("state", "backup", "routes.json", "--to", "backup")
         self.call("run", self.save("later.json", "later"), "--drain")
-        self.drain("unstated", states_edition=True)
+        self.drain("unstated", states_edition=True, format="envelope")
         self.call("state", "restore", "routes.json", "--from", "backup", "--force")
         self.assert_refused("unstated")
         self.drain("new", "later")
@@ -192,7 +192,7 @@ class Origins(Case):
         self.call("state", "move", self.save("routes.json", "renamed"), "--from-route", "unstated", "--to-route", "renamed")
         self.assert_refused("renamed")
         self.drain("renamed", states_edition=True, format="envelope")
-        self.drain("unstated")
+        self.drain("unstated", format="envelope")
 
 
 class OriginsOnServer(Case):
