@@ -14,7 +14,8 @@ __attribute__((constructor)) static void in_constructor(void) { abort(); }
 #elif defined HANGS
 __attribute__((constructor)) static void in_constructor(void) { for (;;) pause(); }
 #elif defined EXITS
-__attribute__((constructor)) static void in_constructor(void) { _exit(3); }
+/* Not _exit, which the thread sanitizer intercepts and, inside dlopen, ends with its own code. */
+__attribute__((constructor)) static void in_constructor(void) { _Exit(3); }
 #elif defined IGNORES
 __attribute__((constructor)) static void in_constructor(void) { signal(SIGTERM, SIG_IGN); }
 #elif defined LINGERS
