@@ -31,7 +31,7 @@ RELEASED = ROOT / "tests/old-plugins/v1"
 
 
 def file(name, **options):
-    return {"file": {"path": f"/work/{name}", "format": "lines"} | options}
+    return {"file": {"path": f"/scratch/{name}", "format": "lines"} | options}
 
 
 def from_lines(system, lines):
@@ -232,7 +232,7 @@ class Release(unittest.TestCase):
         source = self.scratch / "version.c"
         source.write_text(
             "#include <openssl/crypto.h>\n#include <unistd.h>\n"
-            '__attribute__((constructor)) void record(void) { symlink(OpenSSL_version(OPENSSL_VERSION), "/work/version"); }\n'
+            '__attribute__((constructor)) void record(void) { symlink(OpenSSL_version(OPENSSL_VERSION), "/scratch/version"); }\n'
         )
         library = self.scratch / "libmqb_tiny.so"
         run("cc", "-shared", "-fPIC", f"-I{self.debian13.prefix}/include", RELEASED / "plugins/tiny.c", source, "-lcrypto", "-o", library)

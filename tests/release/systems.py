@@ -46,14 +46,14 @@ def copy_glibc(root):
 
 
 class System:
-    """The program runs through a symbolic link, in /work."""
+    """The program runs through a symbolic link, in /scratch."""
 
     def __init__(self, root, *tarballs):
         self.root = root
         root.chmod(0o755)
-        self.work = root / "work"
+        self.work = root / "scratch"
         self.prefix = self.path(PREFIX)
-        for name in (PREFIX, "dev", "etc", "proc", "tmp", "usr/local/bin", "work"):
+        for name in (PREFIX, "dev", "etc", "proc", "tmp", "usr/local/bin", "scratch"):
             self.path(name).mkdir(parents=True, exist_ok=True)
         self.path("tmp").chmod(0o1777)
         os.chown(self.work, 999, 999)
@@ -73,21 +73,21 @@ class System:
 
     def command(self, variables):
         namespace = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", ENTER, self.root]
-        user = [shutil.which("unshare"), "--root", self.root, "--wd=/work", "--setuid=999", "--setgid=999"]
-        return [*namespace, "MQB_STATE_DIR=/work/state", *variables, *user, "/usr/local/bin/mqbridge"]
+        user = [shutil.which("unshare"), "--root", self.root, "--wd=/scratch", "--setuid=999", "--setgid=999"]
+        return [*namespace, "MQB_STATE_DIR=/scratch/state", *variables, *user, "/usr/local/bin/mqbridge"]
 
     def mqbridge(self, *arguments, **environment):
         command = self.command([f"{name}={value}" for name, value in environment.items()])
         return subprocess.run([*command, *arguments], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300, check=False)
 
     def add(self, file):
-        """Copies a file of this machine to /work, and returns its path there."""
+        """Copies a file of this machine to /scratch, and returns its path there."""
         run("install", "--owner=999", "--mode=600", file, self.work)
-        return f"/work/{file.name}"
+        return f"/scratch/{file.name}"
 
     def routes(self, **routes):
         (self.work / "routes.json").write_text(json.dumps({"routes": routes}))
-        return "/work/routes.json"
+        return "/scratch/routes.json"
 
 
 class Container(System):
@@ -98,7 +98,7 @@ class Container(System):
         self.name = run(*self.buildah, "from", "--quiet", f"oci-archive:{archive}").strip()
         self.config = json.loads(run(*self.buildah, "inspect", self.name))["OCIv1"]["config"]
         self.root = Path(run(*self.buildah, "mount", self.name).strip())
-        self.work = self.root / "work"
+        self.work = self.root / "scratch"
         self.work.mkdir()
         os.chown(self.work, 999, 999)
 
