@@ -1,6 +1,7 @@
 // Decides what is JSON: RFC 8259 in UTF-8, after an optional byte order mark. It converts nothing, never recurses and needs no padding.
 #pragma once
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/chunk16.hpp>
 #include <mqb/base/text.hpp>
 #include <mqb/sdk/utf8.hpp>
@@ -8,11 +9,6 @@
 namespace mqb::base {
 
 inline constexpr std::uint32_t max_json_depth = 1000;
-
-constexpr bool has_byte_order_mark(std::string_view text) noexcept { return text.starts_with("\xef\xbb\xbf"); }
-constexpr std::string_view without_byte_order_mark(std::string_view text) noexcept {
-    return has_byte_order_mark(text) ? text.substr(3) : text;
-}
 
 // `forwarding` is for a reader that passes nested text on as it is. It also accepts any depth and unpaired surrogates.
 enum class json_rules : std::uint8_t { standard, forwarding };
