@@ -96,8 +96,6 @@ add_library(mqb_expressions STATIC
     expressions/date_precision.cpp
     expressions/date_text.cpp
     expressions/dates.cpp
-    expressions/decimal.cpp
-    expressions/decimal_text.cpp
     expressions/evaluator.cpp
     expressions/failure_context.cpp
     expressions/foreign_syntax.cpp

@@ -3,6 +3,8 @@
 #include "core/expressions/library/collections.hpp"
 #include "core/expressions/machine.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <array>
 #include <unordered_map>
@@ -22,8 +24,7 @@ value len(const call& c) {
     if (c[0].is_text()) {
         const std::string_view text = c.by.text_of(c[0]);
         c.by.spend(c.at, text.size() / 16);
-        return number(static_cast<std::size_t>(
-            std::ranges::count_if(text, [](char letter) { return (static_cast<unsigned char>(letter) & 0xc0) != 0x80; })));
+        return number(base::count_characters(text));
     }
     if (c[0].is_bytes()) return number(c[0].text.size);
     if (c[0].is_object()) return number(c.by.members_of(c[0]).size());

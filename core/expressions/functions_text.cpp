@@ -5,6 +5,8 @@
 #include "core/expressions/machine.hpp"
 #include "core/expressions/text_case.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <array>
 #include <cstring>
@@ -37,7 +39,8 @@ value each_letter(const call& c) {
     // A letter of the other case may take more bytes, at most 4 for 1.
     const std::span<char> to = c.by.memory().array<char>(from.size() * 4);
     std::size_t size = 0;
-    for (std::size_t at = 0; at < from.size();) size += write_utf8(to.data() + size, Change(next_character(from, at)));
+    for (std::size_t at = 0; at < from.size();)
+        size = static_cast<std::size_t>(base::put_code_point(to.data() + size, Change(next_character(from, at))) - to.data());
     return value::of(std::string_view{to.data(), size});
 }
 

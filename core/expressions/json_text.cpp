@@ -1,6 +1,7 @@
 #include "core/expressions/json_text.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 #include <cstring>
@@ -19,8 +20,6 @@ std::optional<char32_t> four_digits(std::string_view text) noexcept {
     }
     return out;
 }
-
-constexpr bool is_surrogate(char32_t c) noexcept { return c >= 0xd800 && c < 0xe000; }
 
 char plain(char escape) noexcept {
     switch (escape) {
@@ -49,55 +48,19 @@ std::optional<char32_t> read_code_point(std::string_view text, std::size_t& read
     const auto first = four_digits(text);
     if (!first) return std::nullopt;
     read = 6;
-    if (!is_surrogate(*first)) return first;
+    if (!base::is_surrogate(*first)) return first;
     const auto second = four_digits(text.substr(6));
-    if (*first >= 0xdc00 || !second || *second < 0xdc00 || *second >= 0xe000) return std::nullopt;
+    if (!second || !base::is_surrogate_pair(*first, *second)) return std::nullopt;
     read = 12;
-    return 0x10000 + ((*first - 0xd800) << 10) + (*second - 0xdc00);
-}
-
-std::size_t write_utf8(char* to, char32_t c) noexcept {
-    const auto byte = [](char32_t b) { return static_cast<char>(static_cast<unsigned char>(b)); };
-    if (c < 0x80) {
-        to[0] = byte(c);
-        return 1;
-    }
-    if (c < 0x800) {
-        to[0] = byte(0xc0 | c >> 6);
-        to[1] = byte(0x80 | (c & 0x3f));
-        return 2;
-    }
-    if (c < 0x10000) {
-        to[0] = byte(0xe0 | c >> 12);
-        to[1] = byte(0x80 | (c >> 6 & 0x3f));
-        to[2] = byte(0x80 | (c & 0x3f));
-        return 3;
-    }
-    to[0] = byte(0xf0 | c >> 18);
-    to[1] = byte(0x80 | (c >> 12 & 0x3f));
-    to[2] = byte(0x80 | (c >> 6 & 0x3f));
-    to[3] = byte(0x80 | (c & 0x3f));
-    return 4;
-}
-
-void append_utf8(std::string& to, char32_t c) {
-    char bytes[4];
-    to.append(bytes, write_utf8(bytes, c));
+    return base::join_surrogates(*first, *second);
 }
 
 char32_t next_character(std::string_view text, std::size_t& at) noexcept {
-    const auto first = static_cast<unsigned char>(text[at++]);
-    if (first < 0xc2 || first > 0xf4) return first;
-    const std::size_t more = first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
-    if (text.size() - at < more) return first;
-    char32_t out = first & (0x3fu >> more);
-    for (std::size_t i = 0; i < more; ++i) {
-        const auto next = static_cast<unsigned char>(text[at + i]);
-        if ((next & 0xc0) != 0x80) return first;
-        out = out << 6 | (next & 0x3f);
-    }
-    at += more;
-    return out;
+    std::string_view rest = text.substr(at);
+    if (base::is_ascii(rest[0]) || base::utf8_character(rest) < 0) return static_cast<unsigned char>(text[at++]);
+    const char32_t code = base::take_code_point(rest);
+    at = text.size() - rest.size();
+    return code;
 }
 
 [[gnu::flatten]] bool has_good_escapes(std::string_view raw) noexcept {
@@ -120,7 +83,7 @@ std::size_t unescape(std::string_view raw, char* to) noexcept {
         if (raw.size() < 2) break;
         std::size_t read = 2;
         if (raw[1] == 'u') {
-            out += write_utf8(out, read_code_point(raw, read).value_or(0xfffd));
+            out = base::put_code_point(out, read_code_point(raw, read).value_or(0xfffd));
         } else {
             *out++ = plain(raw[1]);
         }

@@ -12,9 +12,6 @@ namespace mqb::core::expressions {
 
 // The character of `\uHHHH` (or of a surrogate pair of them) at the beginning of `text`; `read`: how many bytes that was.
 [[nodiscard]] std::optional<char32_t> read_code_point(std::string_view text, std::size_t& read) noexcept;
-// How many bytes were written, at most 4.
-std::size_t write_utf8(char* to, char32_t c) noexcept;
-void append_utf8(std::string& to, char32_t c);
 // The character at `at`, which is moved behind it. What is no UTF-8 counts byte by byte.
 [[nodiscard]] char32_t next_character(std::string_view text, std::size_t& at) noexcept;
 

@@ -2,6 +2,8 @@
 
 #include "core/expressions/json_text.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <array>
 
 namespace mqb::core::expressions {
@@ -181,7 +183,7 @@ std::string unquoted(std::string_view between, std::uint32_t offset, char quote)
             if (!code)
                 throw mistake{offset + static_cast<std::uint32_t>(i) - 1, 2,
                               "\\u must be followed by four hexadecimal digits that encode a character"};
-            append_utf8(out, *code);
+            base::append_code_point(out, *code);
             i += read - 2;
             continue;
         }

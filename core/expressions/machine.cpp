@@ -3,6 +3,8 @@
 #include "core/expressions/functions.hpp"
 #include "core/expressions/repeated_keys.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::core::expressions {
 
 void machine::fail(const node& at, std::string text, payload_fault payload) const {
@@ -24,9 +26,7 @@ std::string machine::described(const node& n) const {
     if (const std::size_t keyed = text.substr(0, most).find("hmac("); keyed != std::string_view::npos)
         return std::string{text.substr(0, keyed)} + "hmac(…";
     if (text.size() <= most) return std::string{text};
-    std::size_t end = most;
-    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-    return std::string{text.substr(0, end)} + "…";
+    return std::string{base::utf8_prefix(text, most)} + "…";
 }
 
 void machine::takes_too_long(const node& at) const {

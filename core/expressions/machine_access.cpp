@@ -3,6 +3,8 @@
 #include "core/text/encoding.hpp"
 #include "core/tombstone.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <simdjson.h>
 
 #include <algorithm>
@@ -57,7 +59,7 @@ value machine::read_part(const node& n) {
 std::string_view machine::utf8_of(const node& at, std::string_view bytes) {
     spend(at, bytes.size() / 64);
     if (!simdjson::validate_utf8(bytes))
-        fail(at, "the bytes in \"" + described(at) + "\" are not UTF-8 text; encode them as base64 or hex");
+        fail(at, "the bytes in \"" + described(at) + "\" are not UTF-8 text; encode them as base64 or hex, or use decodeText");
     return bytes;
 }
 
@@ -211,7 +213,7 @@ std::int64_t machine::length_of(const node& n, const value& sequence) {
     if (sequence.is_bytes()) return std::ssize(sequence.view());
     if (!sequence.is_text()) return 0;
     spend(n, sequence.text.size / 16);
-    return std::ranges::count_if(text_of(sequence), [](unsigned char byte) { return (byte & 0xc0) != 0x80; });
+    return static_cast<std::int64_t>(base::count_characters(text_of(sequence)));
 }
 
 value machine::index(const node& n) {

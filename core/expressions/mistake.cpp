@@ -2,6 +2,8 @@
 
 #include "core/text/readable.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <stdexcept>
 
@@ -10,11 +12,6 @@ namespace mqb::core::expressions {
 namespace {
 
 constexpr std::size_t widest = 120;
-
-bool is_later_byte(char c) { return (static_cast<unsigned char>(c) & 0xc0) == 0x80; }
-
-// What stands in one column of a terminal: not the later bytes of a character.
-std::size_t columns(std::string_view text) { return text.size() - static_cast<std::size_t>(std::ranges::count_if(text, is_later_byte)); }
 
 }  // namespace
 
@@ -30,19 +27,19 @@ std::string excerpt(std::string_view expression, const mistake& m) {
     std::size_t at = offset - first;
     if (at > widest / 2) {
         std::size_t cut = at - widest / 2;
-        while (cut < at && is_later_byte(line[cut])) ++cut;
+        while (cut < at && base::is_utf8_continuation(line[cut])) ++cut;
         line.remove_prefix(cut);
         at -= cut;
     }
     if (line.size() > widest) {
         std::size_t end = widest;
-        while (end > at && is_later_byte(line[end])) --end;
+        while (end > at && base::is_utf8_continuation(line[end])) --end;
         line = line.substr(0, end);
     }
     std::string shown{line};
     std::ranges::replace(shown, '\t', ' ');
-    const std::size_t marked = std::max<std::size_t>(1, columns(line.substr(at, m.length)));
-    return "  " + readable(shown) + "\n  " + std::string(columns(line.substr(0, at)), ' ') + std::string(marked, '^');
+    const std::size_t marked = std::max<std::size_t>(1, base::count_characters(line.substr(at, m.length)));
+    return "  " + readable(shown) + "\n  " + std::string(base::count_characters(line.substr(0, at)), ' ') + std::string(marked, '^');
 }
 
 std::string with_caret(std::string_view expression, const mistake& m) { return readable(m.text) + '\n' + excerpt(expression, m) + '\n'; }

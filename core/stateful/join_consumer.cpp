@@ -6,6 +6,8 @@
 #include "core/stateful/store_batch.hpp"
 #include "core/templates/text_forms.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <set>
 
@@ -20,7 +22,7 @@ std::optional<std::string> label_of(const message& m, std::string_view key) {
     const metadata_entry found = last_entry(m.metadata, key);
     if (found.type <= 0) return {};
     std::string out;
-    if (found.type == type_bytes && (templates::append_lossy(out, found.value), out == found.value)) return out;
+    if (found.type == type_bytes && (base::append_as_utf8(found.value, out), out == found.value)) return out;
     out.clear();
     templates::append_metadata(out, found);
     return out;

@@ -3,9 +3,10 @@
 #include "core/expressions/indexed_name.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/notation.hpp"
-#include "core/templates/text_forms.hpp"
 
+#include <mqb/base/base64.hpp>
 #include <mqb/base/json_scanner.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -86,9 +87,9 @@ std::string as_json(const buffer& payload, expressions::json_document&) {
     if (payload.is_null()) return "null";
     if (const base::scanned_json scanned = base::scan_json(payload.text())) return std::string{scanned.value};
     std::string out, readable;
-    templates::append_lossy(readable, payload.text());
+    base::append_as_utf8(payload.text(), readable);
     if (readable == payload.text()) return expressions::append_json(out, readable), out;
-    templates::append_base64(out = R"({"payload_base64":")", payload.text());
+    base::append_base64(out = R"({"payload_base64":")", payload.text());
     return out + "\"}";
 }
 

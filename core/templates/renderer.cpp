@@ -8,8 +8,10 @@
 #include "core/templates/text_forms.hpp"
 #include "core/wall_time.hpp"
 
+#include <mqb/base/base64.hpp>
 #include <mqb/base/json_scanner.hpp>
 #include <mqb/base/url.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <simdjson.h>
 #include <algorithm>
@@ -247,7 +249,7 @@ void renderer::write_payload(task& t, const template_part& part) {
     t.lacks(lack::value, "the payload is not UTF-8");
     if (!t.has_room(text.size())) return;
     scratch_.clear();
-    append_lossy(scratch_, text);
+    base::append_as_utf8(text, scratch_);
     put(t, part, scratch_);
 }
 
@@ -265,7 +267,7 @@ void renderer::write_metadata(task& t, const template_part& part) {
 void renderer::put(task& t, const template_part& part, std::string_view text, bool is_plain) {
     if (t.code.is_url) return put_url_value(t, part, text);
     if (part.through == token_filter::base64) {
-        if (text.size() <= longest_text && t.has_room((text.size() + 2) / 3 * 4)) return append_base64(t.to, text);
+        if (text.size() <= longest_text && t.has_room((text.size() + 2) / 3 * 4)) return base::append_base64(t.to, text);
         t.result = {rendered::too_long};
         return;
     }
@@ -302,7 +304,7 @@ void renderer::put_url_value(task& t, const template_part& part, std::string_vie
     if (!t.has_room(5 * text.size())) return;
     std::string encoded;
     if (part.through == token_filter::base64) {
-        append_base64(encoded, text);
+        base::append_base64(encoded, text);
         text = encoded;
     }
     const bool keeps_slashes = part.through == token_filter::raw;

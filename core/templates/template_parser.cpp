@@ -6,6 +6,7 @@
 #include "core/templates/text_forms.hpp"
 #include "core/templates/text_template.hpp"
 
+#include <mqb/base/base64.hpp>
 #include <mqb/base/text.hpp>
 
 #include <simdjson.h>
@@ -121,7 +122,7 @@ bool template_parser::environment(std::string_view name, template_part& part) {
     if (!value) fail(name, "the variable " + std::string{name} + " is not set");
     if (part.through == token_filter::base64) {
         std::string text;
-        append_base64(text, value);
+        base::append_base64(text, value);
         literal(text);
         return true;
     }

@@ -1,7 +1,8 @@
 #include "core/templates/text_forms.hpp"
 
 #include "core/text/encoding.hpp"
-#include "core/text/utf8.hpp"
+
+#include <mqb/base/base64.hpp>
 
 #include <simdjson.h>
 
@@ -64,8 +65,6 @@ struct civil_date {
 
 }  // namespace
 
-void append_base64(std::string& to, std::string_view bytes) { encode_base64(to, bytes); }
-
 void append_uuid(std::string& to, const std::array<std::uint8_t, 16>& id) { encode_uuid(to, id); }
 
 void append_time(std::string& to, std::int64_t seconds, std::uint32_t nanoseconds) {
@@ -119,20 +118,7 @@ void append_metadata(std::string& to, const metadata_entry& entry) {
             return;
         default: break;
     }
-    append_base64(to, value);
-}
-
-void append_lossy(std::string& to, std::string_view text) {
-    while (!text.empty()) {
-        std::size_t plain = 0;
-        while (plain < text.size() && static_cast<unsigned char>(text[plain]) < 0x80) ++plain;
-        to.append(text.substr(0, plain));
-        text.remove_prefix(plain);
-        if (text.empty()) return;
-        const auto [size, is_whole] = first_utf8_sequence(text);
-        to.append(is_whole ? text.substr(0, size) : std::string_view{"\xef\xbf\xbd"});
-        text.remove_prefix(size);
-    }
+    base::append_base64(to, value);
 }
 
 }  // namespace mqb::core::templates

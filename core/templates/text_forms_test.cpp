@@ -1,5 +1,8 @@
 #include "core/templates/text_forms.hpp"
 
+#include <mqb/base/base64.hpp>
+#include <mqb/base/utf8.hpp>
+
 #include <doctest/doctest.h>
 
 #include <bit>
@@ -15,13 +18,13 @@ namespace {
 
 std::string base64(std::string_view bytes) {
     std::string out;
-    append_base64(out, bytes);
+    mqb::base::append_base64(out, bytes);
     return out;
 }
 
 std::string lossy(std::string_view text) {
     std::string out;
-    append_lossy(out, text);
+    mqb::base::append_as_utf8(text, out);
     return out;
 }
 

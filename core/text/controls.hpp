@@ -1,9 +1,8 @@
 // Escapes the characters with which a text could control a terminal or disguise a line.
 #pragma once
 
-#include "core/text/utf8.hpp"
-
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <array>
 #include <optional>
@@ -47,7 +46,7 @@ enum class escape_style {
                                                   std::size_t max_bytes = std::string::npos) {
     std::string shown;
     while (!text.empty() && shown.size() < max_bytes) {
-        const utf8_sequence next = first_utf8_sequence(text);
+        const base::utf8_sequence next = base::first_utf8_sequence(text);
         const std::string_view character = text.substr(0, next.is_valid ? next.size : 1);
         text.remove_prefix(character.size());
         if (!next.is_valid)

@@ -1,6 +1,6 @@
 #include "core/text/readable.hpp"
 
-#include "core/text/utf8.hpp"
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::core {
 
@@ -20,7 +20,7 @@ std::string readable(std::string_view t) {
     std::string out;
     out.reserve(t.size());
     while (!t.empty()) {
-        const auto [size, is_valid] = first_utf8_sequence(t);
+        const auto [size, is_valid] = base::first_utf8_sequence(t);
         const std::string_view character = t.substr(0, is_valid ? size : 1);
         t.remove_prefix(character.size());
         const std::string_view shown = !is_valid ? replacement : is_control(character) ? std::string_view{" "} : character;

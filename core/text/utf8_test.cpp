@@ -1,4 +1,5 @@
-#include "core/text/utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <doctest/doctest.h>
 #include <simdjson.h>
@@ -14,14 +15,14 @@ TEST_CASE("a sequence is valid exactly if simdjson accepts one of its prefixes")
                                static_cast<char>(edges[n / 81])};
             std::size_t valid = 1;
             while (valid <= 4 && !simdjson::validate_utf8(bytes, valid)) ++valid;
-            const auto [size, is_valid] = mqb::core::first_utf8_sequence({bytes, 4});
+            const auto [size, is_valid] = mqb::base::first_utf8_sequence({bytes, 4});
             mismatches += is_valid ? size != valid : valid <= 4;
         }
     CHECK(mismatches == 0);
 }
 
 TEST_CASE("a truncated character is one invalid sequence") {
-    const auto [size, is_valid] = mqb::core::first_utf8_sequence("\xf0\x9f\x98");
+    const auto [size, is_valid] = mqb::base::first_utf8_sequence("\xf0\x9f\x98");
     CHECK(size == 3);
     CHECK_FALSE(is_valid);
 }

@@ -4,6 +4,7 @@
 #include "core/templates/renderer.hpp"
 
 #include <mqb/metadata.h>
+#include <mqb/base/fnv.hpp>
 
 #include <memory>
 #include <string>
@@ -15,9 +16,7 @@ namespace {
 
 // FNV-1a, with its bits mixed once more: workers are chosen by the low ones.
 std::uint64_t hash(const void* data, std::size_t size, std::uint64_t seed) noexcept {
-    const auto* bytes = static_cast<const unsigned char*>(data);
-    std::uint64_t h = 0xcbf29ce484222325u ^ seed;
-    for (std::size_t i = 0; i < size; ++i) h = (h ^ bytes[i]) * 0x100000001b3u;
+    std::uint64_t h = base::fnv1a({static_cast<const char*>(data), size}, base::fnv_offset_basis ^ seed);
     h = (h ^ (h >> 32)) * 0xd6e8feb86659fd93u;
     return h ^ (h >> 32);
 }

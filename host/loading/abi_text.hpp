@@ -4,6 +4,7 @@
 #include "core/text/readable.hpp"
 
 #include <mqb/status.h>
+#include <mqb/base/utf8.hpp>
 
 #include <cstddef>
 #include <string>
@@ -18,9 +19,7 @@ inline constexpr std::size_t longest_text = 4096;  // the ABI cuts texts for peo
 
 // Cut so that no UTF-8 character is broken.
 [[nodiscard]] inline std::string_view cut(std::string_view t, std::size_t most = longest_text) noexcept {
-    if (t.size() <= most) return t;
-    while (most > 0 && (static_cast<unsigned char>(t[most]) & 0xC0) == 0x80) --most;
-    return t.substr(0, most);
+    return base::utf8_prefix(t, most);
 }
 
 // A text of a plugin for people: cut, on one line, and valid UTF-8 whatever it was.

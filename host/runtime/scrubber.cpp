@@ -1,9 +1,9 @@
 #include "host/runtime/scrubber.hpp"
 
-#include "core/text/encoding.hpp"
 #include "core/text/quotations.hpp"
 #include "host/config/rotated_secrets.hpp"
 
+#include <mqb/base/base64.hpp>
 #include <mqb/base/url.hpp>
 
 #include <algorithm>
@@ -18,7 +18,7 @@ constexpr std::size_t shortest = 6;
 // Without the padding and the last group, so that it is found where more text follows the secret.
 std::string base64(std::string_view text) {
     std::string out;
-    core::encode_base64(out, text.substr(0, text.size() / 3 * 3));
+    base::append_base64(out, text.substr(0, text.size() / 3 * 3));
     return out;
 }
 

@@ -1,5 +1,7 @@
 #include "host/state/journal_block.hpp"
 
+#include <mqb/base/fnv.hpp>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -96,8 +98,7 @@ std::uint64_t changed_members(const journal_entry& previous, const journal_entry
 
 // FNV-1a, mixed once more, because the high bits select a bucket.
 std::uint32_t journal_hash(std::string_view value) noexcept {
-    std::uint64_t hash = 0xcbf29ce484222325U;
-    for (const char byte : value) hash = (hash ^ static_cast<std::uint8_t>(byte)) * 0x100000001b3U;
+    const std::uint64_t hash = base::fnv1a(value);
     return static_cast<std::uint32_t>((hash ^ (hash >> 32)) * 0xd6e8feb86659fd93U >> 32);
 }
 

@@ -3,9 +3,9 @@
 #include "host/state/letter_json.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/metadata_entry.hpp"
-#include "host/state/utf8.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
@@ -77,7 +77,7 @@ std::string source_json(const core::message& m, const core::failure_note& note, 
     if (needs_handler) out["needs_handler"] = true;
     metadata_walk walk{m.metadata.text()};
     while (const auto entry = walk.next())
-        if (entry->key.starts_with(prefix) && is_utf8(entry->key)) out[{entry->key.data(), entry->key.size()}] = value_text(*entry);
+        if (entry->key.starts_with(prefix) && base::is_utf8(entry->key)) out[{entry->key.data(), entry->key.size()}] = value_text(*entry);
     if (const std::string identity = stamp_identity(m.metadata.text()); !identity.empty()) out[stamp_key] = identity;
     if (!note.receipts.empty()) out[receipts_key] = note.receipts;
     return boost::json::serialize(out);

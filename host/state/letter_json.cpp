@@ -1,10 +1,11 @@
 #include "host/state/letter_json.hpp"
 
-#include "core/text/encoding.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/base64.hpp>
 #include <mqb/base/time_printer.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -30,7 +31,7 @@ bool is_sound(const metadata_entry& e) {
     switch (e.type) {
         case metadata_type::null: return e.value.empty();
         case metadata_type::text:
-        case metadata_type::json: return is_utf8(e.value);
+        case metadata_type::json: return base::is_utf8(e.value);
         case metadata_type::boolean: return e.value.size() == 1;
         case metadata_type::int64:
         case metadata_type::float64: return e.value.size() == 8;
@@ -86,7 +87,7 @@ json::object head_json(const letter& l, const text_filter& clean) {
 
 std::string base64(std::string_view bytes) {
     std::string out;
-    core::encode_base64(out, bytes);
+    base::append_base64(out, bytes);
     return out;
 }
 

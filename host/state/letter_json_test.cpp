@@ -3,6 +3,8 @@
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <doctest/doctest.h>
 
 using namespace mqb::state;
@@ -109,8 +111,8 @@ TEST_CASE("base64 pads") {
 TEST_CASE("texts are made UTF-8, without zeros, and cut between characters") {
     CHECK(storable_text("h\xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80", 100) == "h\xc3\xa9 \xe2\x82\xac \xf0\x9f\x98\x80");
     for (const char* bad : {"\xc0\xaf", "\xed\xa0\x80", "\xf4\x90\x80\x80", "\xe2\x82", "\x80", "\xf8\x88\x80\x80\x80"}) {
-        CHECK_FALSE(is_utf8(bad));
-        CHECK(is_utf8(storable_text(bad, 100)));
+        CHECK_FALSE(mqb::base::is_utf8(bad));
+        CHECK(mqb::base::is_utf8(storable_text(bad, 100)));
     }
     CHECK(storable_text(std::string_view{"a\0b", 3}, 100) ==
           "a\xef\xbf\xbd"

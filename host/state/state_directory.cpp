@@ -5,6 +5,7 @@
 #include "host/state/route_origins.hpp"
 
 #include <mqb/base/files.hpp>
+#include <mqb/base/fnv.hpp>
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
 
@@ -67,10 +68,8 @@ bool write_whole(int fd, std::string_view text) {
 std::string folder_name(std::string_view text) {
     constexpr std::size_t longest = 200;
     std::string out;
-    std::uint64_t hash = 14695981039346656037u;  // FNV-1a
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto c = static_cast<unsigned char>(text[i]);
-        hash = (hash ^ c) * 1099511628211u;
         const bool is_plain = base::is_alphanumeric(text[i]) || c == '_' || c == '-' || (c == '.' && i > 0);
         if (is_plain)
             out += text[i];
@@ -78,7 +77,7 @@ std::string folder_name(std::string_view text) {
             base::append_hex_number(out.append("%"), c, 2, base::letter_case::upper);
     }
     if (out.empty()) return "%";
-    if (out.size() > longest) out = out.substr(0, longest) + "%%" + std::to_string(hash);
+    if (out.size() > longest) out = out.substr(0, longest) + "%%" + std::to_string(base::fnv1a(text));
     return out;
 }
 

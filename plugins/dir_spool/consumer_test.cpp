@@ -192,7 +192,7 @@ TEST_CASE("a chunk with a broken sidecar is refused with its name and its bytes,
     CHECK(call->payload(1) == "2");
     CHECK(metadata_of(call->message(1)) ==
           "mqb.error=spool '" + dir.spool() +
-              "': the sidecar of chunk 2.bin is malformed: it is not JSON: a value was expected at byte 14;"
+              "': the sidecar of chunk 2.bin is malformed: it is not JSON: it ends before its value is complete at byte 14;"
               "mqb.src.spool_path=" +
               dir.spool() + ";mqb.src.spool_chunk=2;");
     CHECK(r.counted("records_refused") == 1);

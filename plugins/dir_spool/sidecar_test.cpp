@@ -86,7 +86,7 @@ TEST_CASE("a sidecar that is none says why") {
     const auto why = [](std::string_view json) { return read_sidecar(json).why_broken; };
     CHECK(why("").starts_with("it is not JSON: "));
     CHECK(why(R"({"message_id":"1",)").starts_with("it is not JSON: "));
-    CHECK(why("{\"a\":\"\xff\"}") == "it is not JSON: not UTF-8 at byte 6");
+    CHECK(why("{\"a\":\"\xff\"}") == "it is not JSON: it is not UTF-8 at byte 6");
     CHECK(why(R"({"metadata":{"a":"1","a":"2"}})").find("duplicate key") != std::string::npos);
     CHECK(why("[]") == "it is not an object");
     for (const char* id : {"-1", "1.5", "true", "null", "[]", R"({"$oid":"xyz"})", R"({"$oid":"1","x":1})", R"({"a":"1"})"})

@@ -2,6 +2,7 @@
 #include "config.hpp"
 #include "http_client/blocking_client.hpp"
 
+#include <mqb/base/fnv.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/sdk/plugin.hpp>
 #include <mqb/sdk/roster.hpp>
@@ -59,11 +60,9 @@ std::string micro_time_now() {
 std::string object_name(const std::string& wanted) {
     constexpr std::size_t max_size = 200;
     std::string name = wanted.substr(0, max_size);
-    std::uint64_t hash = 0xCBF29CE484222325;  // FNV-1a
-    for (const char c : wanted) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001B3;
     for (char& c : name) c = base::is_alphanumeric(c) ? base::to_lower(c) : '-';
     if (name == wanted && base::is_alphanumeric(name.front()) && base::is_alphanumeric(name.back())) return name;
-    return sdk::join(base::is_alphanumeric(name.front()) ? "" : "x", name, '-', hash);
+    return sdk::join(base::is_alphanumeric(name.front()) ? "" : "x", name, '-', base::fnv1a(wanted));
 }
 
 http_client::client_options client_options_of(const config& with) {

@@ -4,6 +4,8 @@
 #include "extended_json.hpp"
 #include "java_json.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::mongodb {
 
 namespace {
@@ -46,7 +48,7 @@ std::string kafka_topic_name(std::string_view name) {
     for (const std::uint8_t byte : sdk::bytes_of(name)) {
         if (byte < 0x80 && (std::isalnum(byte) != 0 || byte == '.' || byte == '-'))
             topic += static_cast<char>(byte);
-        else if ((byte & 0xc0) != 0x80)
+        else if (!base::is_utf8_continuation(static_cast<char>(byte)))
             topic += byte >= 0xf0 ? "__" : "_";
     }
     return topic;

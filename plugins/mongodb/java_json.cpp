@@ -4,6 +4,7 @@
 #include "java_escapes.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <cmath>
@@ -25,16 +26,13 @@ std::string java_string(std::string_view text) {
     if (!sdk::is_utf8(text)) throw sdk::rejected("it contains a string that is not valid UTF-8");
     std::string json = "\"";
     while (!text.empty()) {
-        unsigned code = static_cast<unsigned char>(text.front());
-        const std::string_view character = text.substr(0, code < 0x80 ? 1 : static_cast<std::size_t>(sdk::utf8_character(text)));
-        text.remove_prefix(character.size());
-        code &= 0xffU >> character.size();
-        for (const std::uint8_t byte : sdk::bytes_of(character.substr(1))) code = code << 6 | (byte & 63U);
+        const std::string_view character = base::first_characters(text, 1);
+        const char32_t code = base::take_code_point(text);
         if (const std::size_t index = special.find(character); index != std::string_view::npos) {
             json += sdk::join('\\', escapes[index]);
         } else if (code > 0xffff) {
-            append_code_unit(json, 0xd7c0 + (code >> 10));
-            append_code_unit(json, 0xdc00 + (code & 0x3ff));
+            append_code_unit(json, base::high_surrogate(code));
+            append_code_unit(json, base::low_surrogate(code));
         } else if (is_escaped_by_java(code)) {
             append_code_unit(json, code);
         } else {

@@ -1,5 +1,6 @@
 #include "store.hpp"
 
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/secrets.hpp>
 
 namespace mqb::mongodb {
@@ -11,16 +12,13 @@ constexpr std::size_t bytes_of_a_query = 4 << 20;
 // Each byte as the character of that number: ASCII stays readable, and the order is that of the bytes, which that of binaries is not.
 std::string id_of(std::string_view key) {
     std::string out;
-    for (const char byte : key)
-        out += byte & 0x80 ? std::string{static_cast<char>(0xc0 | (byte >> 6 & 3)), static_cast<char>(0x80 | (byte & 0x3f))}
-                           : std::string{byte};
+    for (const char byte : key) base::append_code_point(out, static_cast<unsigned char>(byte));
     return out;
 }
 
 std::string key_of(std::string_view id) {
     std::string out;
-    for (std::size_t i = 0; i < id.size(); i += id[i] & 0x80 ? 2 : 1)
-        out += id[i] & 0x80 && i + 1 < id.size() ? static_cast<char>((id[i] & 3) << 6 | (id[i + 1] & 0x3f)) : id[i];
+    while (!id.empty()) out += static_cast<char>(base::take_code_point(id));
     return out;
 }
 

@@ -1,5 +1,6 @@
 #include "progress.hpp"
 
+#include <mqb/base/fnv.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include <sstream>
@@ -7,10 +8,8 @@
 namespace mqb::object_store {
 
 std::uint64_t progress::fingerprint(const object_info& object) noexcept {
-    std::uint64_t hash = 0xcbf29ce484222325;  // FNV-1a
-    for (const std::string_view part : {std::string_view(object.key), std::string_view("\0", 1), std::string_view(object.version)})
-        for (const std::uint8_t byte : sdk::bytes_of(part)) hash = (hash ^ byte) * 0x100000001b3;
-    return hash;
+    const std::uint64_t of_key = base::fnv1a(object.key);
+    return base::fnv1a(object.version, base::fnv1a_step(of_key, 0));  // a zero byte separates them
 }
 
 progress progress::up_to(std::string key, std::int64_t now_ms) {

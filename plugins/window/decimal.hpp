@@ -1,31 +1,24 @@
-// Exact decimal numbers of up to 38 digits, with the operations that aggregates need.
+// The rules of aggregates for the base library's decimals. Their exponent is never above 0.
 #pragma once
 
-#include <cstdint>
-#include <optional>
+#include <mqb/base/decimals/arithmetic.hpp>
+
 #include <string>
 #include <string_view>
 
 namespace mqb::windowing {
 
 __extension__ using int128 = __int128;
+using base::decimals::decimal;
 
-// The value is coefficient / 10^scale. A function returns nothing if its result needs more than 38 digits.
-struct decimal {
-    int128 coefficient = 0;
-    int scale = 0;  // not negative
+// Reads a JSON number. Nothing if it needs more than 38 digits.
+std::optional<decimal> parse_decimal(std::string_view text);
+// Always without an exponent.
+std::string plain_text(const decimal& number);
 
-    // Reads a JSON number.
-    static std::optional<decimal> parse(std::string_view text);
-    std::string text() const;
-
-    // Cuts off decimal places after the 18th if the sum does not fit otherwise.
-    std::optional<decimal> plus(const decimal& other) const;
-    bool is_less_than(const decimal& other) const;
-    // Rounds to 28 digits, or to those of the dividend's scale if that gives more. Ties round away from zero.
-    decimal divided_by(std::int64_t count) const;
-    // The coefficient at another scale, rounded down.
-    std::optional<int128> at_scale(int wanted) const;
-};
+// Cuts off decimal places after the 18th if the sum does not fit otherwise. Nothing if it still needs more than 38 digits.
+std::optional<decimal> aggregate_sum(decimal first, decimal second);
+// The number × 10^scale, rounded down. Nothing if that needs more than 38 digits.
+std::optional<int128> at_scale(const decimal& number, int scale);
 
 }  // namespace mqb::windowing

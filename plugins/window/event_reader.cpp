@@ -32,14 +32,14 @@ std::string_view unquote(std::string_view json, std::string& buffer) {
 
 // Also accepts the forms of XML and fixed-width files, such as "007", "+5", ".5" and " 5".
 std::optional<decimal> parse_numeric_text(std::string_view text) {
-    if (const auto number = decimal::parse(text)) return number;
+    if (const auto number = parse_decimal(text)) return number;
     while (text.starts_with(' ')) text.remove_prefix(1);
     while (text.ends_with(' ')) text.remove_suffix(1);
     const std::string_view sign = text.starts_with('-') ? "-" : "";
     if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
     if (text.starts_with('-')) return {};
     while (text.size() > 1 && text[0] == '0' && text[1] >= '0' && text[1] <= '9') text.remove_prefix(1);
-    return decimal::parse(sdk::join(sign, text.starts_with('.') ? "0" : "", text));
+    return parse_decimal(sdk::join(sign, text.starts_with('.') ? "0" : "", text));
 }
 
 // Such as 20260301 or 202603011000, which as numbers are times in the 1970s.

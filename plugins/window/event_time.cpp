@@ -17,10 +17,10 @@ std::optional<int128> written_ns(std::string_view text) {
 }
 
 std::optional<int128> epoch_ns(const decimal& number, time_unit unit) {
-    if (unit != time_unit::automatic) return number.at_scale(static_cast<int>(unit));
+    if (unit != time_unit::automatic) return at_scale(number, static_cast<int>(unit));
     int places = static_cast<int>(time_unit::seconds);
-    for (decimal limit{100'000'000'000, 0}; places > 0 && !number.is_less_than(limit); limit.coefficient *= 1000) places -= 3;
-    return number.at_scale(places);
+    for (decimal limit = decimal::of(100'000'000'000); places > 0 && compare(number, limit) >= 0; limit.exponent += 3) places -= 3;
+    return at_scale(number, places);
 }
 
 }  // namespace
@@ -29,7 +29,7 @@ std::optional<event_time> parse_event_time(std::string_view text, time_unit unit
     constexpr std::int64_t year_1000_ms = -30'610'224'000'000;
     constexpr std::int64_t year_10000_ms = 253'402'300'800'000;
     constexpr int128 million = 1'000'000;
-    const auto number = decimal::parse(text);
+    const auto number = parse_decimal(text);
     const auto ns = number ? epoch_ns(*number, unit) : written_ns(text);
     if (!ns || *ns < year_1000_ms * million || *ns >= year_10000_ms * million) return {};
     const int128 since_year_1000 = *ns - year_1000_ms * million;

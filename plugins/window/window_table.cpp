@@ -39,11 +39,11 @@ bool takes_value(function kind, const accumulator& state, const event_time& time
 
 void accumulate(const field& aggregate, accumulator& state, const event::value& value, const event_time& time) {
     if (aggregate.adds()) {
-        state.number = state.number.plus(value.number).value();
+        state.number = aggregate_sum(state.number, value.number).value();
     } else if (aggregate.kind == function::min) {
-        if (state.count == 0 || value.number.is_less_than(state.number)) state.number = value.number;
+        if (state.count == 0 || compare(value.number, state.number) < 0) state.number = value.number;
     } else if (aggregate.kind == function::max) {
-        if (state.count == 0 || state.number.is_less_than(value.number)) state.number = value.number;
+        if (state.count == 0 || compare(state.number, value.number) < 0) state.number = value.number;
     } else if (aggregate.kind == function::collect) {
         if (state.count != 0) state.json += ',';
         state.json += value.json;
@@ -60,8 +60,8 @@ std::string value_of(const field& aggregate, const accumulator& state) {
     if (aggregate.kind == function::count) return std::to_string(state.count);
     if (aggregate.kind == function::collect) return sdk::join("[", state.json, "]");
     if (state.count <= 0) return "null";
-    if (aggregate.kind == function::avg) return state.number.divided_by(state.count).text();
-    return aggregate.is_numeric() ? state.number.text() : state.json;
+    if (aggregate.kind == function::avg) return plain_text(quotient(state.number, decimal::of(state.count)).value());
+    return aggregate.is_numeric() ? plain_text(state.number) : state.json;
 }
 
 void put_key(std::string& log, char record, const window_key& key) {
@@ -85,7 +85,7 @@ void window_table::check_capacity(const event& incoming, const window* existing)
         const event::value& value = incoming.values[i];
         const accumulator& state = existing != nullptr ? existing->fields[i] : initial;
         if (value.json.empty()) continue;
-        if (aggregate.adds() && !state.number.plus(value.number))
+        if (aggregate.adds() && !aggregate_sum(state.number, value.number))
             throw sdk::rejected("fields.", aggregate.name,
                                 ": the sum would need more than 38 digits; round the values in a transform step");
         if (aggregate.kind == function::collect) growth += value.json.size() + 1;
@@ -159,7 +159,7 @@ void window_table::log_window(entry& changed, bool is_snapshot) {
     for (accumulator& state : changed.second.fields) {
         const std::size_t kept = is_snapshot ? 0 : state.logged_size;
         put_number(log_, state.count);
-        put_text(log_, state.number.text());
+        put_text(log_, plain_text(state.number));
         put_number(log_, state.time.ms);
         put_number(log_, state.time.ns);
         put_number(log_, kept);
@@ -197,7 +197,7 @@ window_key window_table::restore_window(record_reader& reader) {
     for (std::size_t i = 0; i < field_count; ++i) {
         accumulator& state = i < fields.size() ? fields[i] : fields.emplace_back();
         state.count = reader.integer();
-        const auto number = decimal::parse(reader.text());
+        const auto number = parse_decimal(reader.text());
         state.time.ms = reader.integer();
         state.time.ns = reader.integer();
         const std::uint64_t kept = reader.number();

@@ -1,7 +1,6 @@
-// Base64, as the SDK and core write it and the SDK reads it: bytes come back from their text; a text that is read is the one that its bytes have;
+// Base64: bytes come back from their text; a text that is read is the one that its bytes have;
 // a key is read where there are just so many bytes.
 #include "codec/base64_key.hpp"
-#include "core/text/encoding.hpp"
 #include "tests/fuzz/check.hpp"
 
 #include <mqb/sdk/base64.hpp>
@@ -19,9 +18,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::string of_sdk;
     mqb::sdk::append_base64(of_sdk, all);
     check(std::string_view(text.data(), text.size()) == of_sdk);
-    std::string of_core;
-    mqb::core::encode_base64(of_core, all);
-    check(of_core == of_sdk);
     std::vector<char> back(of_sdk.size() / 4 * 3);
     const auto count = read_base64(back.data(), of_sdk);
     check(count == size && std::string_view(back.data(), size) == all);

@@ -5,8 +5,9 @@
 #include "formats/json/json_array_splitter.hpp"
 #include "formats/json/json_check.hpp"
 #include "formats/text_decoder.hpp"
-#include "formats/utf8.hpp"
 #include "tests/fuzz/check.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -54,7 +55,7 @@ void check_decoder(std::string_view bytes, const Encoding& encoding, std::size_t
     std::string whole, joined;
     at_once.append(bytes, whole);
     for (std::size_t at = 0; at < bytes.size(); at += piece) in_pieces.append(bytes.substr(at, piece), joined);
-    check(whole == joined && is_utf8(whole) && at_once.source_size(whole) + at_once.held_back() == bytes.size());
+    check(whole == joined && mqb::base::is_utf8(whole) && at_once.source_size(whole) + at_once.held_back() == bytes.size());
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/library/collections.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::core::expressions::collections {
 
 value concatenate(const call& c) {
@@ -178,7 +180,7 @@ value slice_sequence(const call& c) {
         return array_value(items.subspan(start, length));
     }
     const std::string_view source = string_at(c, 0);
-    const auto [start, length] = slice_extent(c, std::ranges::count_if(source, [](unsigned char byte) { return (byte & 0xc0) != 0x80; }));
+    const auto [start, length] = slice_extent(c, static_cast<std::int64_t>(base::count_characters(source)));
     std::size_t begin = 0;
     for (std::size_t i = 0; i < start; ++i) (void)next_character(source, begin);
     std::size_t end = begin;

@@ -1,5 +1,6 @@
 #include "core/expressions/library/collections.hpp"
-#include "core/text/utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::core::expressions::collections {
 
@@ -55,7 +56,7 @@ std::int64_t integer_at(const call& c, std::size_t i) {
 std::string abbreviated(std::string_view text, std::size_t limit) {
     std::string result;
     while (!text.empty()) {
-        const utf8_sequence character = first_utf8_sequence(text);
+        const base::utf8_sequence character = base::first_utf8_sequence(text);
         if (result.size() + character.size > limit) return result + "…";
         result += character.is_valid ? text.substr(0, character.size) : "?";
         text.remove_prefix(character.size);

@@ -3,11 +3,11 @@
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
 
-#include <iconv.h>
+#include <mqb/base/encoding_converter.hpp>
+
 #include <strings.h>
 
 #include <algorithm>
-#include <cerrno>
 
 namespace mqb::core::expressions::text_library {
 
@@ -17,7 +17,7 @@ constexpr std::string_view decoded_types[] = {"string", "bytes"};
 
 value decoded_value(const call& c, std::string_view bytes) {
     if (decoded_types[read_choice(c, 1, decoded_types)] == "bytes") return value::of(bytes, kind::bytes);
-    if (!is_valid_utf8(bytes)) reject(c, 0, "does not decode to UTF-8 text; for binary data, pass \"bytes\" as the second argument");
+    if (!base::is_utf8(bytes)) reject(c, 0, "does not decode to UTF-8 text; for binary data, pass \"bytes\" as the second argument");
     return value::of(bytes);
 }
 
@@ -74,23 +74,13 @@ value decode_hex_text(const call& c) {
     return decoded_value(c, out.view());
 }
 
-using charset_converter = std::unique_ptr<void, int (*)(iconv_t)>;
-
-// Null if the character set is unknown.
-charset_converter open_charset(const std::string& name, bool is_decoding) {
-    iconv_t handle = is_decoding ? ::iconv_open("UTF-8", name.c_str()) : ::iconv_open(name.c_str(), "UTF-8");
-    return {reinterpret_cast<std::intptr_t>(handle) == -1 ? nullptr : handle, &::iconv_close};
-}
-
 // A converter has state, so each call opens its own. The one that the program holds keeps the C library's module loaded.
 prepared_data prepare_charset(const call_site& site) {
-    const std::string name{site.literal_text(1).value_or("")};
-    // iconv takes a name without letters for the locale's character set, and "/" for options that drop characters.
-    const bool is_plain_name = !name.empty() && digit_value(name[0]) != no_digit && name.find('/') == npos;
-    if (!is_plain_name) site.fail(1, "the character set must be a string literal such as \"ISO-8859-1\"");
-    auto converter = open_charset(name, true);
+    const std::string_view name = site.literal_text(1).value_or("");
+    if (!base::encoding_converter::is_plain_name(name)) site.fail(1, "the character set must be a string literal such as \"ISO-8859-1\"");
+    auto converter = base::encoding_converter::open(name, "UTF-8");
     if (!converter) site.fail(1, "unknown character set; \"iconv -l\" lists the names");
-    return converter;
+    return std::make_shared<base::encoding_converter>(std::move(*converter));
 }
 
 bool is_shift_jis(const std::string& name) {
@@ -113,23 +103,22 @@ value restore_ascii(const call& c, std::string_view text) {
 value convert_charset(const call& c, std::string_view input, bool is_decoding) {
     const std::string name{read_text(c, 1)};
     c.by.spend(c.at, 32);
-    const auto converter = open_charset(name, is_decoding);
+    auto converter = is_decoding ? base::encoding_converter::open(name, "UTF-8") : base::encoding_converter::open("UTF-8", name);
     if (!converter) reject(c, 1, "cannot be loaded");
     text_builder out{c, input.size()};
-    char* next_input = const_cast<char*>(input.data());
-    std::size_t input_left = input.size();
-    for (bool is_flushing = false; !is_flushing;) {
-        is_flushing = input_left == 0;
+    std::string_view rest = input;
+    for (bool is_finished = false; !is_finished;) {
+        is_finished = rest.empty();
         char block[16384];
-        char* next_output = block;
-        std::size_t room = sizeof block;
-        const std::size_t status = ::iconv(converter.get(), is_flushing ? nullptr : &next_input, &input_left, &next_output, &room);
-        const bool is_block_full = status == npos && errno == E2BIG;
-        if (status != 0 && !is_block_full) reject_syntax(c, name, "unconvertible character", input.size() - input_left);
-        out.append({block, next_output});
+        std::span<char> room{block};
+        const base::conversion_status status = converter->convert(rest, room);
+        if (status == base::conversion_status::invalid || status == base::conversion_status::incomplete)
+            reject_syntax(c, name, "unconvertible character", input.size() - rest.size());
+        if (is_finished) converter->finish(room);
+        out.append({block, room.data()});
     }
     if (!is_decoding) return value::of(out.view(), kind::bytes);
-    if (!is_valid_utf8(out.view())) reject(c, 0, "has a character outside Unicode");
+    if (!base::is_utf8(out.view())) reject(c, 0, "has a character outside Unicode");
     return is_shift_jis(name) ? restore_ascii(c, out.view()) : out.finish();
 }
 

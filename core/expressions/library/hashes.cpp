@@ -3,6 +3,8 @@
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
 
+#include <mqb/base/fnv.hpp>
+
 #include <openssl/crypto.h>
 #include <boost/crc.hpp>
 
@@ -96,11 +98,7 @@ value crc_checksum(const call& c) {
     return encoded_checksum(c, crc.checksum(), 4);
 }
 
-value fnv_checksum(const call& c) {
-    std::uint64_t state = 0xcbf29ce484222325;
-    for (const char byte : read_bytes_or_scalar(c, 0)) state = (state ^ static_cast<unsigned char>(byte)) * 0x100000001b3;
-    return encoded_checksum(c, state, 8);
-}
+value fnv_checksum(const call& c) { return encoded_checksum(c, base::fnv1a(read_bytes_or_scalar(c, 0)), 8); }
 
 value secure_equals(const call& c) {
     const std::string_view left = read_bytes(c, 0);

@@ -2,6 +2,8 @@
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::core::expressions::text_library {
 
 namespace {
@@ -61,7 +63,7 @@ char32_t take_html_reference(std::string_view& rest) {
         const unsigned base = take_prefix(rest, "x") || take_prefix(rest, "X") ? 16 : 10;
         const auto point = static_cast<char32_t>(parse_count(take_digits(rest, base), 0x10ffff, base).value_or(0));
         if (point >= 128 && point < 160) return windows_references[point - 128];
-        return point >= 0xd800 && point < 0xe000 ? 0 : point;
+        return base::is_surrogate(point) ? 0 : point;
     }
     const std::string_view name = take_digits(rest, no_digit);
     const auto* const found = std::ranges::lower_bound(html_entities, name, {}, &html_entity::name);

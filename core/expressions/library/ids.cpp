@@ -88,7 +88,7 @@ std::uint64_t random_up_to(std::uint64_t max) {
 value random_nanoid(const call& c) {
     const std::size_t length = read_count(c, 0, 21);
     const std::string_view alphabet = read_nonempty(c, 1, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_");
-    if (count_characters(alphabet) != alphabet.size()) reject(c, 1, "must contain only ASCII characters");
+    if (base::count_characters(alphabet) != alphabet.size()) reject(c, 1, "must contain only ASCII characters");
     c.by.spend(c.at, length);
     text_builder out{c, length};
     for (char& character : out.extend(length)) character = alphabet[random_up_to(alphabet.size() - 1)];

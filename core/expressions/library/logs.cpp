@@ -1,7 +1,8 @@
 // Functions that parse a line of a web server's access log or of syslog (RFC 5424 and RFC 3164).
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
-#include "core/text/utf8.hpp"
+
+#include <mqb/base/byte_order_mark.hpp>
 
 namespace mqb::core::expressions::text_library {
 
@@ -161,7 +162,7 @@ void read_rfc5424(log_line& line, syslog_fields& fields) {
     }
     const value data = take_structured_data(line);
     if (!line.rest.empty()) line.skip(" ", "a space");
-    take_prefix(line.rest, "\xef\xbb\xbf");
+    line.rest = base::without_byte_order_mark(line.rest);
     fields.data = data;
     fields.message = line.rest;
 }
@@ -199,22 +200,8 @@ void read_rfc3164(log_line& line, syslog_fields& fields) {
     fields.message = line.rest;
 }
 
-// Syslog has no character set, so bytes that are not UTF-8 become U+FFFD.
-std::string_view read_syslog_text(const call& c) {
-    if (!c[0].is_bytes()) return read_text(c, 0);
-    std::string_view rest = read_bytes(c, 0);
-    if (is_valid_utf8(rest)) return rest;
-    text_builder text{c, rest.size()};
-    while (!rest.empty()) {
-        const utf8_sequence next = first_utf8_sequence(rest);
-        const std::string_view bytes = take_bytes(rest, next.size);
-        text.append(next.is_valid ? bytes : "\xef\xbf\xbd");
-    }
-    return text.view();
-}
-
 value parse_syslog(const call& c) {
-    log_line line{c, "syslog", read_syslog_text(c)};
+    log_line line{c, "syslog", read_text(c, 0)};
     std::optional<std::size_t> priority;
     if (take_prefix(line.rest, "<")) {
         priority = parse_count(take_digits(line.rest), 191);

@@ -1,7 +1,8 @@
 // Exact functions on numbers and their bits, and approximate ones that compute in binary floating point.
-#include "core/expressions/decimal_digits.hpp"
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
+
+#include <mqb/base/decimals/digits.hpp>
 
 #include <charconv>
 #include <cmath>
@@ -61,7 +62,7 @@ value round_even(const call& c) {
     const int dropped = -places - operand.exponent;
     rounding direction = rounding::half_away;
     if (dropped > 0 && dropped <= decimal::most_digits) {
-        const u128 last_place = powers_of_ten[static_cast<std::size_t>(dropped)];
+        const u128 last_place = base::decimals::powers_of_ten[static_cast<std::size_t>(dropped)];
         const bool is_tie_after_even = operand.coefficient() % (2 * last_place) == last_place / 2;
         if (is_tie_after_even) direction = rounding::to_zero;
     }
@@ -70,7 +71,7 @@ value round_even(const call& c) {
 
 value wide_value(const call& c, wide_integer bits) {
     const u128 magnitude = bits < 0 ? -static_cast<u128>(bits) : static_cast<u128>(bits);
-    if (magnitude >= coefficient_end) c.by.fail(c.at, "the result needs more than 38 digits");
+    if (magnitude >= base::decimals::coefficient_end) c.by.fail(c.at, "the result needs more than 38 digits");
     return value::of(decimal::of(magnitude, 0, bits < 0));
 }
 

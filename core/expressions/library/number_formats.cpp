@@ -1,7 +1,8 @@
 // Functions that write and read numbers with separators, in other bases and in printf formats.
-#include "core/expressions/decimal_digits.hpp"
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
+
+#include <mqb/base/decimals/digits.hpp>
 
 namespace mqb::core::expressions::text_library {
 
@@ -112,7 +113,7 @@ value parse_int(const call& c) {
     if (digits.empty() || !rest.empty()) reject(c, 0, "is not an integer in base " + std::to_string(base));
     u128 magnitude = 0;
     for (const char digit : digits) {
-        if (magnitude > (coefficient_end - 1 - digit_value(digit)) / base) reject(c, 0, "has more than 38 decimal digits");
+        if (magnitude > (base::decimals::coefficient_end - 1 - digit_value(digit)) / base) reject(c, 0, "has more than 38 decimal digits");
         magnitude = magnitude * base + digit_value(digit);
     }
     return value::of(decimal::of(magnitude, 0, is_negative));
@@ -174,7 +175,7 @@ std::string_view printf_text(const call& c, std::size_t i, const printf_field& f
         case 'X': return integer_digits(c, read_integer(c, i), 16, field.verb == 'X');
         case 'o': return integer_digits(c, read_integer(c, i), 8);
         case 'b': return integer_digits(c, read_integer(c, i), 2);
-        default: return first_characters(read_scalar(c, i, c[i]), field.precision.value_or(npos));
+        default: return base::first_characters(read_scalar(c, i, c[i]), field.precision.value_or(npos));
     }
 }
 
@@ -182,7 +183,7 @@ void append_printf_field(text_builder& out, std::string_view text, const printf_
     std::string_view sign = "";
     if (!field.is_string() && field.has_flag('+')) sign = "+";
     if (!field.is_string() && take_prefix(text, "-")) sign = "-";
-    const std::size_t missing = field.width - std::min(field.width, sign.size() + count_characters(text));
+    const std::size_t missing = field.width - std::min(field.width, sign.size() + base::count_characters(text));
     const bool is_left_aligned = field.has_flag('-');
     if (!is_left_aligned && !field.has_flag('0')) out.append_copies(" ", missing);
     out.append(sign);

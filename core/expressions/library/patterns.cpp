@@ -120,11 +120,11 @@ public:
             if (!regex_.Match(input, search_from_, text_.size(), RE2::UNANCHORED, groups_.data(), static_cast<int>(groups_.size()))) break;
             const auto start = static_cast<std::size_t>(groups_[0].data() - text_.data());
             const bool follows_match = search_from_ != 0 && start == match_end_;
-            const bool is_inside_character = start < text_.size() && is_continuation(text_[start]);
+            const bool is_inside_character = start < text_.size() && base::is_utf8_continuation(text_[start]);
             search_from_ = start + std::max<std::size_t>(groups_[0].size(), 1);
             if (groups_[0].empty() && (follows_match || is_inside_character)) continue;
             for (std::size_t i = 0; i < groups_.size(); ++i)
-                if (!is_valid_utf8(group_text(i))) reject(call_, 1, "matched only a part of a character");
+                if (!base::is_utf8(group_text(i))) reject(call_, 1, "matched only a part of a character");
             gap_ = text_.substr(match_end_, start - match_end_);
             match_end_ = start + groups_[0].size();
             return true;

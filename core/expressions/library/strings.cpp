@@ -67,14 +67,14 @@ value pad_text(const call& c, bool is_at_start) {
     std::string_view text = read_scalar(c, 0, c[0]);
     const std::size_t width = read_count(c, 1);
     const std::string_view filler = read_nonempty(c, 2, " ");
-    const std::size_t missing = width - std::min(width, count_characters(text));
-    const std::size_t filler_length = std::max<std::size_t>(count_characters(filler), 1);
+    const std::size_t missing = width - std::min(width, base::count_characters(text));
+    const std::size_t filler_length = std::max<std::size_t>(base::count_characters(filler), 1);
     text_builder out{c, text.size() + missing};
     const bool has_leading_sign = c[0].is_number() && filler == "0" && text.starts_with('-');
     if (has_leading_sign) out.append(take_bytes(text, 1));
     if (!is_at_start) out.append(text);
     out.append_copies(filler, missing / filler_length);
-    out.append(first_characters(filler, missing % filler_length));
+    out.append(base::first_characters(filler, missing % filler_length));
     if (is_at_start) out.append(text);
     return out.finish();
 }
@@ -115,22 +115,22 @@ value repeat_text(const call& c) {
 value truncate_text(const call& c) {
     const std::string_view text = read_text(c, 0);
     const std::size_t width = read_count(c, 1);
-    const std::string_view suffix = first_characters(read_text(c, 2), width);
-    if (count_characters(text) <= width) return value::of(text);
+    const std::string_view suffix = base::first_characters(read_text(c, 2), width);
+    if (base::count_characters(text) <= width) return value::of(text);
     text_builder out{c};
-    out.append(first_characters(text, width - count_characters(suffix)));
+    out.append(base::first_characters(text, width - base::count_characters(suffix)));
     out.append(suffix);
     return out.finish();
 }
 
 value mask_text(const call& c) {
     const std::string_view text = read_scalar(c, 0, c[0]);
-    const std::size_t length = count_characters(text);
+    const std::size_t length = base::count_characters(text);
     const std::size_t visible = read_count(c, 1);
     const std::size_t hidden = visible < length ? length - visible : length;
     text_builder out{c, text.size()};
     out.append_copies(read_nonempty(c, 2, "*"), hidden);
-    out.append(text.substr(first_characters(text, hidden).size()));
+    out.append(text.substr(base::first_characters(text, hidden).size()));
     return out.finish();
 }
 
@@ -158,13 +158,13 @@ value position_in(const call& c, bool is_last) {
     const std::string_view part = read_bytes(c, 1);
     const std::size_t found = is_last ? last_place_of(c, part, text) : place_of(part, text);
     if (found == npos) return not_found;
-    return count_value(c[0].is_bytes() ? found : count_characters(text.substr(0, found)));
+    return count_value(c[0].is_bytes() ? found : base::count_characters(text.substr(0, found)));
 }
 
 value split_characters(const call& c) {
     std::string_view rest = read_text(c, 0);
-    builder<value> out{c, count_characters(rest)};
-    while (!rest.empty()) out.push(value::of(take_bytes(rest, first_characters(rest, 1).size())));
+    builder<value> out{c, base::count_characters(rest)};
+    while (!rest.empty()) out.push(value::of(take_bytes(rest, base::first_characters(rest, 1).size())));
     return out.finish();
 }
 
@@ -191,7 +191,7 @@ value split_words(const call& c) {
 
 value to_code_points(const call& c) {
     const std::string_view text = read_text(c, 0);
-    builder<value> out{c, count_characters(text)};
+    builder<value> out{c, base::count_characters(text)};
     for (std::size_t at = 0; at < text.size();) out.push(count_value(next_character(text, at)));
     return out.finish();
 }
@@ -200,7 +200,8 @@ value from_code_points(const call& c) {
     text_builder out{c};
     for (const value& item : read_array(c, 0)) {
         const std::int64_t point = item.is_number() ? whole(c.by.number_of(c.at, item)).value_or(-1) : -1;
-        if (point < 0 || point > 0x10ffff || (point >= 0xd800 && point < 0xe000)) reject(c, 0, "must contain only Unicode code points");
+        if (point < 0 || point > 0x10ffff || base::is_surrogate(static_cast<char32_t>(point)))
+            reject(c, 0, "must contain only Unicode code points");
         out.append_character(static_cast<char32_t>(point));
     }
     return out.finish();

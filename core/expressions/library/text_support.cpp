@@ -1,10 +1,11 @@
 #include "core/expressions/library/text_support.hpp"
 
-#include "core/expressions/decimal_digits.hpp"
 #include "core/expressions/json_text.hpp"
-#include "core/text/utf8.hpp"
 
+#include <mqb/base/base64.hpp>
+#include <mqb/base/decimals/digits.hpp>
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <bit>
 
@@ -79,8 +80,8 @@ wide_integer read_integer(const call& c, std::size_t i) {
     const decimal operand = read_number(c, i);
     if (operand.is_zero()) return 0;
     u128 magnitude = operand.coefficient();
-    const std::int32_t exponent = operand.exponent + strip_zeros(magnitude, -operand.exponent);
-    if (exponent < 0 || !scale_up(magnitude, exponent)) reject(c, i, "must be an integer of at most 38 digits");
+    const std::int32_t exponent = operand.exponent + base::decimals::strip_zeros(magnitude, -operand.exponent);
+    if (exponent < 0 || !base::decimals::scale_up(magnitude, exponent)) reject(c, i, "must be an integer of at most 38 digits");
     return operand.is_negative ? -static_cast<wide_integer>(magnitude) : static_cast<wide_integer>(magnitude);
 }
 
@@ -120,7 +121,7 @@ void check_choice(const call_site& site, std::size_t i, choice_names names) {
 
 void text_builder::append_character(char32_t character) {
     char bytes[4];
-    append({bytes, write_utf8(bytes, character)});
+    append({bytes, base::put_code_point(bytes, character)});
 }
 
 void text_builder::append_copies(std::string_view text, std::size_t count) {
@@ -169,31 +170,9 @@ value object_of_pairs(const call& c, std::span<member> pairs) {
     return value::of(std::span<const member>{pairs.begin(), last});
 }
 
-bool is_valid_utf8(std::string_view bytes) noexcept {
-    while (!bytes.empty()) {
-        const utf8_sequence sequence = first_utf8_sequence(bytes);
-        if (!sequence.is_valid) return false;
-        bytes.remove_prefix(sequence.size);
-    }
-    return true;
-}
-
-std::size_t count_characters(std::string_view text) noexcept {
-    return text.size() - static_cast<std::size_t>(std::ranges::count_if(text, is_continuation));
-}
-
-std::string_view first_characters(std::string_view text, std::size_t count) noexcept {
-    for (std::size_t end = 0; end < text.size(); ++end) {
-        if (is_continuation(text[end])) continue;
-        if (count == 0) return text.substr(0, end);
-        --count;
-    }
-    return text;
-}
-
 std::string_view strip_start(const call& c, std::string_view text, std::string_view characters) {
     while (!text.empty()) {
-        const std::string_view character = first_characters(text, 1);
+        const std::string_view character = base::first_characters(text, 1);
         c.by.spend(c.at, characters.size() / 16);
         if (characters.find(character) == npos) break;
         text.remove_prefix(character.size());
@@ -204,7 +183,7 @@ std::string_view strip_start(const call& c, std::string_view text, std::string_v
 std::string_view strip_end(const call& c, std::string_view text, std::string_view characters) {
     while (!text.empty()) {
         std::size_t start = text.size() - 1;
-        while (start > 0 && is_continuation(text[start])) --start;
+        while (start > 0 && base::is_utf8_continuation(text[start])) --start;
         c.by.spend(c.at, characters.size() / 16);
         if (characters.find(text.substr(start)) == npos) break;
         text = text.substr(0, start);
@@ -265,18 +244,13 @@ value hex_value(const call& c, std::string_view bytes) {
 }
 
 value base64_value(const call& c, std::string_view bytes, bool is_for_url) {
-    const char* const alphabet = is_for_url ? "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
-                                            : "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    text_builder out{c, (bytes.size() + 2) / 3 * 4};
-    std::uint32_t bits = 0;
-    int bit_count = 0;
-    for (const char byte : bytes) {
-        bits = bits << 8 | static_cast<unsigned char>(byte);
-        for (bit_count += 8; bit_count >= 6; bit_count -= 6) out.push(alphabet[bits >> (bit_count - 6) & 63]);
-    }
-    if (bit_count != 0) out.push(alphabet[bits << (6 - bit_count) & 63]);
-    while (!is_for_url && out.size() % 4 != 0) out.push('=');
-    return out.finish();
+    text_builder out{c, base::base64_size(bytes.size())};
+    const std::span<char> digits = out.extend(base::base64_size(bytes.size()));
+    base::put_base64(digits.data(), bytes);
+    if (!is_for_url) return out.finish();
+    std::ranges::replace(digits, '+', '-');
+    std::ranges::replace(digits, '/', '_');
+    return value::of(out.view().substr(0, out.view().find('=')));
 }
 
 }  // namespace mqb::core::expressions::text_library

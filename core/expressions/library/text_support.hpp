@@ -8,6 +8,8 @@
 #include "core/expressions/library/builder.hpp"
 #include "core/expressions/machine.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 
 namespace mqb::core::expressions::text_library {
@@ -65,7 +67,6 @@ public:
 // An object in which a repeated key has the array of its values.
 [[nodiscard]] value object_of_pairs(const call& c, std::span<member> pairs);
 
-[[nodiscard]] constexpr bool is_continuation(char byte) noexcept { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
 // 0 to 35 for digits and ASCII letters, otherwise no_digit.
 inline constexpr unsigned no_digit = 36;
 [[nodiscard]] constexpr unsigned digit_value(char byte) noexcept {
@@ -74,9 +75,6 @@ inline constexpr unsigned no_digit = 36;
     if (byte >= 'A' && byte <= 'Z') return static_cast<unsigned>(byte - 'A') + 10;
     return no_digit;
 }
-[[nodiscard]] bool is_valid_utf8(std::string_view bytes) noexcept;
-[[nodiscard]] std::size_t count_characters(std::string_view text) noexcept;
-[[nodiscard]] std::string_view first_characters(std::string_view text, std::size_t count) noexcept;
 // `characters` is a set.
 [[nodiscard]] std::string_view strip_start(const call& c, std::string_view text, std::string_view characters);
 [[nodiscard]] std::string_view strip_end(const call& c, std::string_view text, std::string_view characters);

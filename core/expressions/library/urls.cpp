@@ -33,7 +33,7 @@ std::string_view percent_decoded(const call& c, std::string_view text, char plus
         out.push(static_cast<char>(byte));
         at += 2;
     }
-    if (!is_valid_utf8(out.view())) reject(c, 0, "does not decode to UTF-8 text");
+    if (!base::is_utf8(out.view())) reject(c, 0, "does not decode to UTF-8 text");
     return out.view();
 }
 

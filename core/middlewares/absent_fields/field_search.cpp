@@ -6,6 +6,8 @@
 #include "core/metadata_entries.hpp"
 #include "core/text/near_match.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 
 namespace mqb::core {
@@ -47,7 +49,7 @@ std::vector<std::string> member_names(const expressions::json_document& payload,
 std::string case_folded(std::string_view name) {
     std::string folded;
     for (std::size_t i = 0; i < name.size();)
-        expressions::append_utf8(folded, expressions::lower_case(expressions::next_character(name, i)));
+        base::append_code_point(folded, expressions::lower_case(expressions::next_character(name, i)));
     return folded;
 }
 

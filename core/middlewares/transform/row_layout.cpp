@@ -2,9 +2,9 @@
 
 #include "core/expressions/json_text.hpp"
 #include "core/middlewares/transform/transform_coercion.hpp"
-#include "core/text/utf8.hpp"
 
 #include <mqb/base/chunk16.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 #include <cstring>
@@ -25,7 +25,7 @@ constexpr std::size_t max_cell_growth = 2;
 [[gnu::noinline]] std::size_t special_character_size(const char* at) noexcept {
     const std::string_view rest{at, row_chunk};
     if (static_cast<unsigned char>(*at) >= 0x80) {
-        const utf8_sequence sequence = first_utf8_sequence(rest);
+        const base::utf8_sequence sequence = base::first_utf8_sequence(rest);
         return sequence.is_valid ? sequence.size : 0;
     }
     if (*at != '\\') return 0;

@@ -5,7 +5,7 @@
 #include "host/config/scalar.hpp"
 
 #include <mqb/base/text.hpp>
-#include <mqb/sdk/utf8.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -23,7 +23,7 @@ boost::json::value json_of_scalar(const node& value, const schema* against) {
         return *number;
     if (const auto milliseconds = against ? milliseconds_of(value.text, *against) : std::nullopt) return *milliseconds;
     std::string text;
-    sdk::append_as_utf8(value.text, text);
+    base::append_as_utf8(value.text, text);
     return boost::json::string(text);
 }
 

@@ -8,6 +8,7 @@
 #include "host/state/utf8.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/message_id.hpp>
 
 #include <fmt/format.h>
@@ -56,7 +57,7 @@ std::string search_form(std::string_view text) {
             continue;
         }
         const char32_t capital = characters::upper_case(characters::next_character(text, at));  // joins the two forms of sigma
-        characters::append_utf8(folded, characters::lower_case(capital));
+        base::append_code_point(folded, characters::lower_case(capital));
     }
     return folded;
 }

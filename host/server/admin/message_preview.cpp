@@ -6,6 +6,8 @@
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <boost/json/array.hpp>
 
 namespace mqb::host::admin {
@@ -22,7 +24,7 @@ void add_payload(const sampled_message& message, std::size_t max_bytes, const sc
     // The cut may have split a character.
     for (std::size_t dropped = 0; dropped <= std::min<std::size_t>(is_truncated ? 3 : 0, bytes.size()); ++dropped) {
         const std::string text = bytes.substr(0, bytes.size() - dropped);
-        if (state::is_utf8(text) && (dropped == 0 || !text.empty())) return void(to["payload"] = text);
+        if (base::is_utf8(text) && (dropped == 0 || !text.empty())) return void(to["payload"] = text);
     }
     to["payload_base64"] = state::base64(bytes);
 }

@@ -6,6 +6,8 @@
 #include "host/server/routes/table_status.hpp"
 #include "host/state/letter_json.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <fmt/format.h>
 
 #include <unistd.h>
@@ -86,16 +88,13 @@ std::string on_one_line(std::string text) {
 }
 
 std::string aligned(const std::vector<std::vector<std::string>>& rows, std::size_t texts) {
-    const auto characters = [](const std::string& text) {
-        return static_cast<std::size_t>(std::ranges::count_if(text, [](unsigned char byte) { return (byte & 0xC0) != 0x80; }));
-    };
     std::vector<std::size_t> widths(rows.front().size());
     for (const auto& row : rows)
-        for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], characters(row[i]));
+        for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], base::count_characters(row[i]));
     std::string out;
     for (const auto& row : rows) {
         for (std::size_t i = 0; i < row.size(); ++i) {
-            const std::string blanks(widths[i] - characters(row[i]), ' ');
+            const std::string blanks(widths[i] - base::count_characters(row[i]), ' ');
             const bool is_text = i < texts;
             out += is_text ? row[i] + (i + 1 < row.size() ? blanks + "  " : "") : blanks + row[i] + (i + 1 < row.size() ? "  " : "");
         }

@@ -8,6 +8,7 @@
 #include "host/state/utf8.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/message_id.hpp>
 
 #include <boost/json/parse.hpp>
@@ -35,7 +36,7 @@ json::object position_json(std::string_view block) {
     json::object position;
     state::metadata_walk walk{block};
     while (const auto entry = walk.next())
-        if (entry->key.starts_with(prefix) && state::is_utf8(entry->key))
+        if (entry->key.starts_with(prefix) && base::is_utf8(entry->key))
             position[entry->key.substr(prefix.size())] = state::value_text(*entry);
     return position;
 }

@@ -5,8 +5,8 @@
 #include "host/state/metadata_entry.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/message_id.hpp>
-#include <mqb/sdk/utf8.hpp>
 
 #include <algorithm>
 
@@ -27,7 +27,7 @@ bool is_sender_id(const state::metadata_entry& entry, const trail& message) {
 }
 
 void assign_id_text(std::string& text, const state::metadata_entry& entry) {
-    if (entry.type == state::metadata_type::bytes && (!sdk::is_utf8(entry.value) || entry.value.find('\0') != std::string_view::npos))
+    if (entry.type == state::metadata_type::bytes && (!base::is_utf8(entry.value) || entry.value.find('\0') != std::string_view::npos))
         text = base::to_hex(entry.value.substr(0, state::max_journal_value / 2));
     else if (entry.type == state::metadata_type::bytes || entry.type == state::metadata_type::text)
         text = entry.value.substr(0, state::max_journal_value);

@@ -1,10 +1,11 @@
 #include "host/tools/dlq/dlq_edit.hpp"
 
 #include "host/server/exit_code.hpp"
-#include "host/state/utf8.hpp"
 #include "host/tools/common/files.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <fmt/format.h>
 
@@ -63,7 +64,7 @@ core::result<std::string> edit_draft(const std::string& path, const std::string&
 core::result<std::string> payload_from_editor(const std::filesystem::path& directory, const std::string& payload) {
     if (!is_terminal(STDIN_FILENO))
         return bad_edit("an editor needs a terminal; use --payload TEXT, or --payload-file FILE (- for standard input)");
-    if (!state::is_utf8(payload)) return bad_edit("the payload is not UTF-8 text; replace it with --payload-file FILE");
+    if (!base::is_utf8(payload)) return bad_edit("the payload is not UTF-8 text; replace it with --payload-file FILE");
     std::string path = directory / "edit-XXXXXX";
     const int descriptor = ::mkstemp(path.data());
     if (descriptor < 0) return edit_io_error(path, "created");

@@ -1,7 +1,8 @@
 #include "host/tools/dlq/dlq_text.hpp"
 
 #include "host/state/metadata_entry.hpp"
-#include "host/state/utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::host {
 
@@ -10,20 +11,7 @@ namespace {
 constexpr std::size_t class_column = 3;
 constexpr std::size_t most_payload_shown = 4096;
 
-// Characters, not bytes.
-std::size_t length(std::string_view text) {
-    std::size_t out = 0;
-    for (const char c : text) out += (static_cast<unsigned char>(c) & 0xc0) != 0x80;
-    return out;
-}
-
-std::string cut(std::string_view text, std::size_t most) {
-    if (most == 0 || length(text) <= most) return std::string{text};
-    std::size_t at = 0;
-    for (std::size_t n = 0; at < text.size() && n < most; ++n)
-        for (++at; at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0) == 0x80;) ++at;
-    return std::string{text.substr(0, at)};
-}
+std::string cut(std::string_view text, std::size_t most) { return std::string{most == 0 ? text : base::first_characters(text, most)}; }
 
 std::string_view colour_of(core::death why) {
     switch (why) {
@@ -53,7 +41,7 @@ void letter_table::add(const std::vector<state::letter>& page) {
     if (is_first) {
         for (const std::string& title : titles) widths_.push_back(title.size());
         for (const row& one : rows)
-            for (std::size_t i = 0; i < one.size(); ++i) widths_[i] = std::max(widths_[i], length(one[i]));
+            for (std::size_t i = 0; i < one.size(); ++i) widths_[i] = std::max(widths_[i], base::count_characters(one[i]));
         put(titles, {});
     }
     for (std::size_t i = 0; i < rows.size(); ++i) put(rows[i], style_.has_colour ? colour_of(page[i].why) : std::string_view{});
@@ -66,7 +54,7 @@ void letter_table::put(const row& cells, std::string_view colour) {
     for (std::size_t i = 0; i < cells.size(); ++i) {
         if (i == class_column) class_at = line.size();
         line += cells[i];
-        const std::size_t used = length(cells[i]);
+        const std::size_t used = base::count_characters(cells[i]);
         if (i + 1 < cells.size()) line.append(used < widths_[i] ? widths_[i] - used + 2 : 2, ' ');
     }
     line = cut(line, style_.width);
@@ -96,7 +84,7 @@ void print_letter(std::ostream& to, const state::letter& l, const state::letter_
         return;
     }
     const std::string& payload = *content.payload;
-    const bool is_text = state::is_utf8(payload);
+    const bool is_text = base::is_utf8(payload);
     const bool is_cut = payload.size() > most_payload_shown;
     to << "\n  payload   " << size_in_words(payload.size()) << (is_text ? "" : ", in base64");
     if (!payload.empty())

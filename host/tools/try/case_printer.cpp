@@ -4,9 +4,10 @@
 #include "host/config/duration.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
-#include "host/state/utf8.hpp"
 #include "host/tools/try/message_changes.hpp"
 #include "host/tools/try/message_forms.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -43,7 +44,7 @@ void add_item(yaml_lines& lines, const yaml_lines& content) {
 
 std::string exact_payload(const written_message& message) {
     if (!message.payload) return "payload: null";
-    if (state::is_utf8(*message.payload)) return "payload: " + yaml_string(*message.payload);
+    if (base::is_utf8(*message.payload)) return "payload: " + yaml_string(*message.payload);
     return "payload_base64: " + yaml_string(state::base64(*message.payload));
 }
 

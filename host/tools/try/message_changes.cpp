@@ -5,7 +5,8 @@
 #include "host/config/finding.hpp"
 #include "host/config/scalar.hpp"
 #include "host/state/letter_json.hpp"
-#include "host/state/utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -88,7 +89,7 @@ std::string shown_value(const written_entry& entry) {
 std::string payload_line(const written_message& message) {
     if (!message.payload) return "(no payload)";
     if (message.payload->empty()) return "(empty)";
-    if (!state::is_utf8(*message.payload)) return "(base64) " + state::base64(*message.payload);
+    if (!base::is_utf8(*message.payload)) return "(base64) " + state::base64(*message.payload);
     return parsed_payload{message}.root ? without_blanks(*message.payload) : *message.payload;
 }
 

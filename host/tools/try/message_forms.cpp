@@ -3,7 +3,8 @@
 #include "host/server/admin/credential_mask.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
-#include "host/state/utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::host {
 
@@ -17,7 +18,7 @@ written_message filtered_form(const core::buffer& payload, std::string_view meta
     while (auto entry = walk.next()) {
         const std::string value = filter(entry->value);
         entry->value = value;
-        if (entry->type == state::metadata_type::text && !state::is_utf8(value)) entry->type = state::metadata_type::bytes;
+        if (entry->type == state::metadata_type::text && !base::is_utf8(value)) entry->type = state::metadata_type::bytes;
         written.set({filter(entry->key), state::value_text(*entry), state::type_name(*entry)});
     }
     return written;

@@ -6,6 +6,8 @@
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/try/message_changes.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <boost/json/serialize.hpp>
@@ -77,8 +79,7 @@ void shorten_details(std::vector<std::string>& lines) {
     }
     for (std::string& line : lines) {
         if (line.size() <= max_detail_bytes) continue;
-        std::size_t end = max_detail_bytes;
-        while (end > 0 && (static_cast<unsigned char>(line[end]) & 0xc0) == 0x80) --end;
+        const std::size_t end = base::utf8_prefix(line, max_detail_bytes).size();
         line = fmt::format("{}… ({} more bytes with --full)", line.substr(0, end), line.size() - end);
     }
 }
@@ -101,7 +102,7 @@ boost::json::object step_json(const step_record& step) {
     if (!step.after) return object;
     if (!step.after->payload)
         object["payload"] = nullptr;
-    else if (state::is_utf8(*step.after->payload))
+    else if (base::is_utf8(*step.after->payload))
         object["payload"] = *step.after->payload;
     else
         object["payload_base64"] = state::base64(*step.after->payload);

@@ -5,6 +5,8 @@
 #include "host/tools/control/status.hpp"
 #include "host/tools/watch/commands.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
@@ -69,19 +71,13 @@ struct route_interval {
     double seconds;
 };
 
-// The longest prefix of at most `max_bytes` that splits no character.
-std::string_view top_prefix(std::string_view text, std::size_t max_bytes) {
-    while (max_bytes > 0 && max_bytes < text.size() && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
-    return text.substr(0, max_bytes);
-}
-
 // Shortens long route names, and then drops the least important columns until the table fits.
 void fit_top_table(std::vector<std::vector<std::string>>& rows, std::size_t width) {
     const auto fits = [&] { return aligned(rows, 2).find('\n') <= width; };
     if (fits()) return;
     const std::size_t max_name = width * 2 / 5;
     for (auto& row : rows)
-        if (row.front().size() > max_name) row.front() = fmt::format("{}...", top_prefix(row.front(), max_name - 3));
+        if (row.front().size() > max_name) row.front() = fmt::format("{}...", base::utf8_prefix(row.front(), max_name - 3));
     for (const char* title : {"p50", "retries/s", "in_flight", "p99", "in/s", "lag", "dead_letters", "out/s"}) {
         if (fits()) return;
         const auto index = std::ranges::find(rows.front(), title) - rows.front().begin();
@@ -95,8 +91,8 @@ std::string wrapped_cause(std::string_view cause, std::size_t width) {
     std::string lines;
     for (int number = 1; !cause.empty(); ++number) {
         if (cause.size() <= max_bytes) return lines + fmt::format("  {}\n", cause);
-        if (number == 3) return lines + fmt::format("  {}...\n", top_prefix(cause, max_bytes - 3));
-        const std::string_view line = top_prefix(cause, std::min(cause.rfind(' ', max_bytes), max_bytes));
+        if (number == 3) return lines + fmt::format("  {}...\n", base::utf8_prefix(cause, max_bytes - 3));
+        const std::string_view line = base::utf8_prefix(cause, std::min(cause.rfind(' ', max_bytes), max_bytes));
         lines += fmt::format("  {}\n", line);
         cause.remove_prefix(line.size());
         if (cause.starts_with(' ')) cause.remove_prefix(1);

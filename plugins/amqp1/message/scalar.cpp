@@ -2,6 +2,7 @@
 
 #include "encode.hpp"
 
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid_text.hpp>
@@ -33,19 +34,16 @@ std::string timestamp_text(std::int64_t ms) {
 }
 
 std::string character_text(std::uint64_t code_point) {
-    if (code_point < 0x80) return {static_cast<char>(code_point)};
-    const bool is_surrogate = code_point >= 0xd800 && code_point < 0xe000;
-    if (is_surrogate || code_point > 0x10ffff) throw malformed("a char is not a Unicode character");
-    const int length = code_point < 0x800 ? 2 : code_point < 0x10000 ? 3 : 4;
-    std::string text(1, static_cast<char>(0xff00u >> length | code_point >> (6 * (length - 1))));
-    for (int shift = 6 * (length - 2); shift >= 0; shift -= 6) text += static_cast<char>(0x80 | (code_point >> shift & 0x3f));
+    if (code_point > UINT32_MAX || !base::is_unicode_scalar(static_cast<char32_t>(code_point)))
+        throw malformed("a char is not a Unicode character");
+    std::string text;
+    base::append_code_point(text, static_cast<char32_t>(code_point));
     return text;
 }
 
 bool put_character(std::string& out, std::string_view text) {
     if (text.empty() || std::cmp_not_equal(sdk::utf8_character(text), text.size())) return false;
-    std::uint32_t code_point = static_cast<std::uint8_t>(text[0]) & (0xffu >> text.size());
-    for (const char byte : text.substr(1)) code_point = code_point << 6 | (static_cast<std::uint8_t>(byte) & 0x3fu);
+    const std::uint32_t code_point = base::take_code_point(text);
     put_fixed(out, type::character, code_point);
     return true;
 }

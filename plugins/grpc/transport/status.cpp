@@ -1,6 +1,7 @@
 #include "transport/status.hpp"
 
 #include <mqb/base/url.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <array>
 
@@ -15,18 +16,11 @@ constexpr std::array<std::string_view, 17> status_names = {
     "ABORTED",   "OUT_OF_RANGE",   "UNIMPLEMENTED",     "INTERNAL",           "UNAVAILABLE",
     "DATA_LOSS", "UNAUTHENTICATED"};
 
-// Does not split a UTF-8 sequence.
-std::string_view shortened_status_message(std::string_view message) {
-    std::size_t size = max_status_message_bytes;
-    while (size > 0 && size < message.size() && (message[size] & 0xC0) == 0x80) --size;
-    return message.substr(0, size);
-}
-
 std::string decode_status_message(std::string_view encoded) {
     std::string message = base::percent_decoded(encoded);
     for (char& character : message)
         if (static_cast<unsigned char>(character) < ' ') character = ' ';
-    return std::string(shortened_status_message(message));
+    return std::string(base::utf8_prefix(message, max_status_message_bytes));
 }
 
 }  // namespace
@@ -69,7 +63,7 @@ call_status status_of_http(std::string_view http_status) {
 
 std::string encode_status_message(std::string_view message) {
     std::string encoded;
-    base::append_percent_encoded(encoded, shortened_status_message(message),
+    base::append_percent_encoded(encoded, base::utf8_prefix(message, max_status_message_bytes),
                                  [](char byte) { return byte > ' ' && byte <= '~' && byte != '%'; });
     return encoded;
 }

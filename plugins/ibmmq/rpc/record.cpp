@@ -1,19 +1,10 @@
 #include "record.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::ibmmq::rpc {
 
 namespace {
-
-bool starts_character(char byte) { return (static_cast<unsigned char>(byte) & 0xc0) != 0x80; }
-
-std::size_t size_of_characters(std::string_view utf8, std::size_t count) {
-    for (std::size_t size = 0; size < utf8.size(); ++size) {
-        if (!starts_character(utf8[size])) continue;
-        if (count == 0) return size;
-        --count;
-    }
-    return utf8.size();
-}
 
 // The integer in JSON's spelling. It stays text, because a field can have more digits than any integer type.
 std::string plain_integer(std::string_view text) {
@@ -41,7 +32,7 @@ std::string padded_field(const text_field& field, std::string text, const config
         if (!bytes) throw sdk::rejected("cannot be converted: ", tables.error());
         return std::string(*bytes);
     };
-    const std::size_t length = options.counts_bytes() ? encode(text).size() : count_characters(text);
+    const std::size_t length = options.counts_bytes() ? encode(text).size() : base::count_characters(text);
     if (length > field.length) throw sdk::rejected("is longer than ", field.length, options.counts_bytes() ? " bytes" : " characters");
     const std::size_t padding = (field.length - length) / encode(" ").size();
     if (field.is_integer() && !text.empty())
@@ -62,8 +53,6 @@ void append_field(std::string& json, const text_field& field, std::string_view t
 }
 
 }  // namespace
-
-std::size_t count_characters(std::string_view utf8) { return static_cast<std::size_t>(std::ranges::count_if(utf8, starts_character)); }
 
 std::string record_of(const sdk::json_value& parameters, const config& options) {
     if (!parameters.is(sdk::json_kind::object)) throw sdk::rejected("parameters must be an object, because the server has `fields`");
@@ -95,8 +84,8 @@ std::string json_of_record(encoded_text record, const config& options) {
         json += json.empty() ? '{' : ',';
         sdk::append_json_text(json, field.name);
         json += ':';
-        const std::size_t size = options.counts_bytes() ? field.length : size_of_characters(record.bytes, field.length);
-        const std::size_t length = options.counts_bytes() ? record.bytes.size() : count_characters(record.bytes.substr(0, size));
+        const std::size_t size = options.counts_bytes() ? field.length : base::first_characters(record.bytes, field.length).size();
+        const std::size_t length = options.counts_bytes() ? record.bytes.size() : base::count_characters(record.bytes.substr(0, size));
         try {
             const std::string_view text = take_text(size);
             if (field.is_integer() && !text.empty() && length < field.length) throw sdk::rejected("is cut off by the end of the message");

@@ -11,6 +11,4 @@ std::string record_of(const sdk::json_value& parameters, const config& options);
 // `record` is UTF-8, unless lengths count bytes.
 std::string json_of_record(encoded_text record, const config& options);
 
-std::size_t count_characters(std::string_view utf8);
-
 }  // namespace mqb::ibmmq::rpc

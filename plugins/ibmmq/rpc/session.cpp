@@ -4,6 +4,8 @@
 #include "parameters.hpp"
 #include "record.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <sys/random.h>
 
 namespace mqb::ibmmq::rpc {
@@ -155,7 +157,7 @@ answer session::attempt(const request& call, const std::atomic<bool>& is_cancell
 
 void session::note_record(std::string_view utf8, std::size_t encoded_size) {
     if (config_.fields.empty() || config_.unit || config_.counts_bytes() || !sdk::is_utf8(utf8)) return;
-    const std::size_t characters = count_characters(utf8);
+    const std::size_t characters = base::count_characters(utf8);
     if (characters != utf8.size() && characters != encoded_size) depends_on_length_unit_ = true;
 }
 
@@ -303,7 +305,7 @@ std::string session::read_parameters(std::size_t received_size) {
     if (is_mqstr && cause) throw sdk::rejected("the message is not valid in its code page: ", cause->value());
     if (!is_mqstr && !format.empty()) body.ccsid = ccsid_utf8;  // another format may have binary parts, which conversion would change
     note_record(body.bytes, received_size);
-    return parameters_of(body, is_mqstr, config_);
+    return parameters_of(body, format, config_);
 }
 
 // A message that cannot be mapped has left the queue all the same, so the error carries its body.

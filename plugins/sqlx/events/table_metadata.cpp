@@ -2,6 +2,8 @@
 
 #include "json_text.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::sqlx::events {
 
 namespace {
@@ -71,7 +73,7 @@ std::string topic_name(std::string_view name) {
         const auto byte = static_cast<unsigned char>(character);
         if (allowed.find(character) != std::string_view::npos)
             topic += character;
-        else if ((byte & 0xc0) != 0x80)
+        else if (!base::is_utf8_continuation(static_cast<char>(byte)))
             topic += byte >= 0xf0 ? "__" : "_";  // Debezium replaces UTF-16 code units
     }
     return topic.substr(0, max_size);

@@ -3,6 +3,7 @@
 #include "scanner.hpp"
 
 #include <mqb/base/time_printer.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 #include "value.hpp"
@@ -134,8 +135,6 @@ std::optional<std::uint64_t> bits_in_base64(std::string_view text) {
     return number_of_bits(bytes);
 }
 
-std::int64_t text_length(std::string_view utf8) noexcept {
-    return std::ranges::count_if(utf8, [](char c) { return (c & 0xc0) != 0x80; });
-}
+std::int64_t text_length(std::string_view utf8) noexcept { return static_cast<std::int64_t>(base::count_characters(utf8)); }
 
 }  // namespace mqb::sqlx

@@ -7,6 +7,7 @@
 
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -131,7 +132,7 @@ void limit_expansion(const std::string& decoded, std::size_t encoded_size) {
 
 std::string_view excerpt(std::string_view text) noexcept {
     std::size_t size = 64;
-    while (size < text.size() && (text[size] & 0xc0) == 0x80) ++size;
+    while (size < text.size() && base::is_utf8_continuation(text[size])) ++size;
     return text.substr(0, size);
 }
 

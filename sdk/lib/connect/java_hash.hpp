@@ -1,6 +1,8 @@
 // The order of a Java HashMap with string keys. It needs no library.
 #pragma once
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <bit>
 #include <cstdint>
@@ -13,14 +15,10 @@ namespace mqb::connect {
 inline std::uint32_t java_hash(std::string_view text) {
     std::uint32_t hash = 0;
     while (!text.empty()) {
-        const auto first = static_cast<unsigned char>(text.front());
-        const std::string_view character = text.substr(0, static_cast<std::size_t>(std::max(1, std::countl_one(first))));
-        text.remove_prefix(character.size());
-        std::uint32_t code = first & (0xffU >> character.size());
-        for (const char byte : character.substr(1)) code = code << 6 | (static_cast<unsigned char>(byte) & 63U);
+        char32_t code = base::take_code_point(text);
         if (code > 0xffff) {
-            hash = 31 * hash + 0xd7c0 + (code >> 10);
-            code = 0xdc00 + (code & 0x3ff);
+            hash = 31 * hash + base::high_surrogate(code);
+            code = base::low_surrogate(code);
         }
         hash = 31 * hash + code;
     }

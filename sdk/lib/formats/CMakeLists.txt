@@ -10,7 +10,7 @@ add_library(mqb_formats STATIC
     json/json_array_splitter.cpp json/json_check.cpp json/json_delimiter.cpp json/json_leaves.cpp
     json/json_string.cpp json/json_walk.cpp line_splitter.cpp naming/source_position.cpp packing.cpp plain_envelope.cpp record_frame.cpp
     framing/counted_splitter.cpp framing/stream_reader.cpp framing/text_splitter.cpp
-    record_writer.cpp text_decoder.cpp utf8.cpp whole_format.cpp)
+    record_writer.cpp text_decoder.cpp whole_format.cpp)
 add_library(mqb::formats ALIAS mqb_formats)
 target_include_directories(mqb_formats PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(mqb_formats PUBLIC mqb::sdk mqb::codec mqb::json PRIVATE mqb::re2)

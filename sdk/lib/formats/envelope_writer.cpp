@@ -4,13 +4,13 @@
 #include <charconv>
 
 #include <mqb/base/json_scanner.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 
 #include <mqb/sdk/message_id.hpp>
 #include "formats/json/json_delimiter.hpp"
 #include "formats/json/json_string.hpp"
-#include "utf8.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -62,7 +62,7 @@ void envelope_writer::append(const mqb_message& message, text_buffer& to) {
     if (format_ == record_format::envelope_json) {
         as_bytes = !can_embed(payload);
     } else {
-        as_bytes = !is_utf8(payload);
+        as_bytes = !base::is_utf8(payload);
     }
     if (as_bytes && format_ == record_format::envelope) {
         as_bytes = false;
@@ -99,9 +99,9 @@ void envelope_writer::append_metadata(sdk::metadata_view block, bool as_bytes, b
         to.append('"');
     };
     const auto as_utf8 = [](std::string_view text, std::string& repaired) -> std::string_view {
-        if (is_utf8(text)) return text;
+        if (base::is_utf8(text)) return text;
         repaired.clear();
-        append_as_utf8(text, repaired);
+        base::append_as_utf8(text, repaired);
         return repaired;
     };
     std::string repaired_key, repaired_value;

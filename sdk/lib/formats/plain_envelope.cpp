@@ -2,7 +2,8 @@
 
 #include "formats/json/json_string.hpp"
 #include "record_format.hpp"
-#include "utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::formats {
 namespace {
@@ -90,7 +91,7 @@ char* read_metadata(strict_text& text, char* to) noexcept {
 }  // namespace
 
 std::optional<envelope> read_plain_envelope(std::string_view line, char* to) noexcept {
-    if (!is_utf8(line)) return std::nullopt;
+    if (!base::is_utf8(line)) return std::nullopt;
     strict_text text(line);
     if (!text.take('{')) return std::nullopt;
     envelope read;

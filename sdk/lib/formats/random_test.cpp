@@ -1,4 +1,6 @@
 // Random texts: the fast readers against slow ones that are plainly right, in pieces and rooms of random sizes.
+#include <mqb/base/utf8.hpp>
+
 #include <doctest/doctest.h>
 
 #include <cstring>
@@ -11,7 +13,6 @@
 #include "envelope_writer.hpp"
 #include "formats/csv/csv_reader.hpp"
 #include "formats/json/json_string.hpp"
-#include "utf8.hpp"
 
 using namespace mqb::formats;
 
@@ -49,7 +50,7 @@ std::string json_of(const csv_dialect& dialect, const std::vector<std::string>& 
     std::string json;
     for (std::size_t i = 0; i < columns.size(); ++i) {
         std::string value, utf8;
-        append_as_utf8(i < fields.size() ? fields[i] : "", utf8);
+        mqb::base::append_as_utf8(i < fields.size() ? fields[i] : "", utf8);
         value.resize(utf8.size() * longest_escape + chunk_padding);
         value.resize(static_cast<std::size_t>(put_json_text(value.data(), utf8) - value.data()));
         json += (i == 0 ? "{\"" : ",\"") + columns[i] + "\":";

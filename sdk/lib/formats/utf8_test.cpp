@@ -1,8 +1,9 @@
-#include "utf8.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <doctest/doctest.h>
 
-using namespace mqb::formats;
+using namespace mqb::base;
 
 TEST_CASE("valid UTF-8 of every length passes, also across chunks of sixteen bytes") {
     for (std::size_t before = 0; before < 40; ++before) {

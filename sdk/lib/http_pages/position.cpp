@@ -4,13 +4,12 @@
 #include "json/text.hpp"
 #include "support/json_of.hpp"
 
+#include <mqb/base/fnv.hpp>
 #include <mqb/sdk/status.hpp>
 
 namespace mqb::http_pages {
 
 namespace {
-
-constexpr std::uint64_t fnv_prime = 0x100000001b3;
 
 [[noreturn]] void throw_invalid_position() { throw sdk::rejected(R"(expected {"at": CURSOR}, {"since": VALUE} or "end")"); }
 
@@ -57,15 +56,11 @@ void append_watermark(std::string& json, std::string_view name, const watermark&
 
 }  // namespace
 
-std::uint64_t fingerprint(std::string_view bytes) noexcept {
-    std::uint64_t hash = 0xcbf29ce484222325;
-    for (const char c : bytes) hash = (hash ^ static_cast<unsigned char>(c)) * fnv_prime;
-    return hash;
-}
+std::uint64_t fingerprint(std::string_view bytes) noexcept { return base::fnv1a(bytes); }
 
 void page_prefix::add(std::uint64_t item_fingerprint) noexcept {
     ++count;
-    digest = (digest ^ item_fingerprint) * fnv_prime;
+    digest = base::fnv1a_step(digest, item_fingerprint);
     digest ^= digest >> 32U;
 }
 

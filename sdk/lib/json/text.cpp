@@ -14,35 +14,6 @@ using base::chunk16;
 using base::chunk_set;
 using base::first_of;
 
-unsigned hex_value(const char* four) noexcept {
-    unsigned value = 0;
-    for (int i = 0; i < 4; ++i) {
-        const char c = four[i];
-        value = value * 16 + static_cast<unsigned>(c <= '9' ? c - '0' : (c | 0x20) - 'a' + 10);
-    }
-    return value;
-}
-
-char* put_utf8(char* to, unsigned code) noexcept {
-    const auto byte = [&to](unsigned value) { *to++ = static_cast<char>(value); };
-    if (code < 0x80) {
-        byte(code);
-    } else if (code < 0x800) {
-        byte(0xc0 | code >> 6);
-        byte(0x80 | (code & 0x3f));
-    } else if (code < 0x10000) {
-        byte(0xe0 | code >> 12);
-        byte(0x80 | (code >> 6 & 0x3f));
-        byte(0x80 | (code & 0x3f));
-    } else {
-        byte(0xf0 | code >> 18);
-        byte(0x80 | (code >> 12 & 0x3f));
-        byte(0x80 | (code >> 6 & 0x3f));
-        byte(0x80 | (code & 0x3f));
-    }
-    return to;
-}
-
 void append_code_unit(std::string& output, unsigned unit) { base::append_hex_number(output += "\\u", unit, 4, base::letter_case::upper); }
 
 }  // namespace
@@ -65,10 +36,10 @@ void append_jackson_string(std::string& output, std::string_view text) {
     const auto byte = [text](std::size_t i) -> unsigned { return static_cast<unsigned char>(text[i]); };
     output += '"';
     for (std::size_t i = 0; i < text.size(); ++i) {
-        if (byte(i) >= 0xf0 && i + 3 < text.size()) {
-            const unsigned code = (byte(i) & 7) << 18 | (byte(i + 1) & 63) << 12 | (byte(i + 2) & 63) << 6 | (byte(i + 3) & 63);
-            append_code_unit(output, 0xd800 + ((code - 0x10000) >> 10));
-            append_code_unit(output, 0xdc00 + (code & 0x3ff));
+        if (std::string_view rest = text.substr(i); base::utf8_character(rest) == 4) {
+            const char32_t code = base::take_code_point(rest);
+            append_code_unit(output, base::high_surrogate(code));
+            append_code_unit(output, base::low_surrogate(code));
             i += 3;
         } else if (byte(i) >= ' ' && text[i] != '"' && text[i] != '\\') {
             output += text[i];
@@ -112,48 +83,6 @@ char* put_compact(char* to, std::string_view value) noexcept {
             to = std::copy(std::exchange(at, behind), behind, to);
         } else if (const char byte = *at++; byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') {
             *to++ = byte;
-        }
-    }
-    return to;
-}
-
-char* put_unescaped(char* to, std::string_view inside) noexcept {
-    const char* from = inside.data();
-    const char* const end = from + inside.size();
-    while (from < end) {
-        // What is written is never longer than what was read, so that a whole chunk of input has room in the output.
-        if (end - from >= 16) {
-            const chunk16 bytes = chunk16::load(from);
-            bytes.store(to);
-            const chunk_set found = bytes.equal(chunk16::filled('\\')).high();
-            const std::ptrdiff_t plain = found != 0 ? first_of(found) : 16;
-            from += plain;
-            to += plain;
-            if (found == 0) continue;
-        }
-        if (*from != '\\') {
-            *to++ = *from++;
-            continue;
-        }
-        const char meant = from[1];
-        from += 2;
-        switch (meant) {
-            case 'n': *to++ = '\n'; break;
-            case 'r': *to++ = '\r'; break;
-            case 't': *to++ = '\t'; break;
-            case 'b': *to++ = '\b'; break;
-            case 'f': *to++ = '\f'; break;
-            case 'u': {
-                unsigned code = hex_value(from);
-                from += 4;
-                if (code >= 0xd800 && code < 0xdc00) {  // a valid text has the other half right behind
-                    code = 0x10000 + ((code - 0xd800) << 10) + (hex_value(from + 2) - 0xdc00);
-                    from += 6;
-                }
-                to = put_utf8(to, code);
-                break;
-            }
-            default: *to++ = meant; break;
         }
     }
     return to;

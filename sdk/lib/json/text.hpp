@@ -1,6 +1,8 @@
 // Writes JSON text, and rewrites text that is known to be valid.
 #pragma once
 
+#include <mqb/base/json_escapes.hpp>
+
 #include <string>
 #include <string_view>
 
@@ -26,8 +28,7 @@ std::string compact(std::string_view value);
 
 // These return the end of what they have written, which is never longer than their input.
 char* put_compact(char* to, std::string_view value) noexcept;
-// `inside` is what stands between the quotes. It has no unpaired surrogate.
-char* put_unescaped(char* to, std::string_view inside) noexcept;
+using base::put_unescaped;
 
 // The end of the string that starts at `at`, in a text that ends at `end`.
 const char* end_of_string(const char* at, const char* end) noexcept;

@@ -2,6 +2,7 @@
 
 #include <mqb/base/decimal.hpp>
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 #include <array>
@@ -53,9 +54,7 @@ std::string type_set::mismatch(const adapter& value) const {
 std::string shortened(std::string text) {
     constexpr std::size_t max_error_part = 200;
     if (text.size() <= max_error_part) return text;
-    std::size_t end = max_error_part;
-    while ((static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
-    return text.substr(0, end) + "…";
+    return std::string(base::utf8_prefix(text, max_error_part)) + "…";
 }
 
 decimal decimal_of(const adapter& number) {
@@ -82,10 +81,6 @@ bool is_multiple(decimal value, decimal divisor) noexcept {
     wide rest = value.digits % divisor.digits;
     for (int i = divisor.exponent; i < value.exponent && rest != 0; ++i) rest = rest * 10 % divisor.digits;
     return rest == 0;
-}
-
-std::size_t character_count(std::string_view text) noexcept {
-    return static_cast<std::size_t>(std::ranges::count_if(text, [](unsigned char c) { return (c & 0xc0) != 0x80; }));
 }
 
 // The members of an nlohmann object are sorted by key.

@@ -42,9 +42,6 @@ struct decimal {
 // Valijson accepts 4.5 as a multiple of 2, and rejects 19.99 as a multiple of 0.01. `divisor` is not zero.
 [[nodiscard]] bool is_multiple(decimal value, decimal divisor) noexcept;
 
-// Valijson stops counting at U+0000.
-[[nodiscard]] std::size_t character_count(std::string_view text) noexcept;
-
 // Appends a form that is equal for equal JSON values. Valijson compares every pair of elements for uniqueItems.
 void append_canonical(std::string& to, const adapter& value);
 

@@ -2,6 +2,7 @@
 #include "compiled_schema.hpp"
 
 #include <mqb/base/url.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <valijson/schema_parser.hpp>
 
@@ -182,7 +183,7 @@ private:
             const auto limit = static_cast<std::size_t>(count_at(at));
             r.checks.emplace_back([is_min, limit](const target& t) {
                 if (!t.value.isString()) return true;
-                const std::size_t length = character_count(t.value.getString());
+                const std::size_t length = base::count_characters(t.value.getString());
                 return (is_min ? length >= limit : length <= limit) ||
                        t.fail((is_min ? "expected a length of at least " : "expected a length of at most ") + std::to_string(limit));
             });

@@ -3,8 +3,8 @@
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/time_printer.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/base64.hpp>
-#include <mqb/sdk/utf8.hpp>
 
 #include <google/protobuf/util/time_util.h>
 
@@ -34,13 +34,6 @@ bool needs_escape(char32_t code) noexcept {
     return std::ranges::any_of(ranges, [&](const auto& range) { return code >= range.first && code <= range.second; });
 }
 
-char32_t code_of(std::string_view character) noexcept {
-    char32_t code = static_cast<unsigned char>(character.front());
-    if (character.size() > 1) code &= 0x7fU >> character.size();
-    for (const char byte : character.substr(1)) code = code << 6 | (static_cast<unsigned char>(byte) & 0x3fU);
-    return code;
-}
-
 void append_utf16_escape(std::string& json, char32_t unit) {
     json += "\\u";
     base::append_hex_number(json, unit, 4);
@@ -55,8 +48,8 @@ void append_escape(std::string& json, char32_t code) {
     } else if (code < 0x10000) {
         append_utf16_escape(json, code);
     } else {
-        append_utf16_escape(json, 0xd7c0 + (code >> 10));
-        append_utf16_escape(json, 0xdc00 + (code & 0x3ff));
+        append_utf16_escape(json, base::high_surrogate(code));
+        append_utf16_escape(json, base::low_surrogate(code));
     }
 }
 
@@ -116,11 +109,11 @@ void append_string(std::string& json, std::string_view text) {
         json.append(text.begin(), special);
         text = {special, text.end()};
         if (text.empty()) break;
-        const int size = sdk::utf8_character(text);
-        const std::string_view character = text.substr(0, static_cast<std::size_t>(std::abs(size)));
-        text.remove_prefix(character.size());
-        if (size < 0) continue;
-        if (const char32_t code = code_of(character); needs_escape(code))
+        const base::utf8_sequence sequence = base::first_utf8_sequence(text);
+        const std::string_view character = text.substr(0, sequence.size);
+        const char32_t code = base::take_code_point(text);
+        if (!sequence.is_valid) continue;
+        if (needs_escape(code))
             append_escape(json, code);
         else
             json += character;

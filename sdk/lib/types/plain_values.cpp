@@ -11,6 +11,7 @@
 #include <mqb/base/text.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/twos_complement.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -38,14 +39,10 @@ bool append_from_hex(std::string& to, std::string_view digits) {
 // The text is valid UTF-8.
 bool append_from_latin1(std::string& to, std::string_view text) {
     std::string bytes;
-    unsigned high_bits = 0;
-    for (const char character : text) {
-        const unsigned unit = static_cast<unsigned char>(character);
-        if (unit > 0xc3) return false;
-        if (unit >= 0xc0)
-            high_bits = (unit & 3U) << 6U;
-        else
-            bytes += static_cast<char>(unit < 0x80 ? unit : high_bits | (unit & 0x3fU));
+    while (!text.empty()) {
+        const char32_t code = base::take_code_point(text);
+        if (code > 0xff) return false;
+        bytes += static_cast<char>(code);
     }
     append_binary(to, bytes);
     return true;

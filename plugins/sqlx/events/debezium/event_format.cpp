@@ -6,6 +6,7 @@
 #include "events/table_metadata.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::sqlx::events::debezium {
 
@@ -23,16 +24,16 @@ void escape_like_connect(std::string& json) {
     if (std::ranges::none_of(sdk::bytes_of(json), [](unsigned byte) { return byte == '\\' || byte >= four_byte_lead; })) return;
     const std::string original = std::exchange(json, {});
     for (std::string_view rest = original; !rest.empty();) {
-        const sdk::byte_view bytes = sdk::bytes_of(rest);
         std::size_t size = rest[0] == '\\' ? 2 : 1;
         if (rest.starts_with("\\u")) {
             size = 6;
             append_code_unit(json, broker::number_in<unsigned>(rest.substr(2, 4), 16).value());
-        } else if (bytes[0] >= four_byte_lead && rest.size() >= 4) {
+        } else if (base::utf8_character(rest) == 4) {
             size = 4;
-            const unsigned code = (bytes[0] & 7u) << 18 | (bytes[1] & 63u) << 12 | (bytes[2] & 63u) << 6 | (bytes[3] & 63u);
-            append_code_unit(json, 0xd800 + ((code - 0x10000) >> 10));
-            append_code_unit(json, 0xdc00 + (code & 0x3ff));
+            std::string_view character = rest;
+            const char32_t code = base::take_code_point(character);
+            append_code_unit(json, base::high_surrogate(code));
+            append_code_unit(json, base::low_surrogate(code));
         } else {
             json += rest.substr(0, size);
         }

@@ -30,18 +30,19 @@ void check_payload(std::string_view text) {
 // A sum is exact up to 38 digits. A longer one keeps 18 decimal places.
 void check_doubling(const decimal& number) {
     constexpr int128 first_inexact = int128{5'000'000'000'000'000'000} * 10'000'000'000'000'000'000U;
-    const auto twice = number.plus(number);
-    if (-first_inexact < number.coefficient && number.coefficient < first_inexact) {
-        if (twice.value().divided_by(2).text() != number.text()) std::abort();
+    const auto twice = aggregate_sum(number, number);
+    const auto half = [&] { return quotient(twice.value(), decimal::of(2)).value(); };
+    if (static_cast<int128>(number.coefficient()) < first_inexact) {
+        if (plain_text(half()) != plain_text(number)) std::abort();
     } else if (twice) {
-        const int128 error = twice->divided_by(2).at_scale(18).value() - number.at_scale(18).value();
+        const int128 error = at_scale(half(), 18).value() - at_scale(number, 18).value();
         if (error < -1 || error > 1) std::abort();
     }
 }
 
 void check_scalars(std::string_view text) {
-    if (const auto number = decimal::parse(text)) {
-        if (decimal::parse(number->text()).value().coefficient != number->coefficient) std::abort();
+    if (const auto number = parse_decimal(text)) {
+        if (parse_decimal(plain_text(*number)).value().coefficient() != number->coefficient()) std::abort();
         check_doubling(*number);
     }
     if (const auto time = parse_event_time(text, time_unit::automatic))

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace mqb::sdk {
+namespace mqb::base {
 
 namespace detail {
 
@@ -22,6 +22,12 @@ inline constexpr std::array<std::uint8_t, 256> base64_values = [] {
 }();
 
 }  // namespace detail
+
+// The six bits that a character stands for. Nothing if it is not in the alphabet.
+constexpr std::optional<std::uint8_t> base64_digit_value(char digit) noexcept {
+    const std::uint8_t value = detail::base64_values[static_cast<unsigned char>(digit)];
+    return value == detail::base64_invalid ? std::nullopt : std::optional(value);
+}
 
 constexpr std::size_t base64_size(std::size_t bytes) noexcept { return (bytes + 2) / 3 * 4; }
 
@@ -68,4 +74,4 @@ inline std::optional<std::size_t> read_base64(char* to, std::string_view text, b
     return static_cast<std::size_t>(to - start);
 }
 
-}  // namespace mqb::sdk
+}  // namespace mqb::base

@@ -4,7 +4,7 @@
 #include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/chunk16.hpp>
 #include <mqb/base/text.hpp>
-#include <mqb/sdk/utf8.hpp>
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::base {
 
@@ -166,7 +166,7 @@ private:
         if (*position == '\\') return after_escape(position);
         if (is_ascii(*position)) return fail(position, "it has an unescaped control character in a string");
         while (!is_ascii(peek(position))) {
-            const int length = sdk::utf8_character({position, end_});
+            const int length = utf8_character({position, end_});
             if (length < 0) return fail(position, json_problem::not_utf8);
             position += length;
             if (length == 2 || static_cast<unsigned char>(peek(position)) > 0xe0) position = after_usual_characters(position);
@@ -197,9 +197,8 @@ private:
             if (letter == simple) return position + 2;
         const std::optional<unsigned> unit = code_unit(position);
         if (!unit) return fail(position, "it has an invalid escape sequence");
-        if (*unit < 0xd800 || *unit >= 0xe000) return position + 6;
-        const unsigned second = code_unit(position + 6).value_or(0);
-        if (*unit < 0xdc00 && second >= 0xdc00 && second < 0xe000) return position + 12;
+        if (!is_surrogate(*unit)) return position + 6;
+        if (is_surrogate_pair(*unit, code_unit(position + 6).value_or(0))) return position + 12;
         if (rules_ == json_rules::standard) return fail(position, "it has an unpaired surrogate, which is half of a character,");
         result_.has_unpaired_surrogate = true;
         return position + 6;
@@ -210,7 +209,6 @@ private:
         return parse_integer<unsigned>({position + 2, 4}, 16);
     }
 
-    static bool is_ascii(char byte) noexcept { return static_cast<unsigned char>(byte) < 0x80; }
     static bool is_blank(char byte) noexcept { return byte <= ' ' && (byte == ' ' || byte == '\n' || byte == '\r' || byte == '\t'); }
     char peek(const char* position) const noexcept { return position == end_ ? '\0' : *position; }
 
@@ -231,7 +229,7 @@ private:
         const std::string_view rest(position, end_);
         const bool follows_comma = trim({text_.data(), position}).ends_with(',');
         if (rest.empty()) return fail(position, "it ends before its value is complete");
-        if (sdk::utf8_character(rest) < 0) return fail(position, json_problem::not_utf8);
+        if (utf8_character(rest) < 0) return fail(position, json_problem::not_utf8);
         if (rest.starts_with('/') || rest.starts_with('#')) return fail(position, "it has a comment");
         if (rest.starts_with("NaN") || rest.starts_with("Infinity"))
             return fail(position, "it has NaN or Infinity, which JSON does not allow,");

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 #include <array>
@@ -44,7 +45,6 @@ inline constexpr auto naming_words =
 // A number after one of these is a place or a status, but a text in quotes may be the record itself.
 inline constexpr auto numbering_words = std::to_array<std::string_view>({"byte", "HTTP", "line", "offset", "record", "row"});
 
-inline bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
 inline bool is_word_byte(char c) { return is_alphanumeric(c) || !is_ascii(c); }
 
 inline bool follows_one_of(std::span<const std::string_view> words, std::string_view text, std::size_t position) {
@@ -151,8 +151,8 @@ inline std::size_t passage_size(std::string_view text, const searched_payload& w
     const searched_payload part{whole.budget.is_half_spent() ? payload.substr(0, head_bytes) : payload, whole.budget};
     const std::size_t start = part.find(text.substr(0, min_bytes));
     if (start == no_position) return 0;
-    std::size_t size = static_cast<std::size_t>(std::ranges::mismatch(text, payload.substr(start)).in1 - text.begin());
-    while (size < text.size() && size > 0 && (static_cast<unsigned char>(text[size]) & 0xC0U) == 0x80) --size;
+    const auto common = static_cast<std::size_t>(std::ranges::mismatch(text, payload.substr(start)).in1 - text.begin());
+    const std::size_t size = utf8_prefix(text, common).size();
     const bool is_name = !text.substr(0, size).contains('"') && is_in_json_key(payload, start + size);
     return is_name ? 0 : size;
 }

@@ -1,6 +1,8 @@
 // json: a strict, bounded reader of JSON text into a small tree. Numbers keep their text, objects keep their order.
 #pragma once
 
+#include <mqb/base/json_escapes.hpp>
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <charconv>
@@ -16,7 +18,7 @@ namespace mqb::sdk {
 
 class json_error : public std::runtime_error {
 public:
-    json_error(const std::string& what, std::size_t at) : std::runtime_error(what + " at byte " + std::to_string(at)), offset(at) {}
+    json_error(const std::string& what, std::size_t at) : std::runtime_error(base::json_fault(what, at)), offset(at) {}
     std::size_t offset;
 };
 
@@ -76,178 +78,84 @@ struct json_limits {
 
 namespace detail {
 
-// Reads RFC 8259 text that is UTF-8, without leniency: no comment, no trailing comma, no lone surrogate, no key twice.
-class json_reader {
+// Builds the tree from the scanner's tokens, within the limits.
+class json_tree_builder {
 public:
-    json_reader(std::string_view text, json_limits limits) : text_(text), limits_(limits) {
-        if (text.size() > limits.bytes) fail("the JSON exceeds the size limit");
+    json_tree_builder(std::string_view text, json_limits limits, json_value& root) noexcept : text_(text), limits_(limits), root_(root) {}
+
+    void on_key(std::string_view token) {
+        std::string key = content_of(token);
+        if (open_->find(key) != nullptr) fail("it has a duplicate key", token.data());
+        open_->members.push_back({std::move(key), {}});
     }
-    json_value document() {
-        json_value out;
-        read(out, 0);
-        skip();
-        if (at_ != text_.size()) fail("unexpected data after the value");
-        return out;
+    void on_scalar(std::string_view token) {
+        json_value& value = next_value(token.data());
+        if (token.starts_with('"')) {
+            value.kind = json_kind::text;
+            value.text = content_of(token);
+        } else if (token == "true" || token == "false") {
+            value.kind = json_kind::boolean;
+            value.boolean = token == "true";
+        } else if (token != "null") {
+            value.kind = json_kind::number;
+            value.text = token;
+        }
+    }
+    void on_open(const char* bracket) {
+        json_value& value = next_value(bracket);
+        value.kind = *bracket == '{' ? json_kind::object : json_kind::array;
+        open_ = &value;
+        ++depth_;
+    }
+    // An open container is the last value of its parent, so no stack is needed to find the parent.
+    void on_close(const char*) noexcept {
+        --depth_;
+        open_ = &root_;
+        for (int level = 1; level < depth_; ++level)
+            open_ = open_->is(json_kind::array) ? &open_->items.back() : &open_->members.back().value;
     }
 
 private:
-    [[noreturn]] void fail(const char* what) const { throw json_error(what, at_); }
-    char peek() const noexcept { return at_ < text_.size() ? text_[at_] : '\0'; }
-    void skip() noexcept {
-        while (at_ < text_.size() && (text_[at_] == ' ' || text_[at_] == '\n' || text_[at_] == '\t' || text_[at_] == '\r')) ++at_;
-    }
-    bool take(char wanted) noexcept {
-        skip();
-        if (peek() != wanted || at_ == text_.size()) return false;
-        return ++at_, true;
-    }
-    void expect(char wanted, const char* what) {
-        if (!take(wanted)) fail(what);
-    }
-    bool word(std::string_view wanted) noexcept {
-        if (text_.substr(at_, wanted.size()) != wanted) return false;
-        return at_ += wanted.size(), true;
+    [[noreturn]] void fail(const char* problem, const char* position) const {
+        throw json_error(problem, static_cast<std::size_t>(position - text_.data()));
     }
 
-    void read(json_value& out, int depth) {
-        if (depth > limits_.depth) fail("nested too deeply");
-        if (++values_ > limits_.values) fail("too many values");
-        skip();
-        switch (peek()) {
-            case '{': return read_object(out, depth);
-            case '[': return read_array(out, depth);
-            case '"': return out.kind = json_kind::text, read_text(out.text);
-            default: break;
-        }
-        if (word("null")) return;
-        if (word("true") || word("false")) {
-            out.kind = json_kind::boolean;
-            out.boolean = text_[at_ - 2] == 'u';
-            return;
-        }
-        read_number(out);
+    static std::string content_of(std::string_view token) {
+        const std::string_view inside = token.substr(1, token.size() - 2);
+        std::string content(inside);
+        if (inside.find('\\') != std::string_view::npos)
+            content.resize(static_cast<std::size_t>(base::put_unescaped(content.data(), inside) - content.data()));
+        return content;
     }
 
-    void read_object(json_value& out, int depth) {
-        out.kind = json_kind::object;
-        ++at_;
-        if (take('}')) return;
-        do {
-            skip();
-            if (peek() != '"') fail("a key was expected");
-            std::string key;
-            read_text(key);
-            if (out.find(key)) fail("duplicate key");
-            expect(':', "a colon was expected");
-            out.members.push_back({std::move(key), {}});
-            read(out.members.back().value, depth + 1);
-        } while (take(','));
-        expect('}', "a comma or } was expected");
-    }
-
-    void read_array(json_value& out, int depth) {
-        out.kind = json_kind::array;
-        ++at_;
-        if (take(']')) return;
-        do {
-            out.items.emplace_back();
-            read(out.items.back(), depth + 1);
-        } while (take(','));
-        expect(']', "a comma or ] was expected");
-    }
-
-    static bool is_digit(char c) noexcept { return c >= '0' && c <= '9'; }
-    void digits() {
-        if (!is_digit(peek())) fail("a value was expected");
-        while (is_digit(peek())) ++at_;
-    }
-    void read_number(json_value& out) {
-        const std::size_t from = at_;
-        if (peek() == '-') ++at_;
-        if (peek() == '0')
-            ++at_;
-        else
-            digits();
-        if (peek() == '.') ++at_, digits();
-        if (peek() == 'e' || peek() == 'E') {
-            ++at_;
-            if (peek() == '+' || peek() == '-') ++at_;
-            digits();
-        }
-        out.kind = json_kind::number;
-        out.text = text_.substr(from, at_ - from);
-    }
-
-    void read_text(std::string& out) {
-        ++at_;
-        for (;;) {
-            if (at_ == text_.size()) fail("unterminated string");
-            const unsigned char c = static_cast<unsigned char>(text_[at_]);
-            if (c == '"') return void(++at_);
-            if (c < 0x20) fail("unescaped control character in a string");
-            if (c == '\\')
-                read_escape(out);
-            else if (c < 0x80)
-                out += text_[at_++];
-            else
-                read_utf8(out);
-        }
-    }
-    void read_escape(std::string& out) {
-        static constexpr std::string_view names = "\"\\/bfnrt", values = "\"\\/\b\f\n\r\t";
-        ++at_;
-        const char c = peek();
-        if (const std::size_t known = names.find(c); c != '\0' && known != names.npos) {
-            ++at_;
-            out += values[known];
-            return;
-        }
-        if (c != 'u') fail("unknown escape sequence");
-        ++at_;
-        std::uint32_t code = four_hex();
-        if (code >= 0xdc00 && code < 0xe000) fail("unpaired surrogate");
-        if (code >= 0xd800 && code < 0xdc00) {
-            if (!word("\\u")) fail("unpaired surrogate");
-            const std::uint32_t low = four_hex();
-            if (low < 0xdc00 || low >= 0xe000) fail("unpaired surrogate");
-            code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-        }
-        put_utf8(out, code);
-    }
-    std::uint32_t four_hex() {
-        std::uint32_t code = 0;
-        for (int i = 0; i < 4; ++i, ++at_) {
-            const char c = peek();
-            const int digit = is_digit(c) ? c - '0' : c >= 'a' && c <= 'f' ? c - 'a' + 10 : c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-            if (digit < 0) fail("four hex digits were expected");
-            code = code << 4 | static_cast<std::uint32_t>(digit);
-        }
-        return code;
-    }
-    static void put_utf8(std::string& out, std::uint32_t code) {
-        const auto put = [&](std::uint32_t byte) { out += static_cast<char>(byte); };
-        if (code < 0x80) return put(code);
-        if (code < 0x800) return put(0xc0 | code >> 6), put(0x80 | (code & 63));
-        if (code < 0x10000) return put(0xe0 | code >> 12), put(0x80 | (code >> 6 & 63)), put(0x80 | (code & 63));
-        put(0xf0 | code >> 18), put(0x80 | (code >> 12 & 63)), put(0x80 | (code >> 6 & 63)), put(0x80 | (code & 63));
-    }
-    void read_utf8(std::string& out) {
-        const int length = utf8_character(text_.substr(at_));
-        if (length < 0) fail("not UTF-8");
-        const auto size = static_cast<std::size_t>(length);
-        out.append(text_, at_, size);
-        at_ += size;
+    json_value& next_value(const char* start) {
+        if (depth_ > limits_.depth) fail("it is nested too deeply", start);
+        if (++values_ > limits_.values) fail("it has too many values", start);
+        if (depth_ == 0) return root_;
+        return open_->is(json_kind::array) ? open_->items.emplace_back() : open_->members.back().value;
     }
 
     std::string_view text_;
     json_limits limits_;
-    std::size_t at_ = 0, values_ = 0;
+    json_value& root_;
+    json_value* open_ = &root_;  // the innermost open container, if depth_ is not 0
+    int depth_ = 0;
+    std::size_t values_ = 0;
 };
 
 }  // namespace detail
 
-// Throws json_error.
-inline json_value parse_json(std::string_view text, json_limits limits = {}) { return detail::json_reader(text, limits).document(); }
+// Reads what the scanner accepts, but no byte order mark and no key twice. Throws json_error.
+inline json_value parse_json(std::string_view text, json_limits limits = {}) {
+    if (text.size() > limits.bytes) throw json_error("it exceeds the size limit", 0);
+    // Callers embed the text that they have checked, and a mark cannot stand inside JSON.
+    if (base::has_byte_order_mark(text)) throw json_error("it has a byte order mark", 0);
+    json_value root;
+    detail::json_tree_builder builder(text, limits, root);
+    const base::scanned_json scanned = base::scan_json(text, base::json_rules::standard, builder);
+    if (!scanned) throw json_error(std::string(scanned.problem), scanned.offset);
+    return root;
+}
 
 // Appends `text` as a JSON string; the text must be UTF-8.
 inline void append_json_text(std::string& to, std::string_view text) {

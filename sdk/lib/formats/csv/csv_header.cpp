@@ -1,11 +1,12 @@
 #include "csv_header.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
 #include "formats/json/json_string.hpp"
-#include "formats/utf8.hpp"
 
 namespace mqb::formats {
 
@@ -58,7 +59,7 @@ csv_keys::csv_keys(const csv_dialect& dialect, const std::vector<bool>& dropped)
         const auto typed = dialect.types.find(column);
         const csv_type type = typed == dialect.types.end() ? csv_type::text : typed->second;
         std::string name;
-        append_as_utf8(column, name);
+        base::append_as_utf8(column, name);
         const std::size_t size = name.size();
         name.append(chunk_padding, '\0');
         std::string inside(size * longest_escape + chunk_padding, '\0');

@@ -6,13 +6,13 @@
 #include <type_traits>
 #include <utility>
 
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include "csv_stops.hpp"
 #include "formats/excerpt.hpp"
 #include "formats/json/json_string.hpp"
 #include "formats/text_decoder.hpp"
-#include "formats/utf8.hpp"
 #include "json/text.hpp"
 
 namespace mqb::formats {
@@ -50,7 +50,7 @@ bool is_space_or_tab(char byte) noexcept { return byte == ' ' || byte == '\t'; }
 void append_cells_as_utf8(std::string_view json, std::string& to) {
     for (std::size_t quote; (quote = json.find('"')) != std::string_view::npos;) {
         const std::string_view piece(json.data(), json::end_of_string(json.data() + quote, json.data() + json.size()));
-        if (is_utf8(piece))
+        if (base::is_utf8(piece))
             to.append(piece);
         else
             append_windows_1252(piece, to);
@@ -283,12 +283,12 @@ csv_reader::progress csv_reader::convert(std::string_view row, bool at_end, outp
 // need; behind other rows there may be less. False: it does not fit, and nothing is written.
 bool csv_reader::repair(char* begin, output_room& out) {
     const std::string_view text(begin, static_cast<std::size_t>(out.at - begin));
-    if (is_utf8(text)) return true;
+    if (base::is_utf8(text)) return true;
     std::string repaired;
     if (dialect_.assume_windows)
         append_cells_as_utf8(text, repaired);
     else
-        append_as_utf8(text, repaired);
+        base::append_as_utf8(text, repaired);
     if (repaired.size() > static_cast<std::size_t>(out.end - begin)) return out.at = begin, false;
     oddities_ |= not_utf8;
     std::memcpy(begin, repaired.data(), repaired.size());
@@ -361,10 +361,10 @@ void csv_reader::take_header(std::string_view row) {
             if (!dialect_.trim && !name.empty() && (is_space_or_tab(name.front()) || is_space_or_tab(name.back())))
                 oddities_ |= padded_name;
             dropped.push_back(name.empty());
-            if (is_utf8(name)) continue;
+            if (base::is_utf8(name)) continue;
             std::string repaired;
             if (dialect_.assume_windows) oddities_ |= not_utf8;
-            (dialect_.assume_windows ? append_windows_1252 : append_as_utf8)(name, repaired);
+            (dialect_.assume_windows ? append_windows_1252 : base::append_as_utf8)(name, repaired);
             name = std::move(repaired);
         }
         const auto unnamed = static_cast<std::size_t>(std::count(dropped.begin(), dropped.end(), true));

@@ -6,6 +6,7 @@
 
 #include "types/connect_schema.hpp"
 
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/uuid_text.hpp>
 
@@ -27,10 +28,10 @@ using sdk::json_value;
 // In a schema's `default`, each character of a string is one byte.
 std::optional<std::string> latin1_bytes(std::string_view text) {
     std::string bytes;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto lead = static_cast<unsigned char>(text[i]);
-        if (lead > 0xc3) return {};
-        bytes += static_cast<char>(lead < 0x80 ? lead : (lead & 3) << 6 | (text[++i] & 0x3f));
+    while (!text.empty()) {
+        const char32_t code = base::take_code_point(text);
+        if (code > 0xff) return {};
+        bytes += static_cast<char>(code);
     }
     return bytes;
 }

@@ -3,6 +3,7 @@
 #include "json_tree.hpp"
 #include "support/json_of.hpp"
 
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/status.hpp>
 
@@ -30,11 +31,7 @@ std::string latin1_of_base64(const std::string& base64) {
     const auto size = sdk::read_base64(bytes.data(), base64);
     if (!size) throw invalid("a default for bytes is not base64");
     std::string text;
-    for (const char c : bytes.substr(0, *size)) {
-        const auto byte = static_cast<unsigned char>(c);
-        if (byte >= 0x80) text += static_cast<char>(0xc0 | byte >> 6);
-        text += byte >= 0x80 ? static_cast<char>(byte & 0xbf) : c;
-    }
+    for (const char byte : bytes.substr(0, *size)) base::append_code_point(text, static_cast<unsigned char>(byte));
     return text;
 }
 

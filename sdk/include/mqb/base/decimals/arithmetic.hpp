@@ -1,10 +1,15 @@
-#include "core/expressions/decimal_digits.hpp"
+// Arithmetic on decimals. A result that needs more than 38 digits is none: nothing is rounded but a quotient, and what rounded() is
+// asked to round. Half is rounded away from zero.
+#pragma once
+
+#include <mqb/base/decimals/digits.hpp>
 
 #include <algorithm>
+#include <optional>
 
-namespace mqb::core::expressions {
+namespace mqb::base::decimals {
 
-namespace {
+namespace detail {
 
 // a and b with one exponent, the smaller one; none: the digits between them do not fit.
 struct aligned {
@@ -12,7 +17,7 @@ struct aligned {
     std::int32_t exponent = 0;
 };
 
-std::optional<aligned> align(const decimal& a, const decimal& b) noexcept {
+inline std::optional<aligned> align(const decimal& a, const decimal& b) noexcept {
     if (a.exponent == b.exponent) return aligned{a.coefficient(), b.coefficient(), a.exponent};
     if (a.exponent < b.exponent) {
         const auto turned = align(b, a);
@@ -28,7 +33,7 @@ std::optional<aligned> align(const decimal& a, const decimal& b) noexcept {
     return aligned{upper, lower, exponent};
 }
 
-std::optional<decimal> made(u128 coefficient, std::int64_t exponent, bool is_negative) noexcept {
+inline std::optional<decimal> made(u128 coefficient, std::int64_t exponent, bool is_negative) noexcept {
     if (coefficient >= coefficient_end) {
         exponent += strip_zeros(coefficient, 39);
         if (coefficient >= coefficient_end) return std::nullopt;
@@ -38,25 +43,21 @@ std::optional<decimal> made(u128 coefficient, std::int64_t exponent, bool is_neg
     return decimal::of(coefficient, static_cast<std::int32_t>(exponent), is_negative);
 }
 
-std::optional<u128> multiplied(u128 a, u128 b) noexcept {
+inline std::optional<u128> multiplied(u128 a, u128 b) noexcept {
     if ((a | b) >> 64 == 0) return a * b;
     if (a != 0 && b > static_cast<u128>(-1) / a) return std::nullopt;
     return a * b;
 }
 
-}  // namespace
+}  // namespace detail
 
-decimal decimal::of(std::int64_t n) noexcept {
-    const auto bits = static_cast<std::uint64_t>(n);
-    return {n < 0 ? 0 - bits : bits, 0, 0, n < 0};
+[[nodiscard]] inline decimal negated(decimal d) noexcept {
+    d.is_negative = !d.is_negative && !d.is_zero();
+    return d;
 }
 
-decimal decimal::of(u128 coefficient, std::int32_t exponent, bool is_negative) noexcept {
-    return {static_cast<std::uint64_t>(coefficient), static_cast<std::uint64_t>(coefficient >> 64), exponent,
-            is_negative && coefficient != 0};
-}
-
-int compare(const decimal& a, const decimal& b) noexcept {
+// Below 0, 0, above 0; always exact.
+[[nodiscard]] inline int compare(const decimal& a, const decimal& b) noexcept {
     if (a.is_zero() || b.is_zero() || a.is_negative != b.is_negative) {
         const auto sign = [](const decimal& d) { return d.is_zero() ? 0 : d.is_negative ? -1 : 1; };
         return (sign(a) > sign(b)) - (sign(a) < sign(b));
@@ -72,36 +73,37 @@ int compare(const decimal& a, const decimal& b) noexcept {
         const int a_digits = digits_of(left), b_digits = digits_of(right);
         const std::int64_t a_size = std::int64_t{a_digits} + a.exponent, b_size = std::int64_t{b_digits} + b.exponent;
         if (a_size != b_size) return a_size > b_size ? larger : -larger;
-        // Both have as many digits before the point: the shorter one fits when it is made as long as the other.
+        // Both have as many digits before the point: the shorter one fits when it is detail::made as long as the other.
         if (a_digits < b_digits) left *= powers_of_ten[static_cast<std::size_t>(b_digits - a_digits)];
         if (b_digits < a_digits) right *= powers_of_ten[static_cast<std::size_t>(a_digits - b_digits)];
     }
     return left == right ? 0 : left > right ? larger : -larger;
 }
 
-std::optional<decimal> sum(const decimal& a, const decimal& b) noexcept {
-    const auto both = align(a, b);
+[[nodiscard]] inline std::optional<decimal> sum(const decimal& a, const decimal& b) noexcept {
+    const auto both = detail::align(a, b);
     if (!both) return std::nullopt;
-    if (a.is_negative == b.is_negative) return made(both->a + both->b, both->exponent, a.is_negative);
-    if (both->a >= both->b) return made(both->a - both->b, both->exponent, a.is_negative);
-    return made(both->b - both->a, both->exponent, b.is_negative);
+    if (a.is_negative == b.is_negative) return detail::made(both->a + both->b, both->exponent, a.is_negative);
+    if (both->a >= both->b) return detail::made(both->a - both->b, both->exponent, a.is_negative);
+    return detail::made(both->b - both->a, both->exponent, b.is_negative);
 }
 
-std::optional<decimal> difference(const decimal& a, const decimal& b) noexcept { return sum(a, negated(b)); }
+[[nodiscard]] inline std::optional<decimal> difference(const decimal& a, const decimal& b) noexcept { return sum(a, negated(b)); }
 
-std::optional<decimal> product(const decimal& a, const decimal& b) noexcept {
+[[nodiscard]] inline std::optional<decimal> product(const decimal& a, const decimal& b) noexcept {
     u128 left = a.coefficient(), right = b.coefficient();
     std::int64_t exponent = std::int64_t{a.exponent} + b.exponent;
-    auto exact = multiplied(left, right);
+    auto exact = detail::multiplied(left, right);
     if (!exact) {
         exponent += strip_zeros(left, 38);
         exponent += strip_zeros(right, 38);
-        exact = multiplied(left, right);
+        exact = detail::multiplied(left, right);
     }
-    return exact ? made(*exact, exponent, a.is_negative != b.is_negative) : std::nullopt;
+    return exact ? detail::made(*exact, exponent, a.is_negative != b.is_negative) : std::nullopt;
 }
 
-std::optional<decimal> quotient(const decimal& a, const decimal& b) noexcept {
+// Exact where it can be; else of 28 digits, or a whole number where that is longer. b is not zero.
+[[nodiscard]] inline std::optional<decimal> quotient(const decimal& a, const decimal& b) noexcept {
     const u128 by = b.coefficient();
     u128 whole = a.coefficient() / by, rest = a.coefficient() % by;
     std::int64_t exponent = std::int64_t{a.exponent} - b.exponent;
@@ -110,10 +112,11 @@ std::optional<decimal> quotient(const decimal& a, const decimal& b) noexcept {
         if (whole != 0) ++digits;
     }
     if (rest != 0 && rest * 2 >= by) ++whole;
-    return made(whole, exponent, a.is_negative != b.is_negative);
+    return detail::made(whole, exponent, a.is_negative != b.is_negative);
 }
 
-std::optional<decimal> remainder(const decimal& a, const decimal& b) noexcept {
+// Has the sign of a. b is not zero.
+[[nodiscard]] inline std::optional<decimal> remainder(const decimal& a, const decimal& b) noexcept {
     u128 left = a.coefficient(), by = b.coefficient();
     if (a.exponent >= b.exponent) {
         constexpr std::int32_t longest = 1000;
@@ -121,14 +124,15 @@ std::optional<decimal> remainder(const decimal& a, const decimal& b) noexcept {
         const std::int32_t power = a.exponent - b.exponent;
         if (left != 0 && power > longest) return std::nullopt;
         for (std::int32_t i = 0; i < power && left != 0; ++i) (void)next_digit(left, by);
-        return made(left, b.exponent, a.is_negative);
+        return detail::made(left, b.exponent, a.is_negative);
     }
     // A divisor that does not fit is larger than a.
     if (!scale_up(by, std::int64_t{b.exponent} - a.exponent)) return a;
-    return made(left % by, a.exponent, a.is_negative);
+    return detail::made(left % by, a.exponent, a.is_negative);
 }
 
-std::optional<decimal> power(const decimal& a, int n) noexcept {
+// n is in -9999 … 9999; a is not zero where n is below zero.
+[[nodiscard]] inline std::optional<decimal> power(const decimal& a, int n) noexcept {
     decimal result = decimal::of(1), base = a;
     for (int left = n < 0 ? -n : n; left != 0; left /= 2) {
         if (left % 2 != 0) {
@@ -144,12 +148,10 @@ std::optional<decimal> power(const decimal& a, int n) noexcept {
     return n < 0 ? quotient(decimal::of(1), result) : std::optional{result};
 }
 
-decimal negated(decimal d) noexcept {
-    d.is_negative = !d.is_negative && !d.is_zero();
-    return d;
-}
+enum class rounding { half_away, down, up, to_zero };
 
-std::optional<decimal> rounded(const decimal& d, int digits, rounding how) noexcept {
+// To `digits` behind the point, 0 … 38; fewer digits stay as they are.
+[[nodiscard]] inline std::optional<decimal> rounded(const decimal& d, int digits, rounding how) noexcept {
     if (d.exponent >= -digits) return d;
     const std::int64_t cut = -std::int64_t{digits} - d.exponent;
     u128 kept = 0, rest = d.coefficient(), unit = coefficient_end;
@@ -165,10 +167,11 @@ std::optional<decimal> rounded(const decimal& d, int digits, rounding how) noexc
         case rounding::up: grows = rest != 0 && !d.is_negative; break;
         case rounding::to_zero: break;
     }
-    return made(kept + (grows ? 1 : 0), -digits, d.is_negative);
+    return detail::made(kept + (grows ? 1 : 0), -digits, d.is_negative);
 }
 
-std::optional<std::int64_t> whole(const decimal& d) noexcept {
+// The whole number that d is; none: it has a fraction, or does not fit.
+[[nodiscard]] inline std::optional<std::int64_t> whole(const decimal& d) noexcept {
     if (d.is_zero()) return 0;
     u128 n = d.coefficient();
     if (d.exponent < 0) {
@@ -182,4 +185,4 @@ std::optional<std::int64_t> whole(const decimal& d) noexcept {
     return d.is_negative ? -value : value;
 }
 
-}  // namespace mqb::core::expressions
+}  // namespace mqb::base::decimals

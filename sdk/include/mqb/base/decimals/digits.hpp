@@ -1,11 +1,11 @@
-// decimal_digits: what arithmetic and text of decimals need to know about 128-bit numbers.
+// What arithmetic and text of decimals need to know about 128-bit numbers.
 #pragma once
 
-#include "core/expressions/decimal.hpp"
+#include <mqb/base/decimals/decimal.hpp>
 
 #include <array>
 
-namespace mqb::core::expressions {
+namespace mqb::base::decimals {
 
 inline constexpr std::array<u128, 39> powers_of_ten = [] {
     std::array<u128, 39> out{};
@@ -57,4 +57,4 @@ inline std::int32_t strip_zeros(u128& n, std::int32_t most) noexcept {
     return digit;
 }
 
-}  // namespace mqb::core::expressions
+}  // namespace mqb::base::decimals

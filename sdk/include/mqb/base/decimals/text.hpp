@@ -1,14 +1,14 @@
-#include "core/expressions/decimal_digits.hpp"
+// Reads and writes decimals.
+#pragma once
 
 #include <mqb/base/decimal.hpp>
+#include <mqb/base/decimals/digits.hpp>
 
 #include <algorithm>
-#include <cstdio>
-#include <cstring>
 
-namespace mqb::core::expressions {
+namespace mqb::base::decimals {
 
-namespace {
+namespace detail {
 
 // The digits read so far. A zero that no longer fits is kept as a power of ten; another digit that does not is an error.
 struct coefficient_reader {
@@ -37,19 +37,19 @@ struct coefficient_reader {
 };
 
 // Most numbers: a few digits, perhaps with a point. False: read it the long way.
-bool read_short(const char* at, const char* end, decimal& out) noexcept {
+inline bool read_short(const char* at, const char* end, decimal& out) noexcept {
     constexpr std::ptrdiff_t longest = 19;  // so many digits are below 64 bits
     if (end - at > longest) return false;
     const bool is_negative = at != end && *at == '-';
     if (is_negative) ++at;
     std::uint64_t n = 0;
     const char* const first = at;
-    for (; at != end && base::is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
+    for (; at != end && is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
     if (at == first) return false;
     std::ptrdiff_t scale = 0;
     if (at != end && *at == '.') {
         const char* const fraction = ++at;
-        for (; at != end && base::is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
+        for (; at != end && is_digit(*at); ++at) n = n * 10 + static_cast<unsigned>(*at - '0');
         scale = at - fraction;
         if (scale == 0) return false;
     }
@@ -58,7 +58,7 @@ bool read_short(const char* at, const char* end, decimal& out) noexcept {
     return true;
 }
 
-std::size_t put_digits(u128 n, char* to) noexcept {
+inline std::size_t put_digits(u128 n, char* to) noexcept {
     char back[40];
     std::size_t count = 0;
     do {
@@ -69,13 +69,16 @@ std::size_t put_digits(u128 n, char* to) noexcept {
     return count;
 }
 
-}  // namespace
+}  // namespace detail
 
-reading read_decimal(std::string_view text, decimal& out) noexcept {
-    if (read_short(text.data(), text.data() + text.size(), out)) return reading::number;
-    const std::optional<base::scanned_number> number = base::scan_number(text);
+// What a text says: a number, one of more than 38 digits or with an exponent beyond a million, or none.
+enum class reading { number, too_long, not_a_number };
+// As in JSON, and with a sign `+` or leading zeros in front too; no blanks.
+[[nodiscard]] inline reading read_decimal(std::string_view text, decimal& out) noexcept {
+    if (detail::read_short(text.data(), text.data() + text.size(), out)) return reading::number;
+    const std::optional<scanned_number> number = scan_number(text);
     if (!number || number->whole.empty() || (number->has_point && number->fraction.empty())) return reading::not_a_number;
-    coefficient_reader all;
+    detail::coefficient_reader all;
     for (const char digit : number->whole) all.add(digit, false);
     for (const char digit : number->fraction) all.add(digit, true);
     std::int64_t exponent = number->exponent + all.exponent;
@@ -86,9 +89,11 @@ reading read_decimal(std::string_view text, decimal& out) noexcept {
     return reading::number;
 }
 
-std::size_t write_decimal(const decimal& d, char (&to)[decimal_text_size]) noexcept {
+// Plain digits where these are no more than a person would write; else 1.5e400. The answer is how much of `to` is written.
+constexpr std::size_t decimal_text_size = 96;
+[[nodiscard]] inline std::size_t write_decimal(const decimal& d, char (&to)[decimal_text_size]) noexcept {
     char digits[40];
-    std::size_t count = put_digits(d.coefficient(), digits);
+    std::size_t count = detail::put_digits(d.coefficient(), digits);
     const std::int64_t exponent = d.exponent, before_point = static_cast<std::int64_t>(count) + exponent;
     char* out = to;
     if (d.is_negative) *out++ = '-';
@@ -114,9 +119,9 @@ std::size_t write_decimal(const decimal& d, char (&to)[decimal_text_size]) noexc
         *out++ = 'e';
         if (before_point < 1) *out++ = '-';
         const std::int64_t power = before_point - 1;
-        out += put_digits(static_cast<u128>(power < 0 ? -power : power), out);
+        out += detail::put_digits(static_cast<u128>(power < 0 ? -power : power), out);
     }
     return static_cast<std::size_t>(out - to);
 }
 
-}  // namespace mqb::core::expressions
+}  // namespace mqb::base::decimals

@@ -3,6 +3,7 @@
 #include "json/text.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
 #include <map>
@@ -16,8 +17,7 @@ using types::type_kind;
 std::string sanitized_name(std::string_view name) {
     std::string result = name.empty() || base::is_digit(name.front()) ? "_" : "";
     for (const char byte : name) {
-        const bool continues_character = (static_cast<unsigned char>(byte) & 0xc0U) == 0x80;
-        if (!continues_character) result += base::is_alphanumeric(byte) ? byte : '_';
+        if (!base::is_utf8_continuation(byte)) result += base::is_alphanumeric(byte) ? byte : '_';
     }
     return result;
 }
