@@ -8,7 +8,7 @@ add_library(mqb_formats STATIC
     format_options.cpp iconv_decoder.cpp intake/binary_intake.cpp intake/block.cpp intake/csv_intake.cpp intake/file_start.cpp
     intake/intake.cpp intake/json_intake.cpp intake/record_decoder.cpp
     json/json_array_splitter.cpp json/json_check.cpp json/json_delimiter.cpp json/json_leaves.cpp
-    json/json_string.cpp json/json_walk.cpp line_splitter.cpp naming/source_position.cpp packing.cpp plain_envelope.cpp record_frame.cpp
+    json/json_string.cpp line_splitter.cpp naming/source_position.cpp packing.cpp plain_envelope.cpp record_frame.cpp
     framing/counted_splitter.cpp framing/stream_reader.cpp framing/text_splitter.cpp
     record_writer.cpp text_decoder.cpp whole_format.cpp)
 add_library(mqb::formats ALIAS mqb_formats)
@@ -21,6 +21,6 @@ if(COMMAND mqb_add_test)
         csv/csv_dialect_test.cpp csv/csv_file_header_test.cpp csv/csv_header_test.cpp csv/csv_reader_test.cpp csv/csv_round_trip_test.cpp
         csv/csv_row_end_test.cpp csv/csv_type_test.cpp csv/csv_writer_test.cpp envelope_reader_test.cpp envelope_writer_test.cpp
         intake/block_test.cpp intake/file_start_test.cpp json/json_check_test.cpp json/json_delimiter_test.cpp json/json_leaves_test.cpp
-        json/json_string_test.cpp json/json_walk_test.cpp line_splitter_test.cpp random_test.cpp utf8_test.cpp
+        json/json_children_test.cpp json/json_string_test.cpp line_splitter_test.cpp random_test.cpp utf8_test.cpp
         format_test.cpp)
 endif()

@@ -3,12 +3,11 @@
 #include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/base64.hpp>
 
-#include <charconv>
 #include <optional>
 
 #include "excerpt.hpp"
+#include "formats/json/json_children.hpp"
 #include "formats/json/json_string.hpp"
-#include "formats/json/json_walk.hpp"
 #include "json/text.hpp"
 #include "plain_envelope.hpp"
 
@@ -21,21 +20,24 @@ struct members {
 };
 
 // Finds the members; an answer is the reason why the line is no envelope.
-std::string_view find_members(json_walk& line, members& found, std::string& ignored) {
-    if (!line.is_object()) return "it is not an object";
-    while (const auto member = line.member()) {
-        std::optional<std::string_view>* slot = member->key == "message_id"       ? &found.id
-                                                : member->key == "payload"        ? &found.payload
-                                                : member->key == "payload_base64" ? &found.payload_base64
-                                                : member->key == "metadata"       ? &found.metadata
-                                                                                  : nullptr;
+std::string_view find_members(std::string_view line, members& found, std::string& ignored) {
+    bool repeats_key = false;
+    const base::scanned_json scanned = scan_json_children(line, [&](std::string_view key, std::string_view value) {
+        std::optional<std::string_view>* slot = key == "message_id"       ? &found.id
+                                                : key == "payload"        ? &found.payload
+                                                : key == "payload_base64" ? &found.payload_base64
+                                                : key == "metadata"       ? &found.metadata
+                                                                          : nullptr;
         if (slot == nullptr) {
-            if (ignored.size() < 200) ignored.append(ignored.empty() ? "'" : ", '").append(excerpt(member->key)).push_back('\'');
-            continue;
+            if (ignored.size() < 200) ignored.append(ignored.empty() ? "'" : ", '").append(excerpt(key)).push_back('\'');
+            return;
         }
-        if (slot->has_value()) return "it repeats a key";
-        *slot = member->value;
-    }
+        repeats_key = repeats_key || slot->has_value();
+        *slot = value;
+    });
+    if (!scanned) return "it is not JSON";
+    if (!scanned.value.starts_with('{')) return "it is not an object";
+    if (repeats_key) return "it repeats a key";
     if (!found.id) return "it has no `message_id`";
     if (!found.payload && !found.payload_base64) return "it has no `payload`";
     if (found.payload && found.payload_base64) return "it has both `payload` and `payload_base64`";
@@ -43,29 +45,30 @@ std::string_view find_members(json_walk& line, members& found, std::string& igno
 }
 
 // `to` is scratch for a text with escapes.
-std::optional<sdk::message_id> read_id(std::string_view value, char* to) noexcept {
+std::optional<sdk::message_id> read_id(std::string_view value, char* to) {
     if (const auto inside = string_inside(value))
         return sdk::id_from_text({to, static_cast<std::size_t>(json::put_unescaped(to, *inside) - to)});
-    json_walk object(value);
-    if (!object.is_object()) return sdk::id_from_digits(value, 10);
-    const auto member = object.member();
-    if (!member || member->key != "$oid" || object.member()) return std::nullopt;
-    const auto hex = string_inside(member->value);
+    if (!value.starts_with('{')) return sdk::id_from_digits(value, 10);
+    std::optional<std::string_view> hex;
+    std::size_t count = 0;
+    scan_json_children(value, [&](std::string_view key, std::string_view member) {
+        ++count;
+        hex = count == 1 && key == "$oid" ? string_inside(member) : std::nullopt;
+    });
     return hex ? sdk::id_from_digits(*hex, 16) : std::nullopt;
 }
 
 // An array of whole numbers 0..255: how many bytes they are.
-std::optional<std::size_t> read_byte_array(std::string_view value, char* to) noexcept {
-    json_walk array(value);
-    if (!array.is_array()) return std::nullopt;
-    const char* const start = to;
-    while (const auto element = array.element()) {
-        unsigned byte = 256;
-        const auto [end, error] = std::from_chars(element->data(), element->data() + element->size(), byte);
-        if (error != std::errc{} || end != element->data() + element->size() || byte > 255) return std::nullopt;
-        *to++ = static_cast<char>(byte);
-    }
-    return static_cast<std::size_t>(to - start);
+std::optional<std::size_t> read_byte_array(std::string_view value, char* to) {
+    if (!value.starts_with('[')) return std::nullopt;
+    std::size_t size = 0;
+    bool has_only_bytes = true;
+    scan_json_children(value, [&](std::string_view, std::string_view element) {
+        const auto byte = base::parse_integer<std::uint8_t>(element);
+        has_only_bytes = has_only_bytes && byte;
+        if (has_only_bytes) to[size++] = static_cast<char>(*byte);
+    });
+    return has_only_bytes ? std::optional(size) : std::nullopt;
 }
 
 struct metadata_read {
@@ -75,29 +78,31 @@ struct metadata_read {
 
 // Writes the block; nothing when it is not an object of texts that a block can hold. The mark for bytes and source positions are
 // left out.
-std::optional<metadata_read> read_metadata(std::string_view value, char* to) noexcept {
-    json_walk object(value);
-    if (!object.is_object()) return std::nullopt;
+std::optional<metadata_read> read_metadata(std::string_view value, char* to) {
+    if (!value.starts_with('{')) return std::nullopt;
     metadata_read read{to};
     std::size_t entries = 0;
-    while (const auto member = object.member()) {
-        const auto text = string_inside(member->value);
-        if (!text) return std::nullopt;
+    const auto add_entry = [&](std::string_view name, std::string_view member) {
+        const auto text = string_inside(member);
+        if (!text) return false;
         char* const key_at = read.end + entry_head;
-        char* const value_at = json::put_unescaped(key_at, member->key);
+        char* const value_at = json::put_unescaped(key_at, name);
         const std::string_view key(key_at, static_cast<std::size_t>(value_at - key_at));
         const std::string_view meaning(value_at, static_cast<std::size_t>(json::put_unescaped(value_at, *text) - value_at));
-        if (key.empty() || key.size() > UINT16_MAX || key.find('\0') != std::string_view::npos) return std::nullopt;
-        if (key.starts_with(source_prefix)) continue;
+        if (key.empty() || key.size() > UINT16_MAX || key.find('\0') != std::string_view::npos) return false;
+        if (key.starts_with(source_prefix)) return true;
         if (key == payload_bytes_key && meaning == "1") {
             read.says_bytes = true;
-            continue;
+            return true;
         }
-        if (++entries > MQB_META_MAX_ENTRIES) return std::nullopt;
+        if (++entries > MQB_META_MAX_ENTRIES) return false;
         put_entry_head(read.end, key.size(), meaning.size());
         read.end = value_at + meaning.size();
-    }
-    if (static_cast<std::size_t>(read.end - to) > MQB_META_MAX_SIZE) return std::nullopt;
+        return true;
+    };
+    bool is_valid = true;
+    scan_json_children(value, [&](std::string_view name, std::string_view member) { is_valid = is_valid && add_entry(name, member); });
+    if (!is_valid || static_cast<std::size_t>(read.end - to) > MQB_META_MAX_SIZE) return std::nullopt;
     return read;
 }
 
@@ -124,12 +129,9 @@ envelope envelope_reader::read(std::string_view line, char* to) {
 }
 
 envelope envelope_reader::read_any(std::string_view line, char* to) {
-    const base::scanned_json scanned = base::scan_json(line);
-    if (!scanned) return whole_line(line, to, "it is not JSON");
     members found;
-    json_walk walk(scanned.value);
     ignored_.clear();
-    if (const auto why = find_members(walk, found, ignored_); !why.empty()) return whole_line(line, to, why);
+    if (const auto why = find_members(line, found, ignored_); !why.empty()) return whole_line(line, to, why);
 
     envelope read;
     const auto id = read_id(*found.id, to);

@@ -63,9 +63,9 @@ bool csv_writer::mismatch(bool& told, std::string text) {
 
 std::string_view csv_writer::append(std::string_view original, bool with_header, text_buffer& to) {
     const std::string_view payload = base::without_byte_order_mark(original);
-    if (!is_json(payload) || !leaves_.begin(payload, flatten_)) return refuse_payload(original);
+    if (!leaves_.begin(payload, flatten_)) return refuse_payload(original);
     const bool is_first = columns_.empty();
-    if (is_first && !adopt(payload)) return refuse_payload(original);
+    if (is_first && !adopt()) return refuse_payload(original);
 
     const std::size_t begin = to.size();
     is_lossy_ = false;
@@ -116,10 +116,10 @@ bool csv_writer::put_guarded(std::size_t column, std::string_view text, text_buf
 }
 
 // The keys of the first record, in its order; false: it has none.
-bool csv_writer::adopt(std::string_view payload) {
+bool csv_writer::adopt() {
     std::vector<std::string> names;
     std::unordered_set<std::string> known;
-    for (leaves_.begin(payload, flatten_); leaves_.next();)
+    for (leaves_.rewind(); leaves_.next();)
         if (known.emplace(leaves_.path()).second) names.emplace_back(leaves_.path());
     if (names.empty()) return false;
     follow(std::move(names));
@@ -131,7 +131,7 @@ bool csv_writer::fill(std::string_view payload) {
     ++row_;
     std::size_t found = 0;
     bool any = false;
-    for (leaves_.begin(payload, flatten_); leaves_.next();) {
+    for (leaves_.rewind(); leaves_.next();) {
         any = true;
         const std::size_t column = columns_.find(leaves_.path());
         if (column == csv_columns::none) {

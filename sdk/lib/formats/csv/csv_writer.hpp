@@ -55,7 +55,7 @@ private:
         std::uint64_t row = 0;   // of which it is
     };
 
-    bool adopt(std::string_view payload);
+    bool adopt();
     bool fill(std::string_view payload);
     bool put_row(const char* readable, text_buffer& to);
     bool put_header(text_buffer& to);

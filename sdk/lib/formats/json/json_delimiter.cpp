@@ -1,6 +1,7 @@
 #include "json_delimiter.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <string>
 
@@ -15,17 +16,10 @@ void append_escape(text_buffer& to, unsigned unit) {
 
 // One character of valid UTF-8 as one escape, or as two halves.
 void append_escaped(text_buffer& to, std::string_view character) {
-    unsigned code = static_cast<unsigned char>(character.front());
-    if (character.size() > 1) code &= 0x7fU >> character.size();
-    for (const char c : character.substr(1)) code = code << 6 | (static_cast<unsigned char>(c) & 0x3f);
+    const char32_t code = base::take_code_point(character);
     if (code < 0x10000) return append_escape(to, code);
-    append_escape(to, 0xd800 + ((code - 0x10000) >> 10));
-    append_escape(to, 0xdc00 + ((code - 0x10000) & 0x3ff));
-}
-
-std::size_t character_size(char first) noexcept {
-    const auto byte = static_cast<unsigned char>(first);
-    return byte < 0xc0 ? 1 : byte < 0xe0 ? 2 : byte < 0xf0 ? 3 : 4;
+    append_escape(to, base::high_surrogate(code));
+    append_escape(to, base::low_surrogate(code));
 }
 
 }  // namespace
@@ -58,7 +52,7 @@ void free_of_delimiter(text_buffer& buffer, std::size_t begin, char delimiter) {
             }
             at += 2;
         } else {
-            const auto character = std::string_view(text).substr(at, character_size(c));
+            const auto character = std::string_view(text).substr(at, base::first_utf8_sequence(std::string_view(text).substr(at)).size);
             if (character.find(delimiter) != std::string_view::npos) {
                 append_escaped(buffer, character);
             } else {

@@ -1,75 +1,71 @@
 #include "json_leaves.hpp"
 
-#include "json/text.hpp"
-#include "json_string.hpp"
-#include "json_walk.hpp"
+#include <mqb/base/json_escapes.hpp>
+#include <mqb/base/json_scanner.hpp>
 
 namespace mqb::formats {
 
+struct json_leaves::collector {
+    std::vector<member>& members;
+    bool into_objects;
+    std::string_view key = {};
+    std::size_t depth = 0;       // of the objects whose members are collected
+    std::size_t leaf_depth = 0;  // of the containers that are open inside one value
+    const char* leaf_start = nullptr;
+
+    void on_key(std::string_view token) noexcept {
+        if (leaf_depth == 0) key = token.substr(1, token.size() - 2);
+    }
+    void on_scalar(std::string_view token) {
+        if (leaf_depth == 0) members.emplace_back(key, token, depth);
+    }
+    void on_open(const char* bracket) {
+        if (leaf_depth == 0 && *bracket == '{' && (depth == 0 || into_objects)) {
+            if (depth > 0) members.emplace_back(key, std::string_view(), depth);
+            ++depth;
+        } else if (++leaf_depth == 1) {
+            leaf_start = bracket;
+        }
+    }
+    void on_close(const char* bracket) {
+        if (leaf_depth == 0)
+            --depth;
+        else if (--leaf_depth == 0)
+            members.emplace_back(key, std::string_view(leaf_start, bracket + 1), depth);
+    }
+};
+
 bool json_leaves::begin(std::string_view text, bool into_objects) {
-    at_ = text.data();
-    end_ = at_ + text.size();
-    into_objects_ = into_objects;
-    names_.clear();
-    opened_.clear();
-    outer_ = 0;
-    skip_white();
-    if (at_ == end_ || *at_ != '{') return false;
-    ++at_;
-    return true;
+    members_.clear();
+    rewind();
+    collector listener{members_, into_objects};
+    return !base::has_byte_order_mark(text) && base::scan_json(text, base::json_rules::standard, listener).value.starts_with('{');
 }
 
-void json_leaves::skip_white() noexcept {
-    while (at_ < end_ && (*at_ == ' ' || *at_ == '\n' || *at_ == '\r' || *at_ == '\t')) ++at_;
-}
-
-void json_leaves::append_key(std::string_view inside) {
-    const std::size_t before = names_.size();
-    names_.resize(before + inside.size());
-    names_.resize(static_cast<std::size_t>(json::put_unescaped(names_.data() + before, inside) - names_.data()));
+void json_leaves::rewind() {
+    next_ = 0;
+    prefix_sizes_.assign(1, 0);
 }
 
 bool json_leaves::next() {
-    for (;;) {
-        skip_white();
-        if (*at_ == ',') {
-            ++at_;
-            skip_white();
-        }
-        if (*at_ == '}') {
-            if (opened_.empty()) return false;
-            ++at_;
-            outer_ = opened_.back();
-            opened_.pop_back();
-            continue;
-        }
-        const char* const key = at_ + 1;
-        at_ = json::end_of_string(at_, end_);
-        const std::string_view inside(key, static_cast<std::size_t>(at_ - 1 - key));
-        skip_white();
-        ++at_;  // the colon
-        skip_white();
-        names_.resize(outer_);
-        if (into_objects_ && *at_ == '{') {
-            opened_.push_back(outer_);
-            append_key(inside);
-            names_ += '.';
-            outer_ = names_.size();
-            ++at_;
-            continue;
-        }
-        const char* const begin = at_;
-        at_ = behind_json_value(at_, end_);
-        value_ = {begin, static_cast<std::size_t>(at_ - begin)};
+    while (next_ < members_.size()) {
+        const auto& [key, value, depth] = members_[next_++];
         // Most keys are what they look like, and stand at the top.
-        if (outer_ == 0 && inside.find('\\') == std::string_view::npos) {
-            path_ = inside;
-        } else {
-            append_key(inside);
-            path_ = names_;
+        if (depth == 1 && !value.empty() && !key.contains('\\')) {
+            path_ = key;
+            return true;
         }
-        return true;
+        prefix_sizes_.resize(depth);
+        names_.resize(prefix_sizes_.back() + key.size());
+        names_.resize(static_cast<std::size_t>(base::put_unescaped(names_.data() + prefix_sizes_.back(), key) - names_.data()));
+        if (!value.empty()) {
+            path_ = names_;
+            return true;
+        }
+        names_ += '.';
+        prefix_sizes_.push_back(names_.size());
     }
+    return false;
 }
 
 }  // namespace mqb::formats

@@ -40,7 +40,7 @@ TEST_CASE("objects without members have no values") {
 TEST_CASE("keys are unescaped") { CHECK(leaves(R"({"a\"b":1,"\u00e9\n":{"x\\":2},"":3})") == "a\"b=1;\xc3\xa9\n.x\\=2;=3;"); }
 
 TEST_CASE("what is no object has none") {
-    for (const char* text : {"", " ", "[1]", "1", "\"{}\"", "null"}) CHECK(leaves(text) == "no object");
+    for (const char* text : {"", " ", "[1]", "1", "\"{}\"", "null", R"({"a":1,})", "\xef\xbb\xbf{}"}) CHECK(leaves(text) == "no object");
 }
 
 TEST_CASE("one walk serves many texts") {
