@@ -22,7 +22,8 @@ add_library(mqb_mqi INTERFACE)
 target_include_directories(mqb_mqi INTERFACE include)
 install(DIRECTORY include/ DESTINATION include COMPONENT development)
 
-mqb_add_plugin(ibmmq SURFACE surface.json LIBS mqb_mqi mqb::code_page mqb::xml pugixml::pugixml ${CMAKE_DL_LIBS}
+find_package(Boost 1.81 CONFIG REQUIRED)
+mqb_add_plugin(ibmmq SURFACE surface.json LIBS mqb_mqi mqb::code_page mqb::xml pugixml::pugixml Boost::headers ${CMAKE_DL_LIBS}
     SOURCES body_reader.cpp header_chain.cpp jms.cpp jms_reader.cpp jms_synonyms.cpp jms_writer.cpp map_message.cpp number_types.cpp
     config.cpp connection.cpp consumer.cpp library.cpp message_reader.cpp message_writer.cpp plugin.cpp properties.cpp publisher.cpp reason.cpp rfh2.cpp user_exit.cpp
     rpc/charset.cpp rpc/config.cpp rpc/parameters.cpp rpc/protocol.cpp rpc/record.cpp rpc/reply_address.cpp rpc/server.cpp rpc/session.cpp rpc/xml.cpp)

@@ -2,6 +2,9 @@
 
 #include <mqb/sdk/status.hpp>
 
+#define BOOST_DLL_USE_STD_FS  // without Boost.Filesystem
+#include <boost/dll/shared_library.hpp>
+
 #include <dlfcn.h>
 #include <vector>
 
@@ -21,25 +24,29 @@ std::vector<std::string> candidates() {
 }
 
 struct search {
+    boost::dll::shared_library client;
     library found{};
     std::string missing;
 
     search() {
         std::string tried;
         for (const std::string& file : candidates()) {
-            if (void* const handle = ::dlopen(file.c_str(), RTLD_NOW | RTLD_GLOBAL)) {
-                bind(handle, file);
+            namespace mode = boost::dll::load_mode;
+            std::error_code error;
+            client.load(file, mode::rtld_now | mode::rtld_global | mode::search_system_folders, error);
+            if (!error) {
+                bind(file);
                 return;
             }
-            const std::string why = ::dlerror();
+            const std::string why = ::dlerror();  // the error code is the same for every cause
             tried += (tried.empty() ? "" : ", ") +
                      (why.starts_with(file) && why.ends_with("No such file or directory") ? file : file + " (" + why + ')');
         }
         missing = "the IBM MQ client library is missing: install it, and set MQ_INSTALLATION_PATH or MQB_IBMMQ_LIBRARY; tried " + tried;
     }
-    void bind(void* handle, const std::string& file) {
+    void bind(const std::string& file) {
         const auto one = [&]<class Function>(Function*& slot, const char* name) {
-            slot = reinterpret_cast<Function*>(::dlsym(handle, name));
+            slot = client.has(name) ? &client.get<Function>(name) : nullptr;
             if (!slot && missing.empty()) missing = sdk::join(file, " is not a client library of IBM MQ 7 or later: it lacks ", name);
         };
         one(found.connect, "MQCONNX");
@@ -60,8 +67,8 @@ struct search {
 };
 
 const search& searched() {
-    static const search once;
-    return once;
+    static const search* const once = new search;  // its destructor would unload the library under its threads
+    return *once;
 }
 
 }  // namespace

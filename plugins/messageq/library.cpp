@@ -2,6 +2,9 @@
 
 #include <mqb/sdk/utf8.hpp>
 
+#define BOOST_DLL_USE_STD_FS  // without Boost.Filesystem
+#include <boost/dll/shared_library.hpp>
+
 #include <dlfcn.h>
 
 namespace mqb::messageq {
@@ -10,6 +13,7 @@ namespace {
 
 // The path does not come from a route file, which could otherwise run code that no list of plugins allows.
 struct loaded_library {
+    boost::dll::shared_library file;
     library calls{};
     std::string missing;
 
@@ -19,13 +23,14 @@ struct loaded_library {
             missing = "the MessageQ library is missing: set MQB_MESSAGEQ_LIBRARY to its path";
             return;
         }
-        void* const handle = ::dlopen(path, RTLD_NOW | RTLD_LOCAL);
-        if (handle == nullptr) {
+        std::error_code error;
+        file.load(path, boost::dll::load_mode::rtld_now | boost::dll::load_mode::search_system_folders, error);
+        if (error) {  // the code is the same for every cause
             missing = sdk::join("MQB_MESSAGEQ_LIBRARY cannot be loaded: ", std::string_view(::dlerror()));
             return;
         }
         const auto bind = [&]<class Function>(Function*& slot, const char* name) {
-            slot = reinterpret_cast<Function*>(::dlsym(handle, name));
+            slot = file.has(name) ? &file.get<Function>(name) : nullptr;
             if (slot == nullptr && missing.empty()) missing = sdk::join(path, " is not a MessageQ library: it lacks ", name);
         };
         bind(calls.attach, "pams_attach_q");
@@ -40,8 +45,8 @@ struct loaded_library {
 };
 
 const loaded_library& loaded() {
-    static const loaded_library once;
-    return once;
+    static const loaded_library* const once = new loaded_library;  // its destructor would unload the library under its threads
+    return *once;
 }
 
 std::pair<sdk::status, std::string_view> remedy_of(pams::status code) {

@@ -1,4 +1,4 @@
-# sdk/conformance: the kit. Knows the ABI headers, the SDK's UTF-8 check and units, drop-in manifests and Boost.JSON, no core and no host.
+# sdk/conformance: the kit. Knows the ABI headers, the SDK's UTF-8 check and units, drop-in manifests, Boost.JSON and Boost.DLL, no core and no host.
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json)
 add_library(mqb_conformance STATIC
     catalog.cpp child.cpp command.cpp connection_cutter.cpp consumer.cpp entered.cpp fake_host.cpp feeder.cpp format_driver.cpp guarded.cpp handle.cpp lent.cpp library.cpp nested.cpp operation.cpp

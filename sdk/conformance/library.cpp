@@ -3,11 +3,15 @@
 #include "sdk/dropin/file_name.hpp"
 #include "sdk/dropin/preset.hpp"
 
+#define BOOST_DLL_USE_STD_FS  // without Boost.Filesystem
+#include <boost/dll/shared_library.hpp>
+
 #include <dlfcn.h>
 #include <elf.h>
 #include <unistd.h>
 
 #include <cstring>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <mutex>
@@ -53,15 +57,16 @@ const mqb_plugin* open_drop_in(const library& plugin) {
 bool library::is_drop_in() const { return dropin::is_manifest(path); }
 
 const mqb_plugin* (*library::door() const)(void) {
-    std::string full = path.find('/') == std::string::npos ? "./" + path : path;
+    static auto* const loaded = new std::deque<boost::dll::shared_library>;  // never destroyed, because the host unloads no plugin either
     require_regular(path);
     mark("dlopen");
-    void* handle = dlopen(full.c_str(), RTLD_NOW | RTLD_LOCAL);
-    if (!handle) fail(rules::loadable, dlerror());
-    void* symbol = dlsym(handle, "mqb_plugin_v1");
+    std::error_code error;
+    const boost::dll::shared_library& file = loaded->emplace_back(path, boost::dll::load_mode::rtld_now, error);
+    if (error) fail(rules::loadable, dlerror());  // the code is the same for every cause
+    const bool has_symbol = file.has("mqb_plugin_v1");
     mark(nullptr);
-    if (!symbol) fail(rules::symbol, path + " has no symbol mqb_plugin_v1: " + dlerror());
-    return reinterpret_cast<const mqb_plugin* (*)(void)>(symbol);
+    if (!has_symbol) fail(rules::symbol, path + " has no symbol mqb_plugin_v1: " + dlerror());
+    return &file.get<const mqb_plugin*()>("mqb_plugin_v1");
 }
 
 const mqb_plugin* library::open() const {
