@@ -3,6 +3,7 @@
 #include "core/expressions/library/text_library.hpp"
 #include "core/expressions/library/text_support.hpp"
 
+#include <mqb/base/base64.hpp>
 #include <mqb/base/encoding_converter.hpp>
 
 #include <strings.h>
@@ -21,16 +22,10 @@ value decoded_value(const call& c, std::string_view bytes) {
     return value::of(bytes);
 }
 
-constexpr std::uint8_t no_sextet = 64;
-constexpr auto base64_sextets = [] {
-    constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    std::array<std::uint8_t, 256> sextets{};
-    sextets.fill(no_sextet);
-    for (std::uint8_t i = 0; i < 64; ++i) sextets[static_cast<unsigned char>(alphabet[i])] = i;
-    sextets['-'] = sextets['+'];
-    sextets['_'] = sextets['/'];
-    return sextets;
-}();
+// Accepts the alphabet for URLs too.
+std::optional<std::uint8_t> sextet_of(char digit) noexcept {
+    return base::base64_digit_value(digit == '-' ? '+' : digit == '_' ? '/' : digit);
+}
 
 value decode_base64_text(const call& c) {
     const std::string_view text = read_bytes(c, 0);
@@ -44,9 +39,9 @@ value decode_base64_text(const call& c) {
             ++padding;
             continue;
         }
-        const std::uint8_t sextet = base64_sextets[static_cast<unsigned char>(text[at])];
-        if (sextet == no_sextet || padding != 0) reject_syntax(c, "base64", "unexpected character", at);
-        bits = bits << 6 | sextet;
+        const std::optional<std::uint8_t> sextet = sextet_of(text[at]);
+        if (!sextet || padding != 0) reject_syntax(c, "base64", "unexpected character", at);
+        bits = bits << 6 | *sextet;
         bit_count += 6;
         if (bit_count < 8) continue;
         bit_count -= 8;
