@@ -71,7 +71,7 @@ lookup_stage::question lookup_stage::question_about(const message& m, const look
     const auto rendered = [&](const templates::text_template& from) -> std::string_view {
         const templates::rendering text = renderer_.append(texts.emplace_back(), from, m);
         fits &= text.what != templates::rendered::too_long;
-        if (text.of == templates::lack::evaluation) evaluation_error = templates::why_not(from, text);
+        if (fits && text.has_failed()) evaluation_error = templates::why_not(from, text);
         return texts.back();
     };
     // What says where the message was going, and who waits for it, is not for the one who is asked.

@@ -5,6 +5,8 @@
 #include "host/config/text_decoding.hpp"
 #include "host/config/yaml_reader.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
@@ -38,7 +40,7 @@ void refuse_what_is_no_text(std::string_view text) {
         throw unreadable(position_of(text, static_cast<std::size_t>(control - text.begin())),
                          std::string{"is not a text file: it contains the control byte "} + code);
     }
-    if (const std::size_t at = find_invalid_utf8(text); at != text.npos) throw unreadable(position_of(text, at), "is not UTF-8");
+    if (const std::size_t at = base::valid_utf8_prefix(text); at != text.size()) throw unreadable(position_of(text, at), "is not UTF-8");
 }
 
 }  // namespace
@@ -97,7 +99,7 @@ std::optional<std::string> read_document_text(const std::string& path, findings&
         to.error({}, "", too_large);
         return std::nullopt;
     }
-    return decode_text(std::move(text), to);
+    return decode_text(text, to);
 }
 
 node_ptr read_document_file(const std::string& path, findings& to) {

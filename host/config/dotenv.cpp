@@ -94,7 +94,7 @@ void read_dotenv_file(const std::string& path, environment& into, findings& to) 
     auto bytes = read_small_file(path, largest);
     to.in_file(path);
     if (!bytes) return to.error({}, "", bytes.error().text.substr(path.size() + 1));  // the finding names the file itself
-    if (const auto text = decode_text(std::move(*bytes), to)) read_dotenv(*text, path, into, to);
+    if (const auto text = decode_text(*bytes, to)) read_dotenv(*text, path, into, to);
 }
 
 }  // namespace mqb::config

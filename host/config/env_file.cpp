@@ -1,5 +1,7 @@
 #include "host/config/env_file.hpp"
 
+#include "host/config/text_decoding.hpp"
+
 #include <utility>
 
 namespace mqb::config {
@@ -118,13 +120,9 @@ private:
 }  // namespace
 
 environment parse_env_file(std::string_view text, std::string_view file_name, findings& diagnostics) {
-    const std::uint32_t source = diagnostics.source(file_name);
-    if (text.find('\0') != std::string_view::npos) {
-        diagnostics.error({0, 0, source}, "", "contains a NUL byte; save it as UTF-8 text");
-        return {};
-    }
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-    return env_file_parser{text, source, diagnostics}.parse();
+    const std::uint32_t source = diagnostics.in_file(file_name);
+    const std::optional<std::string> decoded = decode_file(text, diagnostics);
+    return decoded ? env_file_parser{*decoded, source, diagnostics}.parse() : environment{};
 }
 
 bool mentions_variable(std::string_view text, std::string_view name) {

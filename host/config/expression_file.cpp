@@ -49,7 +49,7 @@ node read_expression_file(const entry& option, const std::string& option_path, f
     }
     const std::string route_file = to.file();
     expression.text_start = {1, 1, to.in_file(path)};
-    if (auto text = decode_text(std::move(*bytes), to)) expression.text = std::move(*text);
+    if (auto text = decode_text(*bytes, to)) expression.text = std::move(*text);
     to.in_file(route_file);
     return expression;
 }

@@ -104,9 +104,9 @@ TEST_CASE("what cannot be read is told, and the rest is read") {
     REQUIRE(found.size() == 9);
     CHECK(found[0] == "DIR/none: contains no *.yaml, *.yml or *.json file");
     CHECK(found[1] == "DIR/b.toml: TOML is not supported; use YAML or JSON");
-    CHECK(found[2] == "DIR/c.yaml:1:4: is not a text file: it contains the control byte 0x00");
-    CHECK(found[3] == "DIR/d.yaml:2:8: is not UTF-8; save the whole file as UTF-8");
-    CHECK(found[4] == "DIR/e.yaml: starts as UTF-16LE but is not valid in that encoding; save the file as UTF-8");
+    CHECK(found[2] == "DIR/c.yaml:1:4: the text has a NUL character, as UTF-16 without a byte order mark has; save the file as UTF-8");
+    CHECK(found[3] == "DIR/d.yaml:2:8: the text is not valid UTF-8; save the file as UTF-8");
+    CHECK(found[4] == "DIR/e.yaml:1:1: the text is not valid UTF-16LE; save the file as UTF-8");
     CHECK(found[5].starts_with("DIR/f.json:1:7: JSON: "));
     CHECK(found[6] == "DIR/g.yaml:1:1: warning: the file is empty and defines no routes");
     CHECK(found[7].starts_with("DIR/i.yaml:2:1: "));

@@ -2,7 +2,7 @@
 
 #include "host/config/scalar.hpp"
 
-#include <simdjson.h>
+#include <mqb/base/text_decoding.hpp>
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -53,11 +53,11 @@ core::result<std::string> read_small_file(const std::string& path, std::size_t l
 core::result<std::string> read_secret_file(const std::string& path, std::size_t largest) {
     auto bytes = read_small_file(path, largest);
     if (!bytes) return bytes;
-    std::string text = std::move(*bytes);
-    if (text.ends_with('\n')) text.pop_back();
-    if (text.ends_with('\r')) text.pop_back();
-    if (!simdjson::validate_utf8(text.data(), text.size())) return failed(path, "is not UTF-8");
-    return text;
+    auto text = base::decode_text(*bytes);
+    if (!text) return failed(path, text.error().message());
+    if (text->ends_with('\n')) text->pop_back();
+    if (text->ends_with('\r')) text->pop_back();
+    return std::move(*text);
 }
 
 // Elsewhere a login without a password may be a token. `prefix` ends with the URL's scheme.

@@ -17,10 +17,9 @@ inline constexpr std::string_view no_break_space = "\xc2\xa0";
 // Replaces CR and CRLF with LF and removes byte order marks at the start of a line, which concatenated files have.
 [[nodiscard]] std::string normalize_lines(std::string_view text);
 
-// The offset of the first byte that is not part of a UTF-8 sequence, or npos.
-[[nodiscard]] std::size_t find_invalid_utf8(std::string_view text);
-
-// Accepts UTF-8, UTF-16 and UTF-32, and Windows-1252 with a warning. Reports an error about `to.file()` and returns nothing otherwise.
-[[nodiscard]] std::optional<std::string> decode_text(std::string bytes, findings& to);
+// Reads the encoding of the byte order mark, or else UTF-8. Reports an error about `to.file()` and returns nothing if that fails.
+[[nodiscard]] std::optional<std::string> decode_file(std::string_view bytes, findings& to);
+// The same, followed by normalize_lines.
+[[nodiscard]] std::optional<std::string> decode_text(std::string_view bytes, findings& to);
 
 }  // namespace mqb::config

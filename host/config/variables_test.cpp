@@ -145,10 +145,10 @@ TEST_CASE("the text of a file is a secret wherever it stands, without the end of
           lines{"f.yaml:1:38: input.login.user: /nowhere/x cannot be read: No such file or directory"});
     CHECK(complaints("{output: null, input: {login: {user: '${file:/}'}}}") ==
           lines{"f.yaml:1:38: input.login.user: / cannot be read: is not a file"});
-    const scratch_file binary{"\xff\xfe"};
+    const scratch_file binary{"\xff\xff"};
     CHECK(complaints("{output: null, input: {login: {user: '${file:" + binary.name + "}'}}}")
               .at(0)
-              .ends_with("cannot be read: is not UTF-8"));
+              .ends_with("cannot be read: line 1: the text is not valid UTF-8; save the file as UTF-8"));
     const scratch_file large{std::string(largest_secret_file + 1, 'x')};
     CHECK(complaints("{output: null, input: {login: {user: '${file:" + large.name + "}'}}}")
               .at(0)

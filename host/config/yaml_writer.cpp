@@ -2,6 +2,7 @@
 
 #include "host/config/scalar.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
@@ -13,9 +14,15 @@ namespace mqb::config {
 namespace {
 
 // YAML reads these as line breaks, or does not allow them.
-constexpr std::pair<std::string_view, std::string_view> escaped_sequences[] = {
-    {"\"", "\\\""},        {"\\", "\\\\"},        {"\n", "\\n"},         {"\t", "\\t"},        {"\u2028", "\\u2028"},
-    {"\u2029", "\\u2029"}, {"\ufeff", "\\ufeff"}, {"\ufffe", "\\ufffe"}, {"\uffff", "\\uffff"}};
+constexpr std::pair<std::string_view, std::string_view> escaped_sequences[] = {{"\"", "\\\""},
+                                                                               {"\\", "\\\\"},
+                                                                               {"\n", "\\n"},
+                                                                               {"\t", "\\t"},
+                                                                               {"\u2028", "\\u2028"},
+                                                                               {"\u2029", "\\u2029"},
+                                                                               {base::utf8_mark.bytes, "\\ufeff"},
+                                                                               {"\ufffe", "\\ufffe"},
+                                                                               {"\uffff", "\\uffff"}};
 
 std::string double_quoted(std::string_view text) {
     std::string result = "\"";

@@ -1,5 +1,7 @@
 #include "field.hpp"
 
+#include <mqb/base/base64.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::amqp {
@@ -8,10 +10,12 @@ namespace {
 
 constexpr int deepest = 32;  // of what becomes JSON; below it null
 
+// Bytes that are not UTF-8 become base64, as in the text form of metadata.
 void append_string(std::string& to, std::string_view bytes) {
-    std::string text;
-    sdk::append_as_utf8(bytes, text);
-    sdk::append_json_text(to, text);
+    if (base::is_utf8(bytes)) return sdk::append_json_text(to, bytes);
+    to += '"';
+    base::append_base64(to, bytes);
+    to += '"';
 }
 
 void append_json(std::string& to, const amqp_field_value_t& field, int depth) {

@@ -38,13 +38,11 @@ void reader::read_record(sdk::format_batch& batch) {
     unread_.remove_prefix(record.size);
     ++position_;
     if (position_ <= start_) return;
+    if (!record.is_utf8) return batch.reject(json_, position_, "a string is not UTF-8");
     if (batch.wants_types()) set_types(batch, types_.notation(schema_.root(), record.details, json_));
     if (const std::string warning = types_.take_warning(); !warning.empty()) warn(warning);
     if (record.details.has_counts && !std::exchange(has_reported_counts_, true)) warn(schema_registry::avro::count_warning);
-    if (record.is_utf8)
-        batch.add(json_, position_);
-    else
-        batch.reject(json_, position_, "a string is not UTF-8; this payload has U+FFFD for its invalid bytes");
+    batch.add(json_, position_);
 }
 
 // Records have no lengths, so the next one that can be found begins the next block.

@@ -1,7 +1,8 @@
 #include "lexer.hpp"
 
 #include <mqb/base/text.hpp>
-#include <mqb/sdk/utf8.hpp>
+#include <mqb/base/text_decoding.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 
@@ -28,25 +29,22 @@ std::string_view first_columns(std::string_view text, std::size_t count) {
     return text;
 }
 
-// As UTF-8, with tabs expanded and without trailing spaces. Bytes that are not UTF-8 are read as Latin-1.
-std::vector<std::string> source_lines(std::string_view source) {
-    if (source.starts_with("\ufeff")) source.remove_prefix(3);
+// As UTF-8, with tabs expanded and without trailing spaces.
+std::vector<std::string> source_lines(std::string_view bytes) {
+    const auto text = base::decode_text(bytes);
+    if (!text) throw source_error(text.error().line, text.error().problem);
+    std::string_view source = *text;
     std::vector<std::string> lines(1);
     while (!source.empty()) {
         const auto byte = static_cast<unsigned char>(source.front());
-        const int length = byte < 0x80 ? 1 : sdk::utf8_character(source);
-        const std::string_view character = source.substr(0, static_cast<std::size_t>(std::max(length, 1)));
+        const std::string_view character = source.substr(0, base::first_utf8_sequence(source).size);
         source.remove_prefix(character.size());
-        if (byte == 0) throw source_error(lines.size(), "the copybook is UTF-16 or binary; save it as UTF-8");
         if (byte == '\n' || (byte == '\r' && !source.starts_with('\n'))) {
             lines.emplace_back();
         } else if (byte == '\t') {
             lines.back().append(8 - lines.back().size() % 8, ' ');
         } else if (byte < ' ' || character == "\u00a0") {
             lines.back() += ' ';
-        } else if (length < 0) {
-            lines.back() += static_cast<char>(0xC0 | byte >> 6);
-            lines.back() += static_cast<char>(byte & 0xBF);
         } else {
             lines.back() += character;
         }

@@ -2,6 +2,8 @@
 #include "jms.hpp"
 #include "message.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
+
 namespace mqb::ibmmq {
 
 namespace {
@@ -12,7 +14,7 @@ bool has_reversed_integers(const MQMD& descriptor) { return (descriptor.Encoding
 bool has_redundant_mark(const MQMD& descriptor, std::string_view text) {
     const MQLONG ccsid = descriptor.CodedCharSetId;
     const bool is_utf16 = ccsid == 1200 || ccsid == 13488 || ccsid == 17584;
-    return is_utf16 && text.starts_with(has_reversed_integers(descriptor) ? "\xff\xfe" : "\xfe\xff");
+    return is_utf16 && text.starts_with(has_reversed_integers(descriptor) ? base::utf16le_mark.bytes : base::utf16be_mark.bytes);
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 #include "json_schema/document.hpp"
 #include "json_schema/validator.hpp"
 
+#include <mqb/base/text_decoding.hpp>
+
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
@@ -37,7 +39,9 @@ json schema_in_file(const std::string& path) {
     if (std::filesystem::file_size(path, failed) > max_schema_bytes || failed) throw std::runtime_error("is larger than 16 MiB");
     std::ifstream file{path, std::ios::binary};
     if (!file) throw std::runtime_error(std::generic_category().message(errno));
-    return read_document(std::string{std::istreambuf_iterator<char>{file}, {}}).root;
+    const auto text = base::decode_text(std::string{std::istreambuf_iterator<char>{file}, {}});
+    if (!text) throw std::runtime_error(text.error().message());
+    return read_document(*text).root;
 }
 
 class validation_step final : public payload::stateless_step {

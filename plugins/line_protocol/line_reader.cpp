@@ -2,6 +2,7 @@
 
 #include "line_writer.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
@@ -41,10 +42,8 @@ std::string float_json(std::string_view word) {
 
 }  // namespace
 
-line_reader::line_reader(std::string_view text, const config& options) : text_(text), options_(options), rest_(text) {
-    constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
-    if (rest_.starts_with(byte_order_mark)) rest_.remove_prefix(byte_order_mark.size());
-}
+line_reader::line_reader(std::string_view text, const config& options)
+    : text_(text), options_(options), rest_(base::without_byte_order_mark(text)) {}
 
 sdk::failure line_reader::error(std::string_view problem) const {
     return sdk::rejected("line ", std::ranges::count(text_.substr(0, point_offset_), '\n') + 1, ": ", problem);

@@ -1,5 +1,6 @@
 #include "line_writer.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/decimal.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
@@ -84,7 +85,7 @@ void append_integer(std::string& line, std::string_view text, const line_part& f
 void append_measurement(std::string& line, std::string_view measurement) {
     const line_part part{"measurement", measurement};
     if (measurement.starts_with('#')) throw part.error("starts with #, which would make the line a comment");
-    if (measurement.starts_with("\xef\xbb\xbf")) throw part.error("starts with a byte order mark");
+    if (base::has_byte_order_mark(measurement)) throw part.error("starts with a byte order mark");
     append_unquoted(line, measurement, false, part);
 }
 

@@ -1,5 +1,7 @@
 #include "digested_source.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
+
 namespace mqb::object_store {
 
 namespace {
@@ -35,7 +37,6 @@ void digested_source::start_at(std::uint64_t offset) {
 }
 
 std::size_t digested_source::read_at(std::uint64_t offset, std::span<char> buffer) {
-    constexpr std::string_view utf16_signs("\0\xfe\xff", 3);
     offset += start_;
     const std::string_view bytes(buffer.data(), feed_.read_at(offset, buffer));
     if (bytes.empty()) return 0;
@@ -43,7 +44,10 @@ std::size_t digested_source::read_at(std::uint64_t offset, std::span<char> buffe
         has_hole_ = !feed_.is_prefetched() || offset - next_chunk_ >= object_feed::chunk_bytes;
         if (!has_hole_) digest_chunk();
     }
-    if (offset == 0) may_be_utf16_ = bytes.substr(0, 4).find_first_of(utf16_signs) != std::string_view::npos;
+    if (offset == 0) {
+        const bool has_wide_mark = base::find_byte_order_mark(bytes).value_or(base::utf8_mark) != base::utf8_mark;
+        may_be_utf16_ = has_wide_mark || bytes.substr(0, 4).contains('\0');
+    }
     if (offset + bytes.size() == object_.size) note_last_line(bytes);
     return bytes.size();
 }

@@ -5,6 +5,7 @@
 #include "json/text.hpp"
 
 #include <mqb/base/url.hpp>
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::object_store::hive {
@@ -13,11 +14,14 @@ namespace {
 
 constexpr std::string_view white_space = " \t\r\n";
 
+// A name that is not UTF-8 stays in its percent-encoded form.
 std::string decoded(std::string_view text) {
-    const std::string bytes = base::percent_decoded(text);
-    std::string result;
-    sdk::append_as_utf8(sdk::is_utf8(bytes) ? std::string_view(bytes) : text, result);
-    return result;
+    std::string bytes = base::percent_decoded(text);
+    if (base::is_utf8(bytes)) return bytes;
+    if (base::is_utf8(text)) return std::string(text);
+    std::string encoded;
+    base::append_percent_encoded(encoded, text, [](char byte) { return base::is_ascii(byte); });
+    return encoded;
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 #include "protobuf_source/source.hpp"
 #include "types/schema_file.hpp"
 
+#include <mqb/base/text_decoding.hpp>
+
 #include <filesystem>
 
 namespace mqb::protobuf {
@@ -15,15 +17,21 @@ namespace {
 
 using file_list = std::vector<const pb::FileDescriptor*>;
 
+std::string read_proto_file(const std::string& path) {
+    auto text = base::decode_text(types::read_schema_file("schema_file", path));
+    if (!text) throw sdk::bad_config("schema_file: '", path, "': ", text.error().message());
+    return std::move(*text);
+}
+
 std::string read_source(const config& options, const std::string& name) {
-    if (name == options.schema_file) return types::read_schema_file("schema_file", name);
+    if (name == options.schema_file) return read_proto_file(name);
     std::vector<std::filesystem::path> directories(options.import_paths.begin(), options.import_paths.end());
     directories.push_back(std::filesystem::path(options.schema_file).parent_path());
     directories.emplace_back(".");
     for (const std::filesystem::path& directory : directories) {
         const std::filesystem::path path = directory / name;
         std::error_code ignored;
-        if (std::filesystem::exists(path, ignored)) return types::read_schema_file("schema_file", path.string());
+        if (std::filesystem::exists(path, ignored)) return read_proto_file(path.string());
     }
     if (const auto built_in = protobuf_json::known_proto_file(name)) return *built_in;
     throw sdk::bad_config("schema_file: cannot find the import '", name, "'; add the directory in which that path starts to import_paths");

@@ -15,8 +15,6 @@ inline constexpr int utf16_little_endian = 1202;
 inline constexpr int utf8 = 1208;
 }  // namespace ccsid
 
-inline constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
-
 // False for UTF-16 and EBCDIC.
 bool has_ascii_markup(int page);
 
@@ -32,12 +30,13 @@ public:
     void from_utf8(std::string& document);
     bool writes_utf8() const noexcept;
 
-    // The steps of to_utf8, for a document that is read in parts. `detect` takes its start, and returns its code page.
-    int detect(std::string_view document);
+    // The steps of to_utf8, for a document that is read in parts. `read_code_page` removes the byte order mark from its start.
+    int read_code_page(std::string_view& start);
     void refuse_mislabelled(std::string_view text) const;
     std::string_view part_to_utf8(std::string_view part, int page);
 
 private:
+    int unmarked_code_page(std::string_view document);
     sdk::failure declaration_error(std::string_view problem) const;
 
     std::optional<int> configured_ccsid_;

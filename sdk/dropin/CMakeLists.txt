@@ -2,4 +2,4 @@
 add_library(mqb_dropin STATIC manifest.cpp preset.cpp)
 target_compile_features(mqb_dropin PUBLIC cxx_std_23)
 target_include_directories(mqb_dropin PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)
-target_link_libraries(mqb_dropin PUBLIC mqb_plugin_api Boost::json)
+target_link_libraries(mqb_dropin PUBLIC mqb_plugin_api Boost::json PRIVATE mqb::base)

@@ -3,6 +3,7 @@
 #include "sdk/dropin/file_name.hpp"
 
 #include <mqb/plugin.h>
+#include <mqb/base/text_decoding.hpp>
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/stream_parser.hpp>
@@ -28,7 +29,6 @@ constexpr std::uintmax_t max_manifest_bytes = 1U << 20;
 }
 
 json::object parse_document(std::string_view text) {
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     json::stream_parser parser;
     boost::system::error_code error;
     const std::size_t parsed = parser.write(text.data(), text.size(), error);
@@ -165,11 +165,13 @@ std::uint32_t component::sides() const noexcept {
 
 manifest parse_manifest(std::string_view text, const std::string& name, const fs::path& directory) {
     check_type_name(name);
-    json::object document = parse_document(text);
+    const auto decoded = base::decode_text(text);
+    if (!decoded) throw std::runtime_error(decoded.error().message());
+    json::object document = parse_document(*decoded);
     check_top_keys(document);
     manifest plugin;
     plugin.name = name;
-    plugin.text = text;
+    plugin.text = *decoded;
     plugin.version = required_label(document, "version");
     plugin.licence = required_label(document, "licence");
     json::value& run = document["run"];

@@ -44,6 +44,10 @@ test("results are published in order, and messages outlive their batch", async (
   assert.deepEqual([source.commits, source.isClosed], [Array(5).fill("ack"), true]);
 });
 
+test("the text of a payload that is not UTF-8 is an error", () => {
+  assert.throws(() => new Message(Buffer.from("café", "latin1")).text(), TypeError);
+});
+
 function program(stateDir, text) {
   const script = `import { Consumer, Publisher, Route, configure } from "mqbridge"; ${text}`;
   const options = { env: { ...process.env, MQB_STATE_DIR: stateDir }, encoding: "utf8", timeout: 60_000 };

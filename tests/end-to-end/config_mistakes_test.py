@@ -30,7 +30,6 @@ SAVED_AS = {
     "two BOMs": lambda text: ("\ufeff\n" + text).encode("utf-8-sig"),
     "empty lines": lambda text: f"\n \n{text}\n\n".encode(),
     "UTF-16 with CRLF": lambda text: text.replace("\n", "\r\n").encode("utf-16"),
-    "UTF-16LE without a BOM": lambda text: text.encode("utf-16-le"),
     "UTF-16BE": lambda text: ("\ufeff" + text).encode("utf-16-be"),
     "UTF-32": lambda text: text.encode("utf-32"),
 }
@@ -63,16 +62,11 @@ class Encodings(Case):
                     self.assertEqual(self.bridge("check", name).stderr, "")
                     self.assertEqual(self.written(name), "é\nü\n")
 
-    def test_windows_1252_is_read_with_a_warning(self):
-        (self.folder / "r.yaml").write_bytes(ROUTE.encode("cp1252"))
-        (self.folder / ".env").write_bytes("\nA=€\n".encode("cp1252"))
-        warning = "warning: is not UTF-8 and was read as Windows-1252; save the file as UTF-8\n"
-        self.assertEqual(self.bridge("check", "r.yaml").stderr, f".env:2:3: {warning}r.yaml:1:4: {warning}")
-        self.assertEqual(self.written(), "€\nü\n")
-
-    def test_mixed_and_truncated_encodings_are_refused(self):
-        for data, error in ((b"# \xc3\xbc\n# \xfc\n", "r.yaml:2:3: is not UTF-8; save the whole file as UTF-8\n"),
-                            (ROUTE.encode("utf-16")[:-1], "r.yaml: starts as UTF-16LE but is not valid")):
+    def test_other_mixed_and_truncated_encodings_are_refused_with_their_place(self):
+        for data, error in ((b"# \xc3\xbc\n# \xfc\n", "r.yaml:2:3: the text is not valid UTF-8; save the file as UTF-8\n"),
+                            (ROUTE.encode("cp1252"), "r.yaml:1:4: the text is not valid UTF-8"),
+                            (ROUTE.encode("utf-16-le"), "r.yaml:1:2: the text has a NUL character, as UTF-16 without a byte order mark has"),
+                            ("a:\nb:".encode("utf-16")[:-1], "r.yaml:2:2: the text is not valid UTF-16LE")):
             (self.folder / "r.yaml").write_bytes(data)
             done = self.bridge("check", "r.yaml")
             self.assertEqual((done.returncode, done.stderr[:len(error)]), (2, error))

@@ -206,6 +206,7 @@ class Encodings(OracleTest):
             self.agree(f"b = encodeText(s, '{name}'); [hex(b), decodeText(b, '{name}')]",
                        lambda s, name=name: [s.encode(name).hex(), s], s=partial(text, alphabet="abcé日", longest=4))
         self.gives("len(decodeText(encodeText(repeat('é', 50000), 'UTF-16'), 'UTF-16'))", "50000")
+        self.fails("parseSyslog(decodeHex('3c31333ee9', 'bytes'))", "use decodeText")
         self.fails("decodeText(decodeHex('410042', 'bytes'), 'UTF-16LE')", "at offset 2")
 
     def test_url_and_html(self):

@@ -40,9 +40,9 @@ class Service(operations.Case):
         self.configure({"r": copying()})
         self.write("wide", "A\0=\0")
         for command in ("run", "check", "explain"):
-            for name, error in [("absent", "cannot be read: No such file"), ("wide", "contains a NUL byte")]:
+            for name, error in [("absent", ": cannot be read: No such file"), ("wide", ":1:2: the text has a NUL character")]:
                 done = self.bridge(command, "routes.json", "--env-file", name)
-                self.assertEqual((done.returncode, done.stderr.count(f"{name}: {error}")), (2, 1), done.stderr)
+                self.assertEqual((done.returncode, done.stderr.count(name + error)), (2, 1), done.stderr)
         self.assertEqual(self.bridge("check", "routes.json", "--env-file=-absent").returncode, 0)
 
     def test_commands_for_a_running_host_read_the_file(self):

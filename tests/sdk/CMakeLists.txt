@@ -3,7 +3,7 @@ mqb_add_test(sdk_unit LABEL unit
     SOURCES base64_test.cpp batch_test.cpp blocking_consumer_test.cpp blocking_publisher_test.cpp json_test.cpp message_id_test.cpp metadata_test.cpp
         method_checks_test.cpp middleware_test.cpp misuse_test.cpp option_test.cpp utf8_test.cpp uuid_test.cpp worker_test.cpp
     LIBS mqb::sdk)
-mqb_add_test(sdk_base SINGLE_THREADED LABEL unit SOURCES base_decimal_test.cpp base_text_test.cpp base_time_test.cpp base_time_zone_test.cpp LIBS mqb::base)
+mqb_add_test(sdk_base SINGLE_THREADED LABEL unit SOURCES base_decimal_test.cpp base_encoding_test.cpp base_text_test.cpp base_time_test.cpp base_time_zone_test.cpp LIBS mqb::base)
 mqb_add_test(sdk_broker SINGLE_THREADED LABEL unit SOURCES broker_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_adaptive_window SINGLE_THREADED LABEL unit SOURCES adaptive_window_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_fault_search SINGLE_THREADED LABEL unit SOURCES fault_search_test.cpp LIBS mqb::base)

@@ -7,6 +7,7 @@ export type Payload = Uint8Array | string;
 export type Metadata = Record<string, string>;
 
 const EMPTY = Buffer.alloc(0);
+const STRICT_UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const NO_PAYLOAD = 0xffffffff;
 const HEAD_SIZE = 24;
 const EXPECTED = "expected a Message, bytes, a string or a JSON value";
@@ -47,8 +48,9 @@ export class Message {
     return this.#id.length ? this.#id.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : null;
   }
 
+  /** Throws a TypeError if the payload is not UTF-8. */
   text(): string {
-    return this.payload.toString();
+    return STRICT_UTF8.decode(this.payload);
   }
 
   /** `largeIntegers` overrides the option of `configure`. */
@@ -71,7 +73,7 @@ export class Message {
 
   /** @internal For console.log. */
   [Symbol.for("nodejs.util.inspect.custom")](): object {
-    return { payload: this.isTombstone ? null : this.text(), metadata: { ...this.metadata }, id: this.id };
+    return { payload: this.isTombstone ? null : this.payload.toString(), metadata: { ...this.metadata }, id: this.id };
   }
 
   /** @internal Throws if the metadata is invalid. */

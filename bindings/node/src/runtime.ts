@@ -207,7 +207,7 @@ export function finish(job: Header, result: object, messages: Buffer[] = []): vo
 
 /** @internal */
 export async function fileSource(file: string, name?: string): Promise<Source> {
-  return { text: await fs.promises.readFile(file, "utf8"), file, name };
+  return { text: new TextDecoder("utf-8", { fatal: true }).decode(await fs.promises.readFile(file)), file, name };
 }
 
 /** @internal */

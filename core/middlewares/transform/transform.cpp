@@ -22,6 +22,8 @@
 #include "core/table_marker.hpp"
 #include "core/tombstone.hpp"
 
+#include <mqb/base/text_decoding.hpp>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -323,7 +325,9 @@ result<std::string> text_of_file(const std::string& path) {
     if (std::filesystem::file_size(path, failed) > largest_schema || failed) return broken("is larger than 16 MiB");
     std::ifstream file{path, std::ios::binary};
     if (!file) return broken(std::generic_category().message(errno));
-    return std::string{std::istreambuf_iterator<char>{file}, {}};
+    auto text = base::decode_text(std::string{std::istreambuf_iterator<char>{file}, {}});
+    if (!text) return broken(text.error().message());
+    return std::move(*text);
 }
 
 result<std::string> text_as_loaded(const std::string& path) {

@@ -11,6 +11,8 @@
 #include "host/tools/try/message_forms.hpp"
 #include "host/tools/try/sample_parser.hpp"
 
+#include <mqb/base/text_decoding.hpp>
+
 #include <fmt/format.h>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
@@ -40,25 +42,21 @@ std::string sample_bytes(const std::string& path) {
     return bytes;
 }
 
-sample_content read_text_sample(const std::string& path, const std::string& format, std::size_t limit) {
+sample_content read_text_sample(const std::string& path, const std::string& format, const std::string& encoding, std::size_t limit) {
     std::string bytes = sample_bytes(path);
     const bool is_cut = bytes.size() > max_sample_bytes;
     const char* const too_large = "is larger than 16 MiB; use a smaller sample, a lower --limit, or --format json_array for an array";
     if (is_cut && (format == "whole" || format == "json")) throw std::invalid_argument(too_large);
     if (format == "whole") return {{written_message{std::move(bytes)}}, {}};
     if (is_cut) bytes.resize(bytes.rfind('\n') + 1);
-    config::findings found;
-    found.in_file(path);
-    const std::optional<std::string> text = config::decode_text(std::move(bytes), found);
-    if (!text || text->find('\0') != std::string::npos)
-        throw std::invalid_argument("is not UTF-8 text; convert it, or pass --format whole to take it as one payload");
+    const auto text = base::decode_text(bytes, encoding.empty() ? "UTF-8" : encoding);
+    if (!text) throw std::invalid_argument(text.error().message() + ", or pass --format whole to take it as one payload");
     sample_layout layout = sample_layout::unknown;
     if (format == "lines") layout = sample_layout::lines;
     if (format == "jsonl") layout = sample_layout::json_lines;
     if (format == "json") layout = sample_layout::json;
-    sample_content content{parse_sample(*text, layout, limit), {}};
+    sample_content content{parse_sample(config::normalize_lines(*text), layout, limit), {}};
     if (is_cut && content.messages.size() < limit) throw std::invalid_argument(too_large);
-    for (const config::finding& finding : found.sorted()) content.warnings.push_back(path + ": " + finding.text);
     return content;
 }
 
@@ -174,11 +172,14 @@ sample_content read_records(const try_options& options, const config::planned_ro
     const std::string format = options.format.empty() ? format_by_name(options.sample, input) : options.format;
     if (std::error_code error; options.sample != "-" && (std::filesystem::is_directory(options.sample, error) || error))
         throw std::invalid_argument(error ? error.message() : "is a directory");
-    if (is_among(format, {"", "json", "jsonl", "lines", "whole"})) return read_text_sample(options.sample, format, limit);
-    boost::json::object file_options{{"path", options.sample}, {"format", format}, {"resume", false}};
     const std::string input_format = input_option(input, "format");
     const bool has_same_format =
         input_format.empty() ? lower_case_extension(input_option(input, "path")) == '.' + format : input_format == format;
+    if (is_among(format, {"", "json", "jsonl", "lines", "whole"})) {
+        const bool is_like_input = has_same_format || (format.empty() && input_format == "lines");
+        return read_text_sample(options.sample, format, is_like_input ? input_option(input, "encoding") : "", limit);
+    }
+    boost::json::object file_options{{"path", options.sample}, {"format", format}, {"resume", false}};
     for (const char* key : {"csv", "format_options", "encoding", "delimiter", "on_unknown_field", "record_bytes", "length_prefix",
                             "length_includes_rdw", "header_bytes", "footer_bytes", "keep_empty_lines", "source_metadata", "source_types"})
         if (has_same_format && input.contains(key)) file_options[key] = input.at(key);

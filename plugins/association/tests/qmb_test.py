@@ -409,7 +409,7 @@ class Import(bridge.Case):
             text.encode("utf-16"),
             ("\ufeff" + text).encode("utf-16-be"),
             text.replace("   ", "\t").rstrip(),
-            ("!Grüße\n" + text).encode("latin-1"),
+            "!Grüße\n" + text,
         ):
             self.assertEqual(imported(data).stdout, imported(text).stdout)
 

@@ -2,17 +2,36 @@
 
 #include "xml/syntax.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
+#include <mqb/base/utf8.hpp>
+
 namespace mqb::ibmmq::rpc {
 
 namespace {
 
-using xml::declaration_start;
-using xml::ebcdic_declaration_start;
+constexpr int ccsid_utf16_of_either_order = 1200;
 
 bool is_utf16_ccsid(int ccsid) { return (ccsid >= 1200 && ccsid <= 1205) || ccsid == 13488 || ccsid == 17584; }
 
-bool is_ascii_text(std::string_view text) {
-    return std::ranges::all_of(text, [](unsigned char byte) { return byte < 0x80; });
+// None without a declaration, and for one that is not written in the kind of code page that it names: a queue manager or a string API has
+// converted that document since.
+std::optional<int> declared_ccsid(std::string_view document) {
+    const std::string charset = xml::declared_charset(document);
+    if (charset.empty()) return std::nullopt;
+    const std::optional<int> ccsid = ccsid_of_charset(charset);
+    if (!ccsid)
+        throw sdk::rejected("the XML document declares the encoding ", broker::quoted(charset),
+                            ", which is not known; set unformatted_ccsid");
+    const bool is_outdated = is_utf16_ccsid(*ccsid) || is_ebcdic_ccsid(*ccsid) != document.starts_with(xml::ebcdic_declaration_start);
+    return is_outdated ? std::nullopt : ccsid;
+}
+
+// A program that sets no format often leaves the queue manager's CCSID on UTF-8.
+void refuse_two_readings(const encoded_text& body) {
+    if (body.bytes.empty() || body.ccsid == ccsid_utf8 || is_utf16_ccsid(body.ccsid) || !base::is_utf8(body.bytes)) return;
+    if (base::is_ascii(body.bytes) && !is_ebcdic_ccsid(body.ccsid)) return;
+    throw sdk::rejected("the message has no format and names the code page ", body.ccsid,
+                        ", but is also valid UTF-8; set unformatted_ccsid to ", ccsid_utf8, " for UTF-8, or to ", body.ccsid);
 }
 
 }  // namespace
@@ -22,42 +41,30 @@ ebcdic_newline newline_rule(const config& options) { return options.newline.valu
 std::string_view to_utf8(const encoded_text& text, const config& options, converter& tables) {
     if (text.ccsid == ccsid_utf8 && sdk::is_utf8(text.bytes)) return text.bytes;
     const auto converted = tables.convert(text.bytes, {text.ccsid, ccsid_utf8, text.is_little_endian, newline_rule(options)});
-    if (!converted) throw sdk::rejected("the message is not text: ", tables.error());
+    if (!converted) throw sdk::rejected("the message is not text: ", tables.error(), "; if it has no format, set unformatted_ccsid");
     if (!sdk::is_utf8(*converted)) throw sdk::rejected("the message is not text in the code page ", text.ccsid);
     return *converted;
 }
 
-encoded_text without_byte_order_mark(encoded_text text) {
-    constexpr int ccsid_utf16_of_either_order = 1200;
-    const bool is_little_endian = text.bytes.starts_with("\xff\xfe");
-    const bool has_mark = is_little_endian || text.bytes.starts_with("\xfe\xff");
+encoded_text unformatted_text(encoded_text body, std::optional<int> configured_ccsid, bool is_xml) {
+    if (const auto mark = base::find_byte_order_mark(body.bytes)) {
+        const std::string_view rest = body.bytes.substr(mark->bytes.size());
+        if (mark == base::utf8_mark) return {rest, ccsid_utf8};
+        if (mark == base::utf16le_mark || mark == base::utf16be_mark)
+            return {rest, ccsid_utf16_of_either_order, mark == base::utf16le_mark};
+        throw sdk::rejected("the message has the encoding ", mark->encoding, ", which is not supported");
+    }
+    if (configured_ccsid) return {body.bytes, *configured_ccsid, body.is_little_endian};
+    if (is_xml) body.ccsid = declared_ccsid(body.bytes).value_or(body.ccsid);
+    refuse_two_readings(body);
+    return body;
+}
+
+encoded_text without_utf16_mark(encoded_text text) {
+    const bool is_little_endian = text.bytes.starts_with(base::utf16le_mark.bytes);
+    const bool has_mark = is_little_endian || text.bytes.starts_with(base::utf16be_mark.bytes);
     if (!is_utf16_ccsid(text.ccsid) || !has_mark) return text;
     return {text.bytes.substr(2), ccsid_utf16_of_either_order, is_little_endian};
-}
-
-int ccsid_of_unformatted(const encoded_text& body) {
-    if (!sdk::is_utf8(body.bytes)) return body.ccsid;
-    if (is_utf16_ccsid(body.ccsid) && body.bytes.find('\0') != std::string_view::npos) return body.ccsid;
-    if (is_ascii_text(body.bytes) || !is_ebcdic_ccsid(body.ccsid)) return ccsid_utf8;
-    // A few short EBCDIC words, such as "Ok", are valid UTF-8 too.
-    converter tables;
-    const auto text = tables.convert(body.bytes, {body.ccsid, ccsid_utf8, true, ebcdic_newline::line_feed});
-    return text && is_ascii_text(*text) ? body.ccsid : ccsid_utf8;
-}
-
-std::optional<int> ccsid_of_unformatted_xml(const encoded_text& body) {
-    const bool has_wide_units = body.bytes.substr(0, 4).find('\0') != std::string_view::npos;
-    if (has_wide_units || body.bytes.starts_with("\xef\xbb\xbf")) return {};
-    const std::string charset = xml::declared_charset(body.bytes);
-    if (charset.empty()) return ccsid_of_unformatted(body);
-    const std::optional<int> declared = ccsid_of_charset(charset);
-    converter tables;
-    if (declared && tables.convert(body.bytes, *declared, ccsid_utf8).value_or("").starts_with(declaration_start)) return declared;
-    // The document was converted after it was written, so its declaration is out of date.
-    if (sdk::is_utf8(body.bytes)) return ccsid_utf8;
-    if (body.bytes.starts_with(ebcdic_declaration_start) && is_ebcdic_ccsid(body.ccsid)) return body.ccsid;
-    throw sdk::rejected("the XML document declares the encoding ", broker::quoted(charset),
-                        declared ? ", but is not valid in it" : ", which is not known");
 }
 
 }  // namespace mqb::ibmmq::rpc

@@ -17,13 +17,11 @@ ebcdic_newline newline_rule(const config& options);
 // The result is valid until the next use of `tables`.
 std::string_view to_utf8(const encoded_text& text, const config& options, converter& tables);
 
-// A byte order mark of UTF-16 decides the order.
-encoded_text without_byte_order_mark(encoded_text text);
+// The body of a message whose format is not MQSTR, without its byte order mark and with the code page in which to read it. That is the
+// first of: the mark's, `configured_ccsid`, that of an XML declaration, and the message's own CCSID.
+encoded_text unformatted_text(encoded_text body, std::optional<int> configured_ccsid, bool is_xml);
 
-// A program that sets no format often leaves the queue manager's CCSID on UTF-8, so valid UTF-8 usually overrides that label.
-int ccsid_of_unformatted(const encoded_text& body);
-
-// None: the XML parser detects the encoding, which is a form of Unicode.
-std::optional<int> ccsid_of_unformatted_xml(const encoded_text& body);
+// For the format MQSTR, in which only the mark of UTF-16 is not a part of the text. It decides the byte order.
+encoded_text without_utf16_mark(encoded_text text);
 
 }  // namespace mqb::ibmmq::rpc

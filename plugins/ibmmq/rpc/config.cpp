@@ -17,6 +17,9 @@ void config::check(std::uint32_t side) const {
     if (xml_root && payload != payload_kind::xml) throw sdk::bad_config("xml_root: needs payload: xml");
     if (xml_root && !is_xml_name(*xml_root)) throw sdk::bad_config("xml_root: ", broker::quoted(*xml_root), " is not an XML name");
     if (ccsid && payload == payload_kind::bytes) throw sdk::bad_config("ccsid: needs payload: text or xml");
+    if (unformatted_ccsid && payload == payload_kind::bytes) throw sdk::bad_config("unformatted_ccsid: needs payload: text or xml");
+    if (unformatted_ccsid && !is_known_ccsid(*unformatted_ccsid))
+        throw sdk::bad_config("unformatted_ccsid: the code page ", *unformatted_ccsid, " is not known");
     if ((newline || byte_order_mark) && payload == payload_kind::bytes)
         throw sdk::bad_config("ebcdic_newline and byte_order_mark: need payload: text or xml");
     if (byte_order_mark == mark_handling::keep && counts_bytes())

@@ -35,6 +35,7 @@ struct config : ibmmq::config {
     payload_kind payload;
     std::vector<text_field> fields;
     std::optional<length_unit> unit;
+    std::optional<std::int32_t> unformatted_ccsid;
     std::vector<std::string> reply_queues;
     std::optional<std::uint32_t> max_waiting;
     std::uint32_t call_timeout_ms, max_wait_ms, conversation_timeout_ms, max_conversations, max_connections;
@@ -71,6 +72,10 @@ struct config : ibmmq::config {
                        .at_least(1)
                        .doc("The code page of a text or XML payload that is sent. The default is the queue manager's for text, and UTF-8 "
                             "for XML."),
+                   option("unformatted_ccsid", &config::unformatted_ccsid)
+                       .at_least(1)
+                       .doc("The code page of a received message that has no format and no byte order mark. The default is that of its XML "
+                            "declaration, or else its CCSID."),
                    option("persistent", &config::persistent).by_default(true).doc("The persistence of sent messages."),
                    option("max_message_bytes", &config::max_message_bytes)
                        .by_default(4 << 20)

@@ -20,23 +20,21 @@ std::string body_of(const sdk::json_value& parameters, const config& with) {
     return bytes;
 }
 
-std::string parameters_of(encoded_text body, bool is_mqstr, const config& options) {
+std::string parameters_of(encoded_text body, std::string_view format, const config& options) {
     std::string json;
     if (options.payload == payload_kind::bytes) {
         sdk::append_base64(json = "\"", body.bytes);
         return json + '"';
     }
     const bool is_xml = options.payload == payload_kind::xml;
-    if (!is_mqstr) {
-        const std::optional<int> ccsid = is_xml ? ccsid_of_unformatted_xml(body) : ccsid_of_unformatted(body);
-        if (!ccsid) return json_of_xml(body.bytes, false);
-        body.ccsid = *ccsid;
-    }
-    body = without_byte_order_mark(body);
+    if (format == "MQSTR")
+        body = without_utf16_mark(body);
+    else
+        body = unformatted_text(body, format.empty() ? options.unformatted_ccsid : std::nullopt, is_xml);
     if (options.counts_bytes()) return json_of_record(body, options);
     converter tables;
     const std::string_view text = to_utf8(body, options, tables);
-    if (is_xml) return json_of_xml(text, true);
+    if (is_xml) return json_of_xml(text);
     if (!options.fields.empty()) return json_of_record({text}, options);
     sdk::append_json_text(json, text);
     return json;

@@ -8,7 +8,7 @@ namespace mqb::ibmmq::rpc {
 // Text and XML are returned in UTF-8, except for a record whose lengths count bytes.
 std::string body_of(const sdk::json_value& parameters, const config& with);
 
-// Returns JSON. is_mqstr: the message has that format, so its CCSID is reliable.
-std::string parameters_of(encoded_text body, bool is_mqstr, const config& options);
+// Returns JSON. `format` is that of the message, without padding.
+std::string parameters_of(encoded_text body, std::string_view format, const config& options);
 
 }  // namespace mqb::ibmmq::rpc

@@ -41,9 +41,10 @@ void check_null_references(std::string_view name, std::string_view value) {
 }
 
 // pugixml normally skips text outside the root element, and ends a value at "&#0;". Only padding may be dropped in this way.
-void check_dropped_text(std::string_view document, pugi::xml_encoding encoding) {
+void check_dropped_text(std::string_view document) {
     pugi::xml_document verbatim;
-    if (verbatim.load_buffer(document.data(), document.size(), pugi::parse_fragment, encoding).status == pugi::status_out_of_memory)
+    if (verbatim.load_buffer(document.data(), document.size(), pugi::parse_fragment, pugi::encoding_utf8).status ==
+        pugi::status_out_of_memory)
         throw std::bad_alloc();
     verbatim.find_node([](pugi::xml_node node) {
         if (node.parent().type() == pugi::node_document && !is_padding(node.value()))
@@ -70,18 +71,17 @@ std::string xml_of(const sdk::json_value& parameters, const std::string& root, c
     return document;
 }
 
-std::string json_of_xml(std::string_view document, bool is_utf8) {
+std::string json_of_xml(std::string_view document) {
     pugi::xml_document parsed;
-    const auto result =
-        parsed.load_buffer(document.data(), document.size(), pugi::parse_default | pugi::parse_doctype | pugi::parse_ws_pcdata_single,
-                           is_utf8 ? pugi::encoding_utf8 : pugi::encoding_auto);
+    const auto result = parsed.load_buffer(document.data(), document.size(),
+                                           pugi::parse_default | pugi::parse_doctype | pugi::parse_ws_pcdata_single, pugi::encoding_utf8);
     if (!result) throw sdk::rejected("the message is not well-formed XML: ", result.description(), " at byte ", result.offset);
     if (parsed.first_child().type() != pugi::node_element || parsed.first_child() != parsed.last_child())
         throw sdk::rejected("the XML document must have one root element and no DOCTYPE; entities are never expanded");
     std::string json;
     xml::json_mapper({.arrays = {}, .drops_indentation = false, .max_depth = 60}).append_root(json, parsed.first_child());
     if (!sdk::is_utf8(json)) throw sdk::rejected("the XML document is not valid in its encoding");
-    check_dropped_text(document, result.encoding);
+    check_dropped_text(document);
     return json;
 }
 

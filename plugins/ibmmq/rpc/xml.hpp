@@ -10,7 +10,7 @@ bool is_xml_name(std::string_view name);
 // The result is UTF-8. Its declaration names `charset`, into which the caller converts it.
 std::string xml_of(const sdk::json_value& parameters, const std::string& root, const std::string& charset);
 
-// Returns the content of the root element as JSON. is_utf8: the document was converted, so its declaration no longer applies.
-std::string json_of_xml(std::string_view document, bool is_utf8);
+// Returns the content of the root element as JSON. The document is UTF-8, whatever it declares.
+std::string json_of_xml(std::string_view document);
 
 }  // namespace mqb::ibmmq::rpc

@@ -99,23 +99,38 @@ class Records(Case):
 
     def test_lengths_count_characters_with_a_warning_if_the_byte_order_mark_is_kept(self):
         self.serve(fields=[{"name": "n", "length": 8}, {"name": "v", "length": 5}], byte_order_mark="keep")
-        self.assertEqual(self.received_parameters("Müller 00042".encode()), {"n": "Müller 0", "v": "0042"})
+        self.assertEqual(self.received_parameters("Müller 00042".encode(), ccsid=1208), {"n": "Müller 0", "v": "0042"})
         self.stop(self.running)
         self.assertIn("set length_unit: bytes", self.running.text)
 
-    def test_text_without_a_format(self):
+    def test_text_without_a_format_is_read_by_its_mark_or_else_its_ccsid(self):
         self.serve()
         for text, codec, ccsid in (
             ("Grüße", "cp500", 500),
-            ("Ok", "cp500", 500),
             ("Grüße", "latin-1", 819),
             ("plain", "utf-16-le", 1200),
-            ("Grüße", "utf-8", 819),
-            ("Grüße", "utf-8", 500),
+            ("plain", "utf-8", 819),
+            ("Grüße", "utf-8", 1208),
+            ("Grüße", "utf-8-sig", 500),
+            ("Grüße", "utf-16", 819),
         ):
             self.assertEqual(self.received_parameters(text.encode(codec), ccsid=ccsid), text)
         self.program.put("IN", b"\xff", ccsid=9)
         self.assert_error(self.rpc("receive"), 502, "unreadable_message", "code page 9")
+
+    def test_text_without_a_format_that_has_two_readings_needs_unformatted_ccsid(self):
+        messages = (("Grüße", "utf-8", 819), ("plain", "utf-8", 500), ("Ok", "cp500", 500))
+        self.serve()
+        for text, codec, ccsid in messages:
+            self.program.put("IN", text.encode(codec), ccsid=ccsid)
+            response = self.rpc("receive")
+            self.assert_error(response, 502, "unreadable_message", "set unformatted_ccsid")
+            self.assertEqual(base64.b64decode(response["body_base64"]), text.encode(codec))
+        for text, codec, ccsid in messages:
+            self.stop(self.running)
+            self.serve(unformatted_ccsid=1208 if codec == "utf-8" else ccsid)
+            self.assertEqual(self.received_parameters(text.encode(codec), ccsid=ccsid), text)
+        self.assertEqual(self.received_parameters("Grüße".encode(), format=b"MQSTR", ccsid=1208), "Grüße")
 
     def test_xml_without_a_format(self):
         self.serve(payload="xml")

@@ -353,13 +353,13 @@ class Payloads(Case):
                 ("<a/>2", "text outside"),
                 ("é<a/>", "text outside"),
             ):
-                self.program.put("OUT", document.encode(encoding))
+                self.program.put("OUT", document.encode(encoding), ccsid=1208)
                 self.assert_error(self.rpc("receive"), 502, "unreadable_message", text)
             for document, value in (
                 ("\n<a>1&#0;&#x0; </a> \x85\x1a\0\0", "1"),
                 ("<a>&#049;&amp;#0;<![CDATA[&#0;2]]></a><!-- &#0;3 -->", "1&#0;&#0;2"),
             ):
-                self.program.put("OUT", document.encode(encoding))
+                self.program.put("OUT", document.encode(encoding), ccsid=1208)
                 self.assertEqual(self.ok("receive")["parameters"], value)
 
     def test_fixed_width_text_and_bytes(self):

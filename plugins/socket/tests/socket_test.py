@@ -222,8 +222,9 @@ class Sockets(web.Case):
         for count in range(100, 1200, 100):  # so many fit into the socket
             self.send_datagrams(*[b"no priority"] * 100)
             self.until_rejected(running, count)
-        self.send_datagrams(b"<189>date=2026-03-01 action=accept", b"<13>Mar  1 10:00:00 h app: caf\xe9")
-        self.until(lambda: self.lines() == ['"date=2026-03-01 action=accept"', '"caf\ufffd"'])
+        self.send_datagrams(b"<13>Mar  1 10:00:00 h app: caf\xe9", b"<189>date=2026-03-01 action=accept")
+        self.until_rejected(running, 1101)
+        self.until(lambda: self.lines() == ['"date=2026-03-01 action=accept"'])
 
     def test_a_full_dead_letter_store_does_not_pause_the_other_senders(self):
         running = self.parse_syslog(dead_letters={"max_bytes": 1})

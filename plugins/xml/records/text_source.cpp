@@ -13,15 +13,9 @@ constexpr std::size_t block_bytes = 64 << 10;
 text_source::text_source(sdk::byte_source file, const std::optional<std::string>& charset)
     : file_(file), transcoder_(charset), may_be_mislabelled_(!charset) {
     read_more();
-    if (pending_.starts_with(utf8_mark)) {
-        pending_.erase(0, utf8_mark.size());
-        return;
-    }
-    ccsid_ = transcoder_.detect(pending_);
-    if (ccsid_ == ccsid::utf16_with_mark) {
-        ccsid_ = pending_.starts_with('\xfe') ? ccsid::utf16_big_endian : ccsid::utf16_little_endian;
-        pending_.erase(0, 2);
-    }
+    std::string_view start = pending_;
+    ccsid_ = transcoder_.read_code_page(start);
+    pending_.erase(0, pending_.size() - start.size());
     converts_blocks_ = !has_ascii_markup(ccsid_);
 }
 

@@ -1,5 +1,6 @@
 #include "profile.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
@@ -51,7 +52,7 @@ std::optional<parameters> read_section(std::string_view text, std::string_view s
     std::string parent;
     bool is_inside = false;
     std::size_t indent = std::string_view::npos;  // of the last setting; a line with more belongs to that setting
-    if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+    text = base::without_byte_order_mark(text);
     while (!text.empty()) {
         const std::string_view whole = text.substr(0, text.find('\n')), line = base::trim(without_comment(whole));
         text.remove_prefix(std::min(whole.size() + 1, text.size()));

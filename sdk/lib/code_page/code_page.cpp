@@ -2,12 +2,11 @@
 
 #include "code_page_tables.hpp"
 
-#include <mqb/base/text.hpp>
+#include <mqb/base/byte_order_mark.hpp>
+#include <mqb/base/encoding_converter.hpp>
 
-#include <iconv.h>
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <charconv>
 #include <cstdio>
 #include <map>
@@ -64,48 +63,43 @@ class iconv_table {
 public:
     iconv_table(const tables::page& page, tables::direction direction) {
         if (*page.iconv_name == '\0') return;
-        iconv_t handle = direction == tables::read ? ::iconv_open("WCHAR_T", page.iconv_name) : ::iconv_open(page.iconv_name, "WCHAR_T");
-        if (reinterpret_cast<std::intptr_t>(handle) == -1)
+        converter_ = direction == tables::read ? base::encoding_converter::open(page.iconv_name, "WCHAR_T")
+                                               : base::encoding_converter::open("WCHAR_T", page.iconv_name);
+        if (!converter_)
             throw conversion_error(page_name(page.ccsid) + " needs glibc's gconv module for " + page.iconv_name + ", which is missing");
-        handle_.reset(handle);
     }
 
     // Moves input to output until `room` units are appended. False: the input now starts with something that cannot be converted.
     template <class From, class To>
     bool run(std::basic_string_view<From>& input, std::basic_string<To>& output, std::size_t room) {
-        if (!handle_ || input.empty()) return input.empty();
-        char* source = const_cast<char*>(reinterpret_cast<const char*>(input.data()));
-        std::size_t remaining = input.size() * sizeof(From);
-        const bool is_valid = append(&source, &remaining, output, room);
-        input.remove_prefix(input.size() - remaining / sizeof(From));
-        return is_valid;
+        if (!converter_ || input.empty()) return input.empty();
+        std::string_view bytes(reinterpret_cast<const char*>(input.data()), input.size() * sizeof(From));
+        base::conversion_status status{};
+        extend(output, room, [&](std::span<char>& unused) { status = converter_->convert(bytes, unused); });
+        input.remove_prefix(input.size() - bytes.size() / sizeof(From));
+        return status == base::conversion_status::complete || status == base::conversion_status::output_full;
     }
 
     // Appends what iconv holds back: a letter that an accent could follow, or the shift back to single bytes.
     template <class To>
     void finish(std::basic_string<To>& output) {
-        if (handle_) append(nullptr, nullptr, output, 2 * max_code_size);
+        if (converter_) extend(output, 2 * max_code_size, [this](std::span<char>& unused) { converter_->finish(unused); });
     }
 
     void reset() {
-        if (handle_) ::iconv(handle_.get(), nullptr, nullptr, nullptr, nullptr);
+        if (converter_) converter_->reset();
     }
 
 private:
-    template <class To>
-    bool append(char** source, std::size_t* remaining, std::basic_string<To>& output, std::size_t room) {
+    template <class To, class Writer>
+    static void extend(std::basic_string<To>& output, std::size_t room, Writer write) {
         output.resize(output.size() + room);
-        char* target = reinterpret_cast<char*>(output.data() + output.size() - room);
-        std::size_t unused = room * sizeof(To);
-        const bool is_valid = ::iconv(handle_.get(), source, remaining, &target, &unused) != SIZE_MAX || errno == E2BIG;
-        output.resize(output.size() - unused / sizeof(To));
-        return is_valid;
+        std::span<char> unused(reinterpret_cast<char*>(output.data() + output.size() - room), room * sizeof(To));
+        write(unused);
+        output.resize(output.size() - unused.size() / sizeof(To));
     }
 
-    struct closer {
-        void operator()(iconv_t handle) const noexcept { ::iconv_close(handle); }
-    };
-    std::unique_ptr<void, closer> handle_;
+    std::optional<base::encoding_converter> converter_;
 };
 
 // The corrections of one direction, from code to character or from character to code.
@@ -292,16 +286,6 @@ private:
     std::vector<bool> reversible_;  // likewise
 };
 
-// In lower case, without separators.
-std::string comparable_name(std::string_view name) {
-    std::string result;
-    for (const char letter : name) {
-        if (letter == '-' || letter == '_') continue;
-        result += base::to_lower(letter);
-    }
-    return result;
-}
-
 // clang-format off
 constexpr std::pair<std::string_view, int> charset_aliases[] = {
     {"utf16", 1200}, {"utf16le", 1202}, {"usascii", 367}, {"ascii", 367}, {"latin1", 819}, {"iso88592", 912}, {"iso88595", 915},
@@ -320,7 +304,7 @@ std::string charset_of(int ccsid) {
 }
 
 std::optional<int> ccsid_of_charset(std::string_view name) {
-    const std::string wanted = transcoding::comparable_name(name);
+    const std::string wanted = base::comparable_encoding_name(name);
     for (const auto& [alias, ccsid] : transcoding::charset_aliases) {
         if (wanted == alias) return ccsid;
     }
@@ -331,7 +315,7 @@ std::optional<int> ccsid_of_charset(std::string_view name) {
         if (std::from_chars(wanted.data() + prefix.size(), end, ccsid).ptr == end && is_known_ccsid(ccsid)) return ccsid;
     }
     for (const auto& page : code_page_tables::pages) {
-        if (wanted == transcoding::comparable_name(page.charset)) return page.ccsid;
+        if (wanted == base::comparable_encoding_name(page.charset)) return page.ccsid;
     }
     return {};
 }
@@ -375,9 +359,11 @@ void converter::transcode(std::string_view text, const conversion& request) {
     const auto* source = &transcoding::resolve_page(request.from, request.is_little_endian);
     const auto& target = transcoding::resolve_page(request.to, request.is_little_endian);
     std::string_view input = text;
-    had_byte_order_mark_ = source->family == code_page_tables::utf16 && (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"));
+    const bool has_little_endian_mark = text.starts_with(base::utf16le_mark.bytes);
+    const bool has_mark = has_little_endian_mark || text.starts_with(base::utf16be_mark.bytes);
+    had_byte_order_mark_ = source->family == code_page_tables::utf16 && has_mark;
     if (had_byte_order_mark_) {
-        source = &transcoding::resolve_page(transcoding::utf16_any_order, text.starts_with('\xFF'));
+        source = &transcoding::resolve_page(transcoding::utf16_any_order, has_little_endian_mark);
         if (!request.keeps_byte_order_mark) input.remove_prefix(2);
     }
     auto& reader = state_->readers.try_emplace(source->ccsid, *source).first->second;

@@ -1,5 +1,6 @@
 #include "item_splitter.hpp"
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -44,7 +45,7 @@ std::optional<std::string_view> item_splitter::next_line() {
     follows_cr_ = *end == '\r';
     std::string_view line = std::string_view(buffer_).substr(begin_, searched_ - begin_);
     begin_ = ++searched_;
-    if (std::exchange(is_first_line_, false) && line.starts_with("\xEF\xBB\xBF")) line.remove_prefix(3);
+    if (std::exchange(is_first_line_, false)) line = base::without_byte_order_mark(line);
     if (line.ends_with('\r')) line.remove_suffix(1);
     return line;
 }

@@ -1,7 +1,7 @@
 #include "types/schema_file.hpp"
 
+#include <mqb/base/text_decoding.hpp>
 #include <mqb/sdk/status.hpp>
-#include <mqb/sdk/utf8.hpp>
 
 #include <filesystem>
 #include <fstream>
@@ -33,13 +33,14 @@ std::string read_schema_file(std::string_view option, const std::string& path) {
 }
 
 std::string read_schema_text(const std::string& path) {
-    std::string text;
-    const std::error_code problem = load_schema(path, 16U << 20U, text);
+    std::string bytes;
+    const std::error_code problem = load_schema(path, 16U << 20U, bytes);
     if (problem == std::errc::file_too_large) throw sdk::bad_config("schema_file: ", path, ": is larger than 16 MiB");
     if (problem) throw sdk::bad_config("schema_file: ", path, ": ", problem == std::errc::io_error ? "cannot be read" : problem.message());
-    if (text.starts_with("\xef\xbb\xbf")) text.erase(0, 3);
-    if (text.empty() || !sdk::is_utf8(text)) throw sdk::bad_config("schema_file: ", path, ": is empty or not UTF-8");
-    return text;
+    auto text = base::decode_text(bytes);
+    if (!text) throw sdk::bad_config("schema_file: ", path, ": ", text.error().message());
+    if (text->empty()) throw sdk::bad_config("schema_file: ", path, ": is empty");
+    return std::move(*text);
 }
 
 }  // namespace mqb::types

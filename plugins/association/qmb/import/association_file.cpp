@@ -1,5 +1,6 @@
 #include "association_file.hpp"
 
+#include <mqb/base/text_decoding.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
 #include <algorithm>
@@ -50,17 +51,6 @@ queue_association association_in(const std::vector<std::string_view>& columns, s
 
 }  // namespace
 
-// Names are ASCII, so one byte for each UTF-16 unit is enough.
-std::string narrowed(std::string_view bytes) {
-    if (bytes.starts_with("\xef\xbb\xbf")) return std::string(bytes.substr(3));
-    const bool is_little_endian = bytes.starts_with("\xff\xfe");
-    if (!is_little_endian && !bytes.starts_with("\xfe\xff")) return std::string(bytes);
-    std::string text;
-    for (std::size_t at = 2; at + 1 < bytes.size(); at += 2)
-        text += bytes[at + (is_little_endian ? 1 : 0)] == '\0' ? bytes[at + (is_little_endian ? 0 : 1)] : '\xff';
-    return text;
-}
-
 std::string_view fault_of_name(std::string_view name, bool is_in_messageq) {
     const std::string_view signs = is_in_messageq ? "._$-" : "._/%";
     const auto is_legal = [&](char c) {
@@ -72,10 +62,11 @@ std::string_view fault_of_name(std::string_view name, bool is_in_messageq) {
 }
 
 association_file parse_association_file(std::string_view bytes, std::string_view reply_name) {
-    const std::string text = narrowed(bytes);
+    const auto text = base::decode_text(bytes);
+    if (!text) return {.associations = {}, .errors = {{text.error().line, text.error().problem}}};
     association_file out;
     std::map<std::string, std::size_t> lines_by_name;
-    std::string_view rest = text;
+    std::string_view rest = *text;
     for (std::size_t line = 1; !rest.empty(); ++line) {
         const std::size_t end = std::min(rest.find_first_of("\r\n"), rest.size());
         const std::vector<std::string_view> columns = columns_of(rest.substr(0, end));

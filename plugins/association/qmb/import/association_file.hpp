@@ -23,9 +23,6 @@ struct association_file {
     std::vector<line_error> errors;
 };
 
-// The text of a file without its byte order mark, and with one byte for each unit of UTF-16.
-std::string narrowed(std::string_view bytes);
-
 // Why the name is not valid in that system; empty if it is.
 std::string_view fault_of_name(std::string_view name, bool is_in_messageq);
 

@@ -2,6 +2,7 @@
 
 #include "association_file.hpp"
 
+#include <mqb/base/text_decoding.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
@@ -149,8 +150,9 @@ private:
 }  // namespace
 
 c_header::c_header(std::string path, std::string_view bytes) : path_(std::move(path)) {
-    const std::string text = narrowed(bytes);
-    line_reader lines(path_, text);
+    const auto text = base::decode_text(bytes);
+    if (!text) throw sdk::bad_config(path_, ':', text.error().line, ": ", text.error().problem);
+    line_reader lines(path_, *text);
     std::size_t skipped_depth = 0;  // the open conditions since `#if 0`, itself included
     while (!lines.is_at_end()) {
         const std::size_t number = lines.next_number();

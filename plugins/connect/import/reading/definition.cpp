@@ -2,6 +2,7 @@
 #include "definition.hpp"
 
 #include <mqb/base/text.hpp>
+#include <mqb/base/text_decoding.hpp>
 
 #include <algorithm>
 
@@ -10,33 +11,22 @@
 namespace mqb::connect_import {
 namespace {
 
-constexpr std::string_view utf8_mark = "\xEF\xBB\xBF";
+enum class file_syntax { yaml, json, properties };
 
-std::string decode_utf16(const std::string& file, std::string_view bytes) {
-    if (bytes.size() % 2 != 0) throw bad_file(file + ": ends inside a UTF-16 character");
-    const std::size_t high = bytes.front() == '\xFE' ? 0 : 1;
-    std::u16string units;
-    for (std::size_t index = 0; index < bytes.size(); index += 2) {
-        const auto high_byte = static_cast<unsigned char>(bytes[index + high]);
-        const auto low_byte = static_cast<unsigned char>(bytes[index + 1 - high]);
-        units += static_cast<char16_t>(high_byte * 256 + low_byte);
-    }
-    return utf8_of(file, units);
-}
-
-void require_utf8(const std::string& file, const std::string& text) {
-    if (boost::locale::conv::utf_to_utf<char>(text) != text) throw bad_file(file + ": is not valid UTF-8; save it in that encoding");
-}
-
-definitions read_text(const std::string& file, const std::string& text, bool has_mark) {
+file_syntax syntax_of(const std::string& file, std::string_view text) {
     const auto name = base::lower_case(file);
     const auto content = trim(text);
-    const bool is_yaml = name.ends_with(".yaml") || name.ends_with(".yml") || ("\n" + content).find("\napiVersion:") != std::string::npos;
+    const bool has_api_version = ("\n" + content).contains("\napiVersion:") || content.contains("\rapiVersion:");
+    if (name.ends_with(".yaml") || name.ends_with(".yml") || has_api_version) return file_syntax::yaml;
     const bool is_json = name.ends_with(".json") || content.starts_with('{') || content.starts_with('[');
-    if (is_yaml || is_json || has_mark) require_utf8(file, text);
-    if (is_yaml) return read_yaml(file, text);
-    if (is_json) return read_json(file, text);
-    auto settings = read_java_properties(file, text, has_mark);
+    return is_json ? file_syntax::json : file_syntax::properties;
+}
+
+definitions read_text(const std::string& file, const std::string& text, bool is_latin1) {
+    const file_syntax syntax = syntax_of(file, text);
+    if (syntax == file_syntax::yaml) return read_yaml(file, text);
+    if (syntax == file_syntax::json) return read_json(file, text);
+    auto settings = read_java_properties(file, text, is_latin1);
     if (settings.entries.contains("connector.class")) return {settings};
     if (settings.entries.contains("clusters")) return mirror_flows(settings);
     const names worker_keys = {"bootstrap.servers", "key.converter", "value.converter"};
@@ -73,12 +63,11 @@ std::string utf8_of(const std::string& place, std::u16string_view units) {
 
 definitions read_definitions(const std::string& file, std::string_view bytes) {
     if (bytes.size() > max_file_bytes) throw bad_file(file + ": is larger than 1 MiB; split it");
-    const bool is_utf16 = bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF");
-    auto text = is_utf16 ? decode_utf16(file, bytes) : std::string(bytes);
-    const bool has_mark = text.starts_with(utf8_mark);
-    if (has_mark) text.erase(0, utf8_mark.size());
-    if (text.find('\0') != std::string::npos) throw bad_file(file + ": contains a zero byte; save it as UTF-8 text");
-    auto result = read_text(file, replace_all(replace_all(text, "\r\n", "\n"), "\r", "\n"), has_mark);
+    // Java specifies ISO 8859-1 for a properties file.
+    const bool is_latin1 = !base::find_byte_order_mark(bytes) && syntax_of(file, bytes) == file_syntax::properties;
+    const auto text = base::decode_text(bytes, is_latin1 ? "ISO-8859-1" : "UTF-8");
+    if (!text) throw bad_file(file + ":" + std::to_string(text.error().line) + ": " + text.error().problem);
+    auto result = read_text(file, replace_all(replace_all(*text, "\r\n", "\n"), "\r", "\n"), is_latin1);
     if (result.empty()) throw bad_file(file + ": has no connector.class, MirrorMaker clusters, worker settings or Strimzi resource");
     return result;
 }

@@ -43,7 +43,8 @@ using definitions = std::vector<definition>;
 /// Recognizes the format by the extension, or else by the content. Returns at least one definition.
 definitions read_definitions(const std::string& file, std::string_view bytes);
 
-definition read_java_properties(const std::string& file, std::string_view text, bool is_utf8);
+// The text is UTF-8. was_latin1: it has been converted from ISO 8859-1, which a note reports where it matters.
+definition read_java_properties(const std::string& file, std::string_view text, bool was_latin1);
 definitions read_json(const std::string& file, std::string_view text);
 definitions read_yaml(const std::string& file, std::string_view text);
 /// A MirrorSourceConnector, as a dedicated MirrorMaker configures it.

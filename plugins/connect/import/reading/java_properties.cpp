@@ -29,12 +29,7 @@ std::size_t key_length(std::string_view line) {
     return std::min(length, line.size());
 }
 
-std::u16string units_of(std::string_view text, bool is_utf8) {
-    if (is_utf8) return boost::locale::conv::utf_to_utf<char16_t>(text.data(), text.data() + text.size());
-    std::u16string units;
-    for (const char byte : text) units += static_cast<unsigned char>(byte);
-    return units;
-}
+std::u16string units_of(std::string_view text) { return boost::locale::conv::utf_to_utf<char16_t>(text.data(), text.data() + text.size()); }
 
 char16_t hexadecimal_unit(const std::string& place, std::u16string_view units) {
     const auto digits = utf8_of(place, units);
@@ -66,20 +61,20 @@ std::string unescape(const std::string& place, std::u16string_view units) {
     return utf8_of(place, result);
 }
 
-void add_property(definition& result, const std::string& place, std::string_view line, bool is_utf8) {
+void add_property(definition& result, const std::string& place, std::string_view line, bool was_latin1) {
     const auto length = key_length(line);
-    const auto key = unescape(place, units_of(line.substr(0, length), is_utf8));
+    const auto key = unescape(place, units_of(line.substr(0, length)));
     auto value = skip_blanks(line.substr(length));
     if (value.starts_with('=') || value.starts_with(':')) value = skip_blanks(value.substr(1));
-    result.set(key, unescape(place, units_of(value, is_utf8)));
+    result.set(key, unescape(place, units_of(value)));
     result.entries[key].place = place;
     const bool is_ascii = std::ranges::all_of(value, [](unsigned char byte) { return byte < 0x80; });
-    if (!is_ascii && !is_utf8) result.notes.push_back(key + " was read as ISO 8859-1, as Connect reads a properties file.");
+    if (!is_ascii && was_latin1) result.notes.push_back(key + " was read as ISO 8859-1, as Connect reads a properties file.");
 }
 
 }  // namespace
 
-definition read_java_properties(const std::string& file, std::string_view text, bool is_utf8) {
+definition read_java_properties(const std::string& file, std::string_view text, bool was_latin1) {
     definition result(file);
     for (std::size_t number = 1; !text.empty(); ++number) {
         auto part = next_line(text);
@@ -91,7 +86,7 @@ definition read_java_properties(const std::string& file, std::string_view text, 
             part = next_line(text);
         }
         line += part;
-        if (!line.empty()) add_property(result, place, line, is_utf8);
+        if (!line.empty()) add_property(result, place, line, was_latin1);
     }
     return result;
 }

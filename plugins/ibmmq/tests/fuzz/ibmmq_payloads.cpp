@@ -25,13 +25,11 @@ void read_headers(std::string_view input, MQLONG encoding) {
 }
 
 void serve(std::string_view input, const rpc::config& with) {
-    if (const auto json = unless_rejected([&] {
-            return rpc::parameters_of({input, input.size() % 2 == 0 ? ccsid_utf8 : 500}, false, with);
-        }))
+    if (const auto json = unless_rejected([&] { return rpc::parameters_of({input, input.size() % 2 == 0 ? ccsid_utf8 : 500}, "", with); }))
         mqb::sdk::parse_json(*json, {.values = SIZE_MAX, .depth = 256});
     rpc::request request;
     if (unless_rejected([&] { return rpc::parse_request(input, with, request), true; }) && !request.body.empty()) {
-        const auto again = unless_rejected([&] { return rpc::parameters_of({request.body}, true, with); });
+        const auto again = unless_rejected([&] { return rpc::parameters_of({request.body}, "MQSTR", with); });
         if (!again && with.payload != rpc::payload_kind::xml) std::abort();  // XML may be nested too deeply to be read
     }
 }

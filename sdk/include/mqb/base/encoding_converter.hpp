@@ -38,6 +38,11 @@ enum class conversion_status : std::uint8_t {
 // Threads: one.
 class encoding_converter {
 public:
+    // iconv takes a name without letters for the locale's encoding, and a slash for the start of options that drop characters.
+    static bool is_plain_name(std::string_view name) noexcept {
+        return !name.empty() && is_alphanumeric(name.front()) && !name.contains('/') && !name.contains('\0');
+    }
+
     // Takes the names that `iconv -l` lists. Nothing if one of them is unknown.
     static std::optional<encoding_converter> open(std::string_view from, std::string_view to) {
         if (!is_plain_name(from) || !is_plain_name(to)) return std::nullopt;
@@ -97,11 +102,6 @@ private:
     };
 
     explicit encoding_converter(iconv_t handle) noexcept : handle_(handle) {}
-
-    // iconv takes a name without letters for the locale's encoding, and a slash for the start of options that drop characters.
-    static bool is_plain_name(std::string_view name) noexcept {
-        return !name.empty() && is_alphanumeric(name.front()) && !name.contains('/') && !name.contains('\0');
-    }
 
     template <class Writer>
     static void extend(std::string& output, std::size_t room, Writer write) {

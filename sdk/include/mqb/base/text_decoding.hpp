@@ -1,9 +1,8 @@
-// Decodes a whole document to UTF-8. Its encoding is that of its byte order mark, else the declared one, else UTF-8.
+// Decodes a whole text file to UTF-8. Its encoding is that of its byte order mark, else the declared one, else UTF-8.
 #pragma once
 
 #include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/encoding_converter.hpp>
-#include <mqb/base/hex.hpp>
 #include <mqb/base/utf8.hpp>
 
 #include <algorithm>
@@ -13,21 +12,22 @@
 
 namespace mqb::base {
 
+// It quotes no byte, because the file may hold secrets.
 struct decoding_error {
-    std::string problem;     // such as "byte 0xE9 is not valid in UTF-8"
-    std::size_t line = 1;    // of the problem
+    std::string problem;  // with its fix
+    std::size_t line = 1;
     std::size_t column = 1;  // in bytes of the decoded line
 
-    // The caller adds the name of the document, and the fix.
+    // The caller adds the name of the file.
     std::string message() const { return "line " + std::to_string(line) + ": " + problem; }
 };
 
 namespace detail {
 
-inline std::unexpected<decoding_error> decoding_error_after(std::string_view text, std::string problem) {
+inline std::unexpected<decoding_error> decoding_error_after(std::string_view text, const std::string& problem) {
     const auto line_breaks = static_cast<std::size_t>(std::ranges::count(text, '\n'));
     const std::size_t line_start = text.rfind('\n') + 1;
-    return std::unexpected(decoding_error{std::move(problem), line_breaks + 1, text.size() - line_start + 1});
+    return std::unexpected(decoding_error{problem + "; save the file as UTF-8", line_breaks + 1, text.size() - line_start + 1});
 }
 
 }  // namespace detail
@@ -54,7 +54,7 @@ inline std::expected<std::string, decoding_error> decode_text(std::string_view b
         return detail::decoding_error_after(std::string_view(text).substr(0, nul), "the text has a NUL character" + hint);
     }
     if (bytes.empty()) return text;
-    return detail::decoding_error_after(text, "byte 0x" + upper_case(to_hex(bytes.substr(0, 1))) + " is not valid in " + encoding);
+    return detail::decoding_error_after(text, "the text is not valid " + encoding);
 }
 
 }  // namespace mqb::base

@@ -180,13 +180,9 @@ private:
             to_ += '"';
             to_ += text;
             to_ += '"';
-        } else if (sdk::is_utf8(text)) {
-            sdk::append_json_text(to_, text);
         } else {
-            is_utf8_ = false;
-            std::string repaired;
-            sdk::append_as_utf8(text, repaired);
-            sdk::append_json_text(to_, repaired);
+            if (!sdk::is_utf8(text)) is_utf8_ = false;
+            sdk::append_json_text(to_, text);
         }
         return text;
     }

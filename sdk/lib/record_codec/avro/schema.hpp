@@ -87,7 +87,7 @@ std::string_view primitive_name(kind primitive) noexcept;
 struct leading_record {
     record_details details;
     std::size_t size = 0;
-    bool is_utf8 = true;  // otherwise its JSON has U+FFFD for the invalid bytes
+    bool is_utf8 = true;  // otherwise its JSON has the invalid bytes
 };
 
 // These append to `to`, and throw invalid.
