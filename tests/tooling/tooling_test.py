@@ -163,6 +163,22 @@ class Tooling(bridge.Case):
         self.assertEqual(lint({"rules": [{"when": long}]}, listed), "")
         self.assertRegex(lint({"rules": [{"when": long + "x"}]}, listed), "(?s)has 122 characters.*remove that line")
 
+    def test_iconv_and_byte_order_marks_are_refused_outside_their_headers(self):
+        def lint(source, text):
+            (self.folder / source).parent.mkdir(parents=True, exist_ok=True)
+            self.write(source, f"// A file.\n{text}\n")
+            done = self.call(TREE / ".ci/lint_decoding.py", source)
+            self.assertEqual((done.returncode, done.stderr), (int(bool(done.stdout)), ""))
+            return done.stdout
+
+        marks = [r'"\xef\xbb\xbf"', r'"\xFF\xFE"', r'"\0\0\xfe\xff"', r'"\ufeff"', '"\ufeff"']
+        for text, header in [("::iconv_open(a, b)", "encoding_converter"), *((mark, "byte_order_mark") for mark in marks)]:
+            for source in ("core/a.cpp", "plugins/a/b.hpp", "sdk/include/mqb/base/text.hpp"):
+                self.assertRegex(lint(source, text), f"^lint: {source}:2: .*; use <mqb/base/{header}.hpp>\n$")
+            for source in (f"sdk/include/mqb/base/{header}.hpp", "tests/mqi/a.cpp", "core/a_test.cpp"):
+                self.assertEqual(lint(source, text), "")
+        self.assertEqual(lint("core/a.cpp", r'"\\ufeff"'), "")
+
     def test_only_files_added_after_the_release_are_linted_even_if_old_ones_move_and_change(self):
         spec = importlib.util.spec_from_file_location("lint_new", TREE / ".ci/lint_new.py")
         lint = importlib.util.module_from_spec(spec)
