@@ -5,10 +5,10 @@
 #include "chain_link.hpp"
 #include "event_reader.hpp"
 #include "journal.hpp"
-#include "source_gate.hpp"
 #include "watermark.hpp"
 
 #include "stateful/input_middleware.hpp"
+#include "stateful/source_gate.hpp"
 
 #include <mqb/sdk/batch_pool.hpp>
 
@@ -70,8 +70,8 @@ private:
     window_table table_;
     watermark watermark_;
     absent_fields absent_fields_;
-    source_gate idle_gate_{inner(), layout_.idle_timeout, chain_.input_delay().value_or(0)};
-    source_gate partition_gate_{inner(), layout_.partition_timeout, 0};
+    stateful::source_gate idle_gate_{inner(), layout_.idle_timeout, chain_.input_delay().value_or(0)};
+    stateful::source_gate partition_gate_{inner(), layout_.partition_timeout, 0};
     std::optional<journal> journal_;  // empty with in_memory
     result_pool results_;
     sdk::operation<sdk::connect_call> connect_;

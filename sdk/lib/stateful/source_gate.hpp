@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace mqb::windowing {
+namespace mqb::stateful {
 
 // Times are in milliseconds on the steady clock. Threads: as a middleware.
 class source_gate {
@@ -49,4 +49,4 @@ private:
     bool was_closed_ = false;
 };
 
-}  // namespace mqb::windowing
+}  // namespace mqb::stateful
