@@ -7,7 +7,8 @@ mqb_add_room(sdk/lib/timing)
 
 add_library(command_parts OBJECT
     config.cpp errand.cpp frames.cpp input.cpp lines.cpp output.cpp output_step.cpp process.cpp process_log.cpp protocol_child.cpp
-    scheduled_source.cpp step.cpp supervisor.cpp ../../sdk/lib/formats/line_splitter.cpp)
+    scheduled_source.cpp step.cpp supervisor.cpp ../../sdk/lib/formats/line_splitter.cpp ../../sdk/lib/formats/text_decoder.cpp
+    ../../sdk/lib/formats/text_encoding.cpp ../../sdk/lib/formats/intake/block.cpp ../../sdk/lib/formats/intake/decoded_text.cpp)
 target_link_libraries(command_parts PUBLIC mqb::sdk mqb::payload mqb::stateful mqb::support mqb::timing)
 target_include_directories(command_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 target_include_directories(command_parts SYSTEM PUBLIC "${msgpack_include}")

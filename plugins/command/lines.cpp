@@ -1,7 +1,10 @@
 // Children that exchange plain lines on their standard streams.
 #include "child.hpp"
+#include "formats/intake/decoded_text.hpp"
 #include "formats/line_splitter.hpp"
 #include "process.hpp"
+
+#include <mqb/base/utf8.hpp>
 
 #include <poll.h>
 #include <sys/ioctl.h>
@@ -103,10 +106,11 @@ private:
     }
 
     void fill(milliseconds slice) {
-        buffer_.erase(0, std::exchange(taken_, 0));
         await_pipes(process_, is_open_, false, slice);
         const bool has_ended = process_.wait(milliseconds(0));
-        const ssize_t size = append_output(process_, buffer_);
+        const std::span<char> room = output_.room();
+        const ssize_t size = ::read(process_.from_child(), room.data(), room.size());
+        if (size > 0) output_.filled(static_cast<std::size_t>(size));
         is_open_ = size != 0;
         is_complete_ = has_ended && size <= 0;
     }
@@ -114,26 +118,35 @@ private:
     // With is_complete_, the buffer holds at most a last line without a line feed.
     std::vector<record> take(const sdk::receive_call& call) {
         std::vector<record> records;
-        while (records.size() < call.max_messages() && taken_ < buffer_.size()) {
-            const std::string_view unread = std::string_view(buffer_).substr(taken_);
-            const formats::look line = splitter_.next(unread, is_complete_);
-            taken_ += line.taken;
+        if (!output_.read_mark(is_complete_)) return records;
+        if (is_complete_) output_.finish();
+        while (records.size() < call.max_messages() && !output_.unread().empty()) {
+            const formats::look line = splitter_.next(output_.unread(), is_complete_);
+            if (line.what != formats::found::more && line.earlier == 0) records.push_back(record_of(line));
+            output_.drop(line.taken);
             if (line.what == formats::found::more) break;
-            if (line.earlier != 0) continue;
-            record& made = records.emplace_back();
-            made.payload.emplace(unread.substr(line.begin, line.size));
-            if (line.what != formats::found::record)
-                made.error = "the line exceeds max_message_bytes, and may be kept only in part";
-            else if (is_complete_ && has_failed())
-                made.error = "the line is incomplete, because " + ending();
         }
         return records;
     }
 
+    record record_of(const formats::look& line) {
+        const std::string_view text = output_.unread().substr(line.begin, line.size);
+        record made;
+        made.payload.emplace(text);
+        if (line.what != formats::found::record) {
+            made.error = "the line exceeds max_message_bytes, and may be kept only in part";
+        } else if (is_complete_ && has_failed()) {
+            made.error = "the line is incomplete, because " + ending();
+        } else if (output_.encoding().is_stated() && !base::is_utf8(text)) {
+            made.payload.emplace(output_.original_bytes(line.begin, line.size));
+            made.error = "the line is not valid " + output_.encoding().name + ", which the output's byte order mark declares";
+        }
+        return made;
+    }
+
     process process_;
     formats::line_splitter splitter_;
-    std::string buffer_;
-    std::size_t taken_ = 0;
+    formats::decoded_text output_{64 << 10};
     std::optional<clock::duration> time_left_;
     bool is_open_ = true, is_complete_ = false, is_late_ = false;
 };

@@ -39,14 +39,14 @@ class Text(Files):
                 self.assertEqual(self.warnings(), [])
 
     def test_invalid_bytes_and_unusable_encodings_are_reported(self):
-        self.assertEqual(self.read(b"a\n\x81\nb\n", encoding="shift_jis"), [{"a": "\ufffd"}, {"a": "b"}])
-        self.assert_warns("U+FFFD", "`encoding`")
+        self.assertEqual(self.read(b"a\n\x81\nb\n", encoding="shift_jis"), [{"a": "b"}])
+        self.assert_rejected(1, "line 2,", "not valid shift_jis", "`encoding`")
         for encoding, problem in (
             ("klingon", "iconv -l"),
             ("iso-2022-jp", "shift"),
             ("ibm930", "shift"),
             ("utf-7", "shift"),
-            ("utf-32", "line feed"),
+            ("ucs-2", "line feed"),
         ):
             result = self.bridge("check", self.routes({"format": "csv", "encoding": encoding}))
             self.assertIn(problem, result.stdout + result.stderr, encoding)

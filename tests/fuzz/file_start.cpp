@@ -1,15 +1,16 @@
 // Checks the parsers that see a file before its records are known. After the first two bytes, which choose the options:
 // a settled CSV layout does not change when the text grows; array elements and decoded text do not depend on how the input is divided;
-// and decoded text is UTF-8 that maps back to the size of its source.
+// and each line of decoded text maps back to the bytes that produce it.
 #include "formats/csv/csv_layout.hpp"
+#include "formats/intake/decoded_text.hpp"
 #include "formats/json/json_array_splitter.hpp"
 #include "formats/json/json_check.hpp"
-#include "formats/text_decoder.hpp"
 #include "tests/fuzz/check.hpp"
 
 #include <mqb/base/utf8.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <string>
 #include <tuple>
@@ -49,13 +50,25 @@ auto elements_of(std::string_view text, std::size_t piece, std::size_t longest) 
     }
 }
 
-template <class Encoding>
-void check_decoder(std::string_view bytes, const Encoding& encoding, std::size_t piece) {
-    text_decoder at_once(encoding), in_pieces(encoding);
-    std::string whole, joined;
-    at_once.append(bytes, whole);
-    for (std::size_t at = 0; at < bytes.size(); at += piece) in_pieces.append(bytes.substr(at, piece), joined);
-    check(whole == joined && mqb::base::is_utf8(whole) && at_once.source_size(whole) + at_once.held_back() == bytes.size());
+decoded_text decode(std::string_view bytes, const char* encoding, std::size_t piece) {
+    decoded_text text(256);
+    text.set_encoding({encoding}, 0);
+    for (std::size_t at = 0; at < bytes.size(); at += piece) text.append(bytes.substr(at, piece));
+    text.finish();
+    return text;
+}
+
+void check_decoder(std::string_view bytes, const char* encoding, std::size_t piece) {
+    decoded_text text = decode(bytes, encoding, piece);
+    check(text.unread() == decode(bytes, encoding, bytes.size()).unread());
+    for (int line = 0; line < 4 && text.unread().contains('\n'); ++line) {
+        const std::size_t size = text.unread().find('\n') + 1;
+        const std::string_view original = text.original_bytes(0, size);
+        check(original == bytes.substr(text.offset(), original.size()));
+        check(decode(original, encoding, original.size()).unread() == text.unread().substr(0, size));
+        text.drop(size);
+    }
+    check(text.offset_of(text.unread().size()) == bytes.size());
 }
 
 }  // namespace
@@ -66,9 +79,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::size_t piece = 1 + data[1] % 16, longest = data[1] < 128 ? 1 << 20 : data[1] - 127;
     check_layout(text, data[0], piece);
     check(elements_of(text, size, longest) == elements_of(text, piece, longest));
-    for (const text_encoding encoding : {text_encoding::windows_1252, text_encoding::utf16le, text_encoding::utf16be})
-        check_decoder(text, encoding, piece);
-    if (data[0] % 16 == 0) check_decoder(text, std::string(data[0] < 128 ? "shift_jis" : "gb18030"), piece);
+    constexpr std::array encodings{"windows-1252", "utf-16le", "utf-16be", "utf-32le", "shift_jis", "gb18030", "euc-jp", "cp949"};
+    check_decoder(text, encodings.at(data[0] % encodings.size()), piece);
     if (!is_json(text)) check(!why_not_json(text).empty());
     return 0;
 }

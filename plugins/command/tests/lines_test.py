@@ -38,6 +38,11 @@ class Lines(routes.Case):
         self.drain(command("seq", "0", "19999"), command("tee", "out"), steps=[command("cat", pure=True)])
         self.assertEqual(self.lines(), numbers(20000))
 
+    def test_output_with_a_byte_order_mark_is_text(self):
+        (self.folder / "wide").write_bytes("Жук\n\ud800\nb".encode("utf-16", "surrogatepass"))
+        self.assert_letters(self.drain(command("cat", "wide"), file("out")), "not valid UTF-16LE")
+        self.assertEqual(self.lines(), ["Жук", "b"])
+
     def test_only_a_step_is_at_least_once(self):
         for parts, code in (({"input": command("cat")}, 2), ({"output": command("cat")}, 2), ({"steps": [command("cat")]}, 0)):
             checked = route(self.append([]), file("out"), require=["at_least_once"]) | parts

@@ -218,7 +218,7 @@ bool consumer::read_bytes(bool drains) {
         skipped_.report(with_subject(subject_of(input().path()), garbage), input().born());
     if (size.value_or(0) == 0) return !size;
     if (contents_) contents_->note_read(input(), {room.data(), packed_ ? 0 : *size});
-    decoder_.filled(room.first(*size));
+    decoder_.filled(*size);
     // A followed file may be in the middle of a write, so it is never refused.
     const bool is_first_read = !packed_ && input().position() == *size;
     if (is_first_read && input().has_end()) decoder_.check_size(input().size(), drains);
@@ -294,7 +294,6 @@ void consumer::fill(sdk::batch& to, const sdk::receive_call& call, time_slice& s
         closes = at_end = packed_ && is_pattern_ && !is_closed() && !input().is_cut();
         if (closes) {
             end_packed();
-            decoder_.check_last_character();
             continue;
         }
         is_idle = has_idle_record(call.drains()) && !was_idle;
@@ -314,7 +313,6 @@ void consumer::fill(sdk::batch& to, const sdk::receive_call& call, time_slice& s
         if (!at_end) return;
         if (is_closed()) continue;
         if (packed_) end_packed();
-        decoder_.check_last_character();
     }
 }
 
@@ -339,10 +337,10 @@ void consumer::report_unfinished_file() {
                    "For finished files, use --drain, `exit_on_empty` or a `dir_spool` input (logged once)");
 }
 
-// A position saved inside a binary record would shift every later record.
+// A position saved inside a binary record or a character would shift everything after it.
 bool consumer::leaves_partial_record() const {
     const bool may_grow = !packed_ && (!file_ended_ || is_pattern(config_.path));
-    return is_binary(config_.format) && may_grow && (config_.is_group() || config_.remove);
+    return (is_binary(config_.format) || decoder_.ends_inside_character()) && may_grow && (config_.is_group() || config_.remove);
 }
 
 // Of a file that was cut, what was unpacked of its last member may be half of a record that comes again.

@@ -166,7 +166,7 @@ TEST_CASE("a CSV row that is too long, and one that ends inside quotes, are brok
         CHECK(all[2].payload == R"({"a":"3","b":"4"})");
         CHECK(all[3].payload == "5,\"open\n");
         CHECK(all[3].metadata.starts_with("mqb.error=file source '" + (dir / "in") +
-                                          "' ends inside a quoted field (line 5, record 4, at byte 65); the file looks truncated;"));
+                                          "' ends inside a quoted field (line 5, record 4, at byte 65); the quote is stray, or the file is truncated;"));
     }
 }
 
@@ -318,7 +318,7 @@ TEST_CASE("what cannot be read is refused with path and reason") {
     consumer_under_test c(config(dir / "u16", R"("format":"csv")"));
     c.connect();
     CHECK(c.receive() == MQB_BAD_CONFIG);
-    CHECK(c.why == "file source '" + (dir / "u16") + "' looks like UTF-16 without a byte order mark; set `encoding: utf-16` to read it");
+    CHECK(c.why == "file source '" + (dir / "u16") + "' looks like UTF-16 without a byte order mark; set `encoding: utf-16le` to read it");
 }
 
 TEST_CASE("what this version does not do is refused by name") {

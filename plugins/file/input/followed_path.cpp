@@ -22,7 +22,7 @@ constexpr int most_attempts = 8;                            // while another pro
 constexpr std::uint64_t pause_between_lists = 100'000'000;  // ns, while there is no next file
 
 file_start start_of(int opened, const config& chosen) {
-    return look_at_start(bytes_at(opened, 0, 4), true, chosen.format, chosen.encoding_kind());
+    return look_at_start(bytes_at(opened, 0, 4), true, chosen.format, chosen.encoding);
 }
 
 bool is_copy_of(const input_file& original, const std::string& path) try {
@@ -578,9 +578,11 @@ followed_path::~followed_path() {
 
 void followed_path::share_front(read_file& of) {
     if (of.front) return;
-    // A subscriber starts after the last line feed, which is the first byte of a UTF-16LE character.
-    if (of.settled % 2 != 0 && config_.is_subscriber() && start_of(of.bytes.descriptor(), config_).encoding == text_encoding::utf16le)
-        ++of.settled;
+    // A subscriber starts after the last line feed, which is the first byte of a little-endian code unit.
+    if (config_.is_subscriber()) {
+        const std::size_t unit = start_of(of.bytes.descriptor(), config_).encoding.unit_size();
+        of.settled += (unit - of.settled % unit) % unit;
+    }
     of.front = shared_front::of(of.bytes);
     // What was there before a subscriber came is not its to delete.
     of.removed = of.front->join(&of, of.settled, config_.is_subscriber());
@@ -634,7 +636,7 @@ std::uint64_t followed_path::header_size(int opened) const {
     if (!is_table(config_.format)) {
         // The byte order mark stays if the rest would be decoded differently without it.
         const file_start start = start_of(opened, config_);
-        return config_.encoding || start.encoding != text_encoding::utf8 ? start.skip : 0;
+        return config_.encoding || start.encoding.needs_conversion() ? start.skip : 0;
     }
     return csv_header_size(config_, config_.source(), bytes_at(opened, 0, most_header)).value_or(std::numeric_limits<std::uint64_t>::max());
 }

@@ -158,11 +158,11 @@ void publisher::check_packed(const output_file::opened& is) {
 // UTF-8 records that end with a line feed cannot be appended to text in UTF-16 or with CR line endings.
 void publisher::check_text() {
     std::string text = output_.start(mend_ ? longest_csv_header : 4).value_or("");
-    const bool is_marked = look_at_start(text, true, record_format::raw).is_undecoded_utf16;
+    const bool is_marked = look_at_start(text, true, record_format::raw).encoding.needs_conversion();
     if (is_marked && records_.is_plain() && !mend_)  // the payloads may be UTF-16 too, or binary
         host().warning("file target '", config_.path,
                        "' starts with a UTF-16 byte order mark, but payloads are appended without conversion");
-    else if (is_marked || (!records_.is_plain() && delimiter_ == "\n" && unmarked_utf16(text)))
+    else if (is_marked || (!records_.is_plain() && delimiter_ == "\n" && !apparent_wide_encoding(text).empty()))
         throw sdk::bad_config("file target '", config_.path,
                               "' is UTF-16, so nothing can be appended; convert it to UTF-8 or use another path");
     if (!config_.detects_line_ends()) return;

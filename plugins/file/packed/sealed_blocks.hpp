@@ -16,6 +16,7 @@ public:
 
     std::optional<std::uint64_t> size() override { return std::nullopt; }
     std::size_t read_at(std::uint64_t offset, std::span<char> buffer) override;
+    bool may_be_copied() const noexcept override { return false; }
     // Throws if the source has ended inside a block.
     void check_end() const;
     // Whether the next block was incomplete at first, so that its writer may have truncated and rewritten it.

@@ -225,13 +225,12 @@ class BadBytes(Files):
                 self.run_to_end()
                 self.assertEqual(self.out(), b"".join(line + b"\n" for line in self.LINES))
 
-    def test_C066_a_row_of_bad_bytes_becomes_utf8(self):
+    def test_C066_a_row_of_bad_bytes_is_rejected(self):
         self.put("in.csv", b"a,b\n" + self.LINES[0] + b",\x00\nnext,row\n")
         self.route("path: in.csv, format: csv, encoding: utf-8")
         running = self.run_to_end()
-        first, second = [json.loads(line) for line in self.out().decode("utf-8").splitlines()]
-        self.assertEqual((first, second), ({"a": "a\ufffd(\ufffdb", "b": "\x00"}, {"a": "next", "b": "row"}))
-        self.assertEqual(running.text.count("invalid bytes become U+FFFD"), 1)
+        self.assertEqual(self.out(), b'{"a":"next","b":"row"}\n')
+        self.assertIn("line 2, record 1, at byte 4: the text is not valid utf-8; check `encoding`", running.text)
 
     def test_C066_an_error_about_bad_bytes_is_one_about_that_message_alone(self):
         self.put("in.txt", b"".join(line + b"\n" for line in self.LINES))

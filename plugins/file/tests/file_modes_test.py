@@ -63,8 +63,8 @@ class Cell:
             source["record_bytes"] = 3
         if self.extension == ".enc":
             source["encryption"] = ENCRYPTION
-        if self.encoding == "windows-1251" or (self.encoding == "utf-16-le" and self.format == "lines"):
-            source["encoding"] = self.encoding.removesuffix("-le")
+        if self.encoding == "windows-1251":
+            source["encoding"] = self.encoding
         return {"input": {"file": source}, "output": {"file": {"path": f"{self.name}.out", "format": "envelope", "fsync": "off"}}}
 
     def content(self, words: list[str], starts_file: bool) -> bytes:

@@ -33,7 +33,7 @@ SAVED_FORMS = {
     "pipe": with_separator("|").encode(),
     "sep=": ("sep=;\n" + with_separator(";")).encode(),
     "BOM": CLEAN.encode("utf-8-sig"),
-    "Windows-1252": CLEAN.encode("cp1252"),
+    "UTF-32": CLEAN.encode("utf-32"),
     "UTF-16LE": with_line_end(with_separator("\t"), "\r\n").encode("utf-16"),
     "UTF-16BE": ("\ufeff" + CLEAN).encode("utf-16-be"),
     "titles": ("Stock report\nMarch\n\n" + CLEAN).encode(),
@@ -50,7 +50,7 @@ class Csv(Files):
         for name, content in SAVED_FORMS.items():
             with self.subTest(name):
                 self.assertEqual(self.read(content), ROWS, self.log)
-                self.assertEqual(len(self.warnings()), int(name == "Windows-1252" or "title" in name), self.log)
+                self.assertEqual(len(self.warnings()), int("title" in name), self.log)
 
     def test_saved_forms_are_detected_in_a_pipe_that_delivers_single_bytes(self):
         for name, content in SAVED_FORMS.items():
@@ -72,7 +72,7 @@ class Csv(Files):
 
     def test_a_group_resumes_every_saved_form_after_each_row(self):
         for number, (name, content) in enumerate(SAVED_FORMS.items()):
-            encoding = {"UTF-16LE": "utf-16-le", "UTF-16BE": "utf-16-be"}.get(name, "ascii")
+            encoding = {"UTF-16LE": "utf-16-le", "UTF-16BE": "utf-16-be", "UTF-32": "utf-32-le"}.get(name, "ascii")
             first_row_end = content.index('"two'.encode(encoding)) - len("2,".encode(encoding))
             with self.subTest(name):
                 group = {"group": f"g{number}"}
@@ -179,20 +179,21 @@ class Csv(Files):
             self.assert_warns(line, "csv.quote: none")
             self.assertEqual(self.read(text, "tsv", csv={"quote": "none"})[-1]["size"], text.split("\t")[-1].strip())
 
-    def test_lines_names_the_option_for_utf16(self):
+    def test_lines_with_a_mark_are_text(self):
         (self.folder / "a.txt").write_bytes("a\nZoë\n".encode("utf-16"))
-        self.assertIn("encoding: utf-16", self.bridge("transfer", "a.txt", "null:").stderr)
-        self.assertEqual(self.bridge("transfer", "a.txt?encoding=utf-16", "-").stdout, "a\nZoë\n")
+        self.assertEqual(self.bridge("transfer", "a.txt", "-").stdout, "a\nZoë\n")
 
     def test_encodings(self):
-        self.read(SAVED_FORMS["Windows-1252"])
-        self.assert_warns("line 2", "Windows-1252", "`encoding`")
-        for option, codec in (("windows-1252", "cp1252"), ("utf-16", "utf-16-le"), ("utf-16", "utf-16-be"), ("utf-16be", "utf-16-be")):
+        for option, codec in (("windows-1252", "cp1252"), ("utf-16", "utf-16-le"), ("utf-16be", "utf-16-be"), ("utf-32be", "utf-32-be")):
             self.assertEqual((self.read(CLEAN.encode(codec), encoding=option), self.warnings()), (ROWS, []), codec)
         self.assertEqual(self.read(b"a\n\xfc\x80\n", encoding="latin-1"), [{"a": "ü\x80"}])
-        self.assertEqual(self.read(b"a\n\xfc\n", encoding="utf-8"), [{"a": "\ufffd"}])
-        self.assertEqual(self.read(b"a,\xe4\n\xc3\xbc,\xfc\n"), [{"a": "ü", "ä": "ü"}])
-        for content, name in ((CLEAN.encode("utf-16-le"), "encoding: utf-16"), (b"PK\3\4\24\0", "ZIP"), (CLEAN.encode("utf-32"), "UTF-32")):
+        for content, name in (
+            (CLEAN.encode("cp1252"), "line 2, record 1, at byte 13: the text is not valid UTF-8; set `encoding`"),
+            (b"a,\xe4\n\xc3\xbc,x\n", "line 1, the header: the text is not valid UTF-8; set `encoding`"),
+            (CLEAN.encode("utf-16-le"), "encoding: utf-16le"),
+            (CLEAN.encode("utf-32-be"), "encoding: utf-32be"),
+            (b"PK\3\4\24\0", "ZIP"),
+        ):
             self.assertEqual((self.read(content), self.code), ([], 1))
             self.assertIn(name, self.log)
 
@@ -319,7 +320,7 @@ class Json(Files):
             self.assertEqual((self.drain(text, {}), self.ledger["delivered"]), (text, 3))
 
     def test_delete_keeps_a_byte_order_mark_that_decides_the_encoding(self):
-        for codec, options in (("utf-16-be", "lines&encoding=utf-16"), ("utf-16-le", "jsonl"), ("utf-8", "lines&encoding=windows-1252")):
+        for codec, options in (("utf-16-be", "lines"), ("utf-16-le", "jsonl"), ("utf-8", "lines&encoding=windows-1252")):
             with self.subTest(codec):
                 second = '"日"\n' if options == "jsonl" else "日本\n"
                 (self.folder / "in").write_bytes(f'\ufeff"a"\n{second}"ü"\n'.encode(codec))

@@ -297,7 +297,7 @@ void input::label_records(sdk::batch& batch, file_progress& start) const {
     for (std::uint32_t index = 0; index < batch.size(); ++index) {
         const bool is_rejected = sdk::message_view(&batch[index]).metadata().get(MQB_META_BROKEN_KEY).has_value();
         if (!settings_.source_metadata && !is_rejected) continue;
-        const bool is_cut = is_rejected && batch[index].payload.size >= settings_.max_record_bytes;
+        const bool is_cut = is_rejected && batch[index].payload.size == settings_.kept_bytes();
         if (is_cut && is_record_inbox_ && settings_.remove) start.has_cut_record = true;
         sdk::added_message message(batch, index);
         message.text("mqb.src.file_path", file_->path);

@@ -109,6 +109,22 @@ class Sockets(web.Case):
         self.assertEqual(running.end(), 0, running.text)
         self.assertEqual(self.lines(), ["a", "b"])
 
+    def test_a_stream_with_a_byte_order_mark_is_text(self):
+        server, endpoint = self.remote()
+        running = self.host("--drain", r=route(endpoint, file("out")))
+        with server.accept()[0] as link:
+            link.sendall("Жук\n\ud800\nb\n".encode("utf-16", "surrogatepass"))
+        self.assert_ended(running)
+        self.assertEqual(self.lines(), ["Жук", "b"])
+        self.assertRegex("".join(letter["error"] for letter in self.dead_letters(running)), "not valid UTF-16LE$")
+
+    def test_a_mark_applies_only_to_its_datagram(self):
+        self.collect(listen=f"udp://127.0.0.1:{self.port}", format="lines")
+        with socket.socket(type=socket.SOCK_DGRAM) as sender:
+            for datagram in ("Жук\n".encode("utf-16"), b"\xfc\n", "ü".encode("utf-16")):
+                sender.sendto(datagram, ("127.0.0.1", self.port))
+        self.assertEqual(self.records(3), ["Жук".encode(), b"\xfc", "ü".encode()])
+
     def test_a_client_keeps_its_records_and_reconnects_after_a_close(self):
         server, endpoint = self.remote()
         self.host(r=route(endpoint, file("out")))

@@ -5,12 +5,12 @@ add_library(mqb_formats STATIC
     plugin/plugin_writer.cpp plugin/spool.cpp unpacked_stream.cpp
     csv/csv_cell.cpp csv/csv_dialect.cpp csv/csv_file_header.cpp csv/csv_header.cpp csv/csv_layout.cpp csv/csv_reader.cpp
     csv/csv_row_end.cpp csv/csv_type.cpp csv/csv_writer.cpp encryption_config.cpp envelope_reader.cpp envelope_writer.cpp
-    format_options.cpp iconv_decoder.cpp intake/binary_intake.cpp intake/block.cpp intake/csv_intake.cpp intake/file_start.cpp
-    intake/intake.cpp intake/json_intake.cpp intake/record_decoder.cpp
+    format_options.cpp intake/binary_intake.cpp intake/block.cpp intake/csv_intake.cpp intake/file_start.cpp
+    intake/decoded_text.cpp intake/intake.cpp intake/long_record.cpp intake/json_intake.cpp intake/record_decoder.cpp
     json/json_array_splitter.cpp json/json_check.cpp json/json_delimiter.cpp json/json_leaves.cpp
     json/json_string.cpp line_splitter.cpp naming/source_position.cpp packing.cpp plain_envelope.cpp record_frame.cpp
     framing/counted_splitter.cpp framing/stream_reader.cpp framing/text_splitter.cpp
-    record_writer.cpp text_decoder.cpp whole_format.cpp)
+    record_writer.cpp text_decoder.cpp text_encoding.cpp whole_format.cpp)
 add_library(mqb::formats ALIAS mqb_formats)
 target_include_directories(mqb_formats PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/..")
 target_link_libraries(mqb_formats PUBLIC mqb::sdk mqb::codec mqb::json PRIVATE mqb::re2)
@@ -22,5 +22,5 @@ if(COMMAND mqb_add_test)
         csv/csv_row_end_test.cpp csv/csv_type_test.cpp csv/csv_writer_test.cpp envelope_reader_test.cpp envelope_writer_test.cpp
         intake/block_test.cpp intake/file_start_test.cpp json/json_check_test.cpp json/json_delimiter_test.cpp json/json_leaves_test.cpp
         json/json_children_test.cpp json/json_string_test.cpp line_splitter_test.cpp random_test.cpp utf8_test.cpp
-        format_test.cpp)
+        format_test.cpp intake/decoded_text_test.cpp intake/record_decoder_test.cpp)
 endif()

@@ -6,6 +6,7 @@
 
 #include "framing/text_splitter.hpp"
 #include "json/json_delimiter.hpp"
+#include "text_decoder.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -84,7 +85,7 @@ void format_options::check_format(std::uint32_t side) const {
     else
         check_built_in(*this);
     check_framing(*this, side);
-    if (encoding) (void)decoder(encoding_of(*encoding));
+    if (encoding && !text_encoding{*encoding}.is_utf8()) (void)text_decoder(text_encoding{*encoding});
     check_text_framing(*this);
     if (record_start && side != MQB_SIDE_CONSUMER) throw sdk::bad_config("record_start: applies only to inputs; remove it");
     const char byte = delimiter_byte();
@@ -118,16 +119,9 @@ char format_options::delimiter_byte() const {
 }
 
 std::string format_options::stored_bytes_of(char letter) const {
-    return encoding_kind() == text_encoding::iconv ? iconv_decoder(*encoding).bytes_of(letter) : std::string(1, letter);
-}
-
-std::optional<text_encoding> format_options::encoding_kind() const {
-    if (!encoding) return std::nullopt;
-    return encoding_of(*encoding);
-}
-
-text_decoder format_options::decoder(text_encoding detected) const {
-    return detected == text_encoding::iconv ? text_decoder(*encoding) : text_decoder(detected);
+    const text_encoding configured{encoding.value_or("")};
+    return configured.needs_conversion() && configured.unit_size() == 1 ? text_decoder(configured).bytes_of(letter)
+                                                                        : std::string(1, letter);
 }
 
 std::optional<record_frame> format_options::frame() const {

@@ -1,6 +1,7 @@
 // The options that choose and configure a format. An endpoint's configuration derives from them.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 
 #include <mqb/sdk/option.hpp>
@@ -12,7 +13,6 @@
 #include "packing.hpp"
 #include "record_format.hpp"
 #include "record_frame.hpp"
-#include "text_decoder.hpp"
 
 namespace mqb::formats {
 
@@ -123,8 +123,8 @@ struct format_options {
     std::chrono::milliseconds record_timeout() const noexcept { return std::chrono::milliseconds(record_timeout_ms.value_or(1000)); }
     // The bytes that each stand for this character in the configured encoding.
     std::string stored_bytes_of(char letter) const;
-    std::optional<text_encoding> encoding_kind() const;
-    text_decoder decoder(text_encoding detected) const;
+    // How much of an oversized record its dead letter keeps.
+    std::size_t kept_bytes() const noexcept { return std::min<std::uint64_t>(max_record_bytes, 1 << 20); }
     // Of a binary format.
     std::optional<record_frame> frame() const;
     csv_dialect dialect() const;
@@ -140,6 +140,7 @@ struct format_options {
 struct intake_source {
     bool is_resumed_later = false;  // the next run continues after the last record
     bool deletes_records = false;
+    bool may_be_copied = true;  // to a temporary file
 };
 
 }  // namespace mqb::formats

@@ -36,6 +36,8 @@ public:
     line_splitter(char delimiter, std::size_t longest, bool keep_return) noexcept
         : delimiter_(delimiter), longest_(longest), keep_return_(keep_return) {}
 
+    void set_longest(std::size_t longest) noexcept { longest_ = longest; }
+
     // at_end: nothing will follow these bytes; the last record needs no delimiter.
     look next(std::string_view unread, bool at_end) noexcept;
 

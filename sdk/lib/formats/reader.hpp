@@ -31,6 +31,8 @@ public:
     // Reads at least one byte, or returns 0 at the end. Built-in formats read from 0 without gaps. A plugin may skip forwards, and
     // with `needs_ranged_reads` also backwards.
     virtual std::size_t read_at(std::uint64_t offset, std::span<char> buffer) = 0;
+    // Whether a built-in format may keep a long record in a temporary file.
+    virtual bool may_be_copied() const noexcept { return true; }
 };
 
 // Borrows its bytes.
@@ -42,6 +44,7 @@ public:
     std::size_t read_at(std::uint64_t offset, std::span<char> buffer) override {
         return offset < bytes_.size() ? bytes_.copy(buffer.data(), buffer.size(), offset) : 0;
     }
+    bool may_be_copied() const noexcept override { return false; }
 
 private:
     std::string_view bytes_;

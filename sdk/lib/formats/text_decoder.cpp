@@ -1,90 +1,139 @@
 #include "text_decoder.hpp"
 
-#include <array>
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+#include <mqb/base/utf8.hpp>
+#include <mqb/sdk/status.hpp>
 
 namespace mqb::formats {
 namespace {
 
-// Windows-1252 differs from Latin-1 only in 0x80 to 0x9f. Its five unassigned bytes keep their values.
-constexpr std::array<char16_t, 32> windows_block{0x20ac, 0x81,   0x201a, 0x192,  0x201e, 0x2026, 0x2020, 0x2021, 0x2c6,  0x2030, 0x160,
-                                                 0x2039, 0x152,  0x8d,   0x17d,  0x8f,   0x90,   0x2018, 0x2019, 0x201c, 0x201d, 0x2022,
-                                                 0x2013, 0x2014, 0x2dc,  0x2122, 0x161,  0x203a, 0x153,  0x9d,   0x17e,  0x178};
+base::encoding_converter open_converter(const std::string& name) {
+    std::optional<base::encoding_converter> converter = base::encoding_converter::open_decoder(name);
+    if (converter) return *std::move(converter);
+    throw sdk::bad_config("encoding: \"", name, "\" is not known; use a name that `iconv -l` lists, such as windows-1251 or shift_jis");
+}
 
-void append_code_point(char32_t code, std::string& to) {
-    if (code < 0x80) return to.push_back(static_cast<char>(code));
-    const int continuations = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-    to.push_back(static_cast<char>(0xff80U >> continuations | code >> (6 * continuations)));
-    for (int i = continuations - 1; i >= 0; --i) to.push_back(static_cast<char>(0x80 | (code >> (6 * i) & 0x3f)));
+[[noreturn]] void refuse_encoding(const std::string& name, std::string_view property) {
+    throw sdk::bad_config("encoding: ", name, " is not supported, because it has ", property, "; convert the file with `iconv -f ", name,
+                          " -t utf-8`");
+}
+
+// A character of four bytes in UTF-8 is a surrogate pair.
+std::size_t count_utf16_units(std::string_view text) noexcept {
+    std::size_t count = 0;
+    for (const char byte : text) {
+        const bool is_pair = (static_cast<unsigned char>(byte) & 0xf8) == 0xf0;
+        count += (base::is_utf8_continuation(byte) ? 0U : 1U) + (is_pair ? 1U : 0U);
+    }
+    return count;
 }
 
 }  // namespace
 
-text_encoding encoding_of(std::string_view name) {
-    using enum text_encoding;
-    constexpr std::pair<std::string_view, text_encoding> built_in[] = {
-        {"utf8", utf8},   {"windows1252", windows_1252}, {"cp1252", windows_1252}, {"latin1", latin1}, {"iso88591", latin1},
-        {"utf16", utf16}, {"utf16le", utf16le},          {"utf16be", utf16be}};
-    const std::string comparable = comparable_encoding_name(name);
-    for (const auto& [known_name, encoding] : built_in) {
-        if (comparable == known_name) return encoding;
-    }
-    return text_encoding::iconv;
+text_decoder::text_decoder(const text_encoding& encoding) : converter_(open_converter(encoding.name)), unit_size_(encoding.unit_size()) {
+    if (unit_size_ == 1) probe_single_bytes(encoding.name);
 }
 
-void append_windows_1252(std::string_view text, std::string& to) {
-    for (const char letter : text) {
-        const auto byte = static_cast<unsigned char>(letter);
-        append_code_point(byte >= 0x80 && byte < 0xa0 ? windows_block[byte - 0x80U] : byte, to);
-    }
-}
-
-void text_decoder::append(std::string_view bytes, std::string& to) {
-    if (iconv_) {
-        incomplete_.append(bytes);
-        incomplete_.erase(0, iconv_->append(incomplete_, to));
-    } else if (is_utf16()) {
-        append_utf16(bytes, to);
-    } else if (from_ == text_encoding::windows_1252) {
-        append_windows_1252(bytes, to);
-    } else if (from_ == text_encoding::latin1) {
-        for (const char letter : bytes) append_code_point(static_cast<unsigned char>(letter), to);
-    } else {
-        to.append(bytes);
-    }
-}
-
-// An unpaired surrogate becomes U+FFFD, which source_size() also counts as one code unit.
-void text_decoder::append_utf16(std::string_view bytes, std::string& to) {
-    incomplete_.append(bytes);
-    const std::size_t high = from_ == text_encoding::utf16le ? 1 : 0;
-    const auto unit = [&](std::size_t at) {
-        return static_cast<char32_t>(static_cast<unsigned char>(incomplete_[at + high]) << 8 |
-                                     static_cast<unsigned char>(incomplete_[at + 1 - high]));
-    };
-    std::size_t at = 0;
-    for (; at + 2 <= incomplete_.size(); at += 2) {
-        char32_t code = unit(at);
-        if (code >= 0xd800 && code < 0xdc00) {
-            if (at + 4 > incomplete_.size()) break;
-            if (const char32_t low = unit(at + 2); low >= 0xdc00 && low < 0xe000) {
-                code = 0x10000 + ((code - 0xd800) << 10 | (low - 0xdc00));
-                at += 2;
-            }
+void text_decoder::probe_single_bytes(const std::string& name) {
+    constexpr std::size_t ebcdic_new_line = 0x15;
+    constexpr char escape = 0x1b;
+    bool has_shifts = false;
+    is_single_byte_ = true;
+    for (std::size_t code = 0; code < single_bytes_.size(); ++code) {
+        const auto byte = static_cast<char>(code);
+        std::string_view input(&byte, 1);
+        std::string text;
+        const base::conversion_status status = convert(input, text);
+        if (status == base::conversion_status::incomplete) {
+            is_single_byte_ = false;
+            has_shifts = has_shifts || byte == escape || byte == '+';  // as in ISO 2022 and UTF-7
         }
-        append_code_point(code >= 0xd800 && code < 0xe000 ? 0xfffd : code, to);
+        if (status != base::conversion_status::complete) continue;
+        has_shifts = has_shifts || base::count_characters(text) != 1;
+        // Text files from z/OS end their lines with this byte.
+        if (code == ebcdic_new_line && text == "\u0085") text = "\n";
+        character& entry = single_bytes_[code];
+        entry.size = static_cast<std::uint8_t>(text.copy(entry.bytes.data(), entry.bytes.size()));
     }
-    incomplete_.erase(0, at);
+    if (bytes_of('\n').empty()) refuse_encoding(name, "no one-byte line feed");
+    if (has_shifts) refuse_encoding(name, "shift states");
 }
 
-std::size_t text_decoder::source_size(std::string_view decoded, std::size_t offset) const noexcept {
-    if (!converts()) return decoded.size();
-    if (iconv_) return iconv_->source_size(offset, decoded.size());
-    std::size_t units = 0;
-    for (const char letter : decoded) {
-        const auto byte = static_cast<unsigned char>(letter);
-        units += byte >= 0xf0 ? 2 : (byte & 0xc0) == 0x80 ? 0 : 1;
+base::conversion_status text_decoder::convert(std::string_view& bytes, std::string& text) {
+    const base::conversion_status status = converter_.append(bytes, text);
+    converter_.finish(text);
+    return status;
+}
+
+std::size_t text_decoder::append(std::string_view bytes, std::string& text, bool is_last) {
+    if (is_single_byte_) {
+        append_single_bytes(bytes, text);
+        return bytes.size();
     }
-    return is_utf16() ? 2 * units : units;
+    for (std::size_t offset = 0;;) {
+        const std::size_t text_size = text.size();
+        std::string_view rest = bytes.substr(offset);
+        const base::conversion_status status = convert(rest, text);
+        const bool is_invalid = status == base::conversion_status::invalid || (status == base::conversion_status::incomplete && is_last);
+        if (!is_invalid) return bytes.size() - rest.size();
+        // `rest` is not used, because glibc's CP949 passes over one invalid code before it reports it.
+        offset += source_size(std::string_view(text).substr(text_size), bytes.substr(offset));
+        offset = std::min(offset + unit_size_, bytes.size());
+        text += invalid_byte;
+    }
+}
+
+void text_decoder::append_single_bytes(std::string_view bytes, std::string& text) const {
+    const std::size_t size = text.size();
+    text.resize_and_overwrite(size + bytes.size() * sizeof(character::bytes), [&](char* data, std::size_t) {
+        char* end = data + size;
+        for (const char byte : bytes) {
+            const character entry = single_bytes_[static_cast<unsigned char>(byte)];
+            std::memcpy(end, entry.bytes.data(), entry.bytes.size());
+            end += entry.size;
+        }
+        return static_cast<std::size_t>(end - data);
+    });
+}
+
+std::size_t text_decoder::source_size(std::string_view text, std::string_view bytes) {
+    // An incomplete last unit has fewer bytes than it is counted for.
+    if (unit_size_ == 2) return std::min(2 * count_utf16_units(text), bytes.size());
+    if (unit_size_ == 4 || is_single_byte_) return std::min(unit_size_ * base::count_characters(text), bytes.size());
+    for (std::size_t size = 0;;) {
+        const std::size_t invalid = text.find(invalid_byte);
+        size += multibyte_size(base::count_characters(text.substr(0, invalid)), bytes.substr(size));
+        if (invalid == std::string_view::npos) return size;
+        size = std::min(size + 1, bytes.size());
+        text.remove_prefix(invalid + 1);
+    }
+}
+
+// Converts these valid characters again. Each takes at least one byte, so a block of one byte for each that remains never has too many.
+std::size_t text_decoder::multibyte_size(std::size_t characters, std::string_view bytes) {
+    constexpr std::size_t max_block = 64 << 10;
+    std::size_t size = 0, supplied = 0;
+    while (characters > 0 && supplied < bytes.size()) {
+        supplied = std::min(supplied + std::min(characters, max_block), bytes.size());
+        std::string_view rest = bytes.substr(size, supplied - size);
+        scratch_.clear();
+        convert(rest, scratch_);
+        size = supplied - rest.size();
+        characters -= std::min(characters, base::count_characters(scratch_));
+    }
+    return size;
+}
+
+std::string text_decoder::bytes_of(char letter) const {
+    std::string bytes;
+    for (std::size_t code = 0; code < single_bytes_.size(); ++code) {
+        const character& entry = single_bytes_[code];
+        if (entry.size == 1 && entry.bytes[0] == letter) bytes += static_cast<char>(code);
+    }
+    return bytes;
 }
 
 }  // namespace mqb::formats

@@ -1,53 +1,53 @@
-// Converts text in other encodings to UTF-8, and maps sizes of the result back to sizes in the file.
+// Converts text in another encoding to UTF-8, and maps sizes of the result back to sizes in the source.
 #pragma once
 
-#include <cstddef>
+#include <array>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
-#include "iconv_decoder.hpp"
+#include <mqb/base/encoding_converter.hpp>
+
+#include "text_encoding.hpp"
 
 namespace mqb::formats {
 
-// `utf16` is a configured value only: the byte order mark or the first character resolves it to one of the two byte orders.
-enum class text_encoding { utf8, windows_1252, latin1, utf16, utf16le, utf16be, iconv };
-
-// `iconv` for every name that is not built in.
-text_encoding encoding_of(std::string_view name);
-
-inline constexpr std::string_view invalid_bytes_warning = "bytes that are not valid in its encoding become U+FFFD. Check `encoding`";
-
-// Appends Windows-1252 text as UTF-8.
-void append_windows_1252(std::string_view text, std::string& to);
-
+// It keeps no state between calls, so each call must start at a character. Threads: one at a time.
 class text_decoder {
 public:
-    explicit text_decoder(text_encoding from = text_encoding::utf8) noexcept : from_(from) {}
-    // Throws sdk::bad_config.
-    explicit text_decoder(const std::string& iconv_name)
-        : from_(text_encoding::iconv), iconv_(std::make_unique<iconv_decoder>(iconv_name)) {}
+    // Stands for one invalid code unit of the source. It is not valid UTF-8, so the reader rejects the record around it.
+    static constexpr char invalid_byte = '\xff';
 
-    bool converts() const noexcept { return from_ != text_encoding::utf8; }
-    bool is_utf16() const noexcept { return from_ == text_encoding::utf16le || from_ == text_encoding::utf16be; }
+    // Throws sdk::bad_config if the encoding is unknown, or if reading could not resume after a delimiter.
+    explicit text_decoder(const text_encoding& encoding);
 
-    // Appends the next bytes of the file. An incomplete character is held back until the rest arrives.
-    void append(std::string_view bytes, std::string& to);
-    std::size_t held_back() const noexcept { return incomplete_.size(); }
+    // Returns the number of converted bytes. An incomplete character at the end is left, unless `is_last` makes it invalid.
+    std::size_t append(std::string_view bytes, std::string& text, bool is_last = false);
+    // How many of `bytes` produce `text`, which is the start of their conversion.
+    std::size_t source_size(std::string_view text, std::string_view bytes);
 
-    // The number of bytes in the file that produced this output, which starts `offset` bytes after what was dropped.
-    std::size_t source_size(std::string_view decoded, std::size_t offset = 0) const noexcept;
-    // Forgets the source sizes of the oldest output.
-    void drop(std::size_t size) {
-        if (iconv_) iconv_->drop(size);
-    }
-    bool take_first_invalid() noexcept { return iconv_ && iconv_->take_first_invalid(); }
+    // The bytes that each stand for this ASCII character. It requires code units of one byte.
+    std::string bytes_of(char letter) const;
 
 private:
-    void append_utf16(std::string_view bytes, std::string& to);
+    struct character {
+        std::array<char, 4> bytes{invalid_byte};
+        std::uint8_t size = 1;
+    };
 
-    text_encoding from_;
-    std::string incomplete_;
-    std::unique_ptr<iconv_decoder> iconv_;
+    void probe_single_bytes(const std::string& name);
+    void append_single_bytes(std::string_view bytes, std::string& text) const;
+    base::conversion_status convert(std::string_view& bytes, std::string& text);
+    std::size_t multibyte_size(std::size_t characters, std::string_view bytes);
+
+    base::encoding_converter converter_;
+    std::size_t unit_size_;
+    // What iconv makes of each byte alone. In a block, it would join the letters and accents of Windows-1255 and 1258.
+    std::array<character, 256> single_bytes_;
+    bool is_single_byte_ = false;
+    std::string scratch_;
 };
+
+inline void append_windows_1252(std::string_view text, std::string& to) { text_decoder({"cp1252"}).append(text, to); }  // TEMPORARY
 
 }  // namespace mqb::formats

@@ -15,7 +15,7 @@ intake_reader::intake_reader(sdk::host_ref host, const format& owner, recent_war
           else if (warnings.is_new(text))
               host.warning(text);
       }) {
-    decoder_.start(settings_.name);
+    decoder_.start(settings_.name, {.may_be_copied = source.may_be_copied()});
 }
 
 bool intake_reader::read(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>* positions) {
@@ -56,9 +56,8 @@ void intake_reader::read_bytes() {
     const std::span<char> room = decoder_.room();
     const std::optional<std::size_t> size = stream_.read(room);
     if (!size) return;
-    decoder_.filled(room.first(*size));
+    decoder_.filled(*size);
     is_at_end_ = *size == 0;
-    if (is_at_end_) decoder_.check_last_character();
     byte_source* const plain = std::exchange(unchecked_source_, nullptr);
     if (const auto total = plain != nullptr ? plain->size() : std::nullopt) decoder_.check_size(*total, true);
 }

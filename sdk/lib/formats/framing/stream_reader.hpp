@@ -1,7 +1,7 @@
 // Turns bytes that arrive in pieces into messages: lines, JSON Lines, syslog messages or binary records.
 #pragma once
 
-#include "formats/intake/block.hpp"
+#include "formats/intake/decoded_text.hpp"
 #include "formats/intake/intake.hpp"
 
 namespace mqb::formats {
@@ -14,14 +14,14 @@ enum class stream_state {
 };
 
 // It holds one record up to the limit and one piece, provided that bytes are added only after take() has returned true.
-// Threads: one at a time.
+// A stream of lines or JSON Lines is converted if it starts with a byte order mark. Threads: one at a time.
 class stream_reader {
 public:
     // drops_partial: the partial record of a cut stream is only counted.
     stream_reader(sdk::host_ref host, const format_options& options, bool drops_partial = false);
 
     std::span<char> room() { return bytes_.room(); }
-    void filled(std::size_t size) noexcept { bytes_.filled(size); }
+    void filled(std::size_t size) { bytes_.filled(size); }
     void append(std::string_view piece) { bytes_.append(piece); }
     void trim() { bytes_.trim(); }
 
@@ -31,14 +31,14 @@ public:
     bool has_lost_boundaries() const noexcept { return has_lost_boundaries_; }
 
 private:
-    void keep_malformed(std::string_view part);
-    std::string problem_of(const look& record) const;
+    bool knows_encoding(stream_state state);
+    void keep_malformed(const look& record);
 
     sdk::host_ref host_;
-    std::size_t max_size_;
-    bool drops_partial_;
+    std::size_t max_size_, kept_size_;
+    bool drops_partial_, is_text_;
     std::unique_ptr<intake> intake_;
-    block bytes_{64 << 10};
+    decoded_text bytes_{64 << 10};
     std::string malformed_;
     std::string problem_;  // not empty: malformed_ is complete
     bool has_lost_boundaries_ = false, is_closed_ = false;

@@ -23,6 +23,8 @@ public:
     // Throws bad_config for an invalid pattern.
     explicit text_splitter(const format_options& options);
 
+    void set_longest(std::size_t longest) noexcept { max_size_ = longest; }
+
     // is_idle: a record of complete lines does not wait for the next line.
     look next(std::string_view unread, bool at_end, bool is_idle);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "decoded_text.hpp"
 #include "file_start.hpp"
 #include "formats/csv/csv_layout.hpp"
 #include "formats/csv/csv_reader.hpp"
@@ -137,15 +138,16 @@ std::unique_ptr<intake> make_csv_intake(const format_options& chosen, const inta
 }
 
 std::optional<std::size_t> csv_header_size(const format_options& chosen, const intake_source& source, std::string_view bytes) {
-    const file_start start = look_at_start(bytes, true, chosen.format, chosen.encoding_kind());
-    text_decoder decoder = chosen.decoder(start.encoding);
-    std::string text;
-    decoder.append(bytes.substr(start.skip), text);
+    const file_start start = look_at_start(bytes, true, chosen.format, chosen.encoding);
+    decoded_text decoded;
+    decoded.append(bytes);
+    decoded.set_encoding(start.encoding, start.skip);
+    const std::string_view text = decoded.unread();
     const csv_layout layout = detect_layout(text, true, chosen.dialect(), detection_of(chosen, source));
     csv_reader reader(with_layout(chosen.dialect(), layout), chosen.max_record_bytes);
     const std::optional<std::size_t> header = reader.take_header_of(std::string_view(text).substr(layout.skip));
     if (!header) return std::nullopt;
-    return start.skip + decoder.source_size(std::string_view(text).substr(0, layout.skip + *header));
+    return decoded.offset_of(layout.skip + *header);
 }
 
 }  // namespace mqb::formats

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "formats/record_format.hpp"
-#include "formats/text_decoder.hpp"
+#include "formats/text_encoding.hpp"
 
 namespace mqb::formats {
 
@@ -15,14 +15,13 @@ struct file_start {
     bool known = false;    // false: more bytes are needed to tell
     std::size_t skip = 0;  // the mark
     std::string problem;   // not empty: this file cannot be read so
-    text_encoding encoding = text_encoding::utf8;
-    bool is_undecoded_utf16 = false;
+    text_encoding encoding = {};
 };
 
-// The byte order of text that starts with two Latin characters in UTF-16, which have a zero in every other byte.
-std::optional<text_encoding> unmarked_utf16(std::string_view bytes);
+// The name of UTF-16 or UTF-32 with its byte order, if the zeros of the first bytes suggest it; otherwise empty. It is only for errors.
+std::string_view apparent_wide_encoding(std::string_view bytes);
 
 // A byte order mark takes precedence over the configured encoding.
-file_start look_at_start(std::string_view bytes, bool at_end, record_format format, std::optional<text_encoding> configured = {});
+file_start look_at_start(std::string_view bytes, bool at_end, record_format format, const std::optional<std::string>& configured = {});
 
 }  // namespace mqb::formats

@@ -20,18 +20,24 @@ TEST_CASE("a UTF-8 mark is skipped, whatever the pieces it comes in") {
               .skip == 0);
 }
 
-TEST_CASE("UTF-16 is recognised by its mark, but raw records may be anything") {
-    CHECK(look_at_start(std::string_view("\xff\xfe"
-                                         "a\0",
-                                         4),
-                        false, record_format::csv)
-              .encoding == text_encoding::utf16le);
-    CHECK(look_at_start(std::string_view("\xfe\xff\0a", 4), false, record_format::envelope).encoding == text_encoding::utf16be);
-    CHECK(look_at_start(std::string_view("\xff\xfe"
-                                         "a\0",
-                                         4),
-                        false, record_format::raw)
-              .encoding == text_encoding::utf8);
+TEST_CASE("a mark gives the encoding of every text format, whatever is configured") {
+    using namespace std::string_view_literals;
+    for (const record_format format : {record_format::csv, record_format::envelope, record_format::raw}) {
+        CHECK(look_at_start("\xff\xfez\0"sv, false, format).encoding.name == "UTF-16LE");
+        CHECK(look_at_start("\xfe\xff\0z"sv, false, format, "latin1").encoding.name == "UTF-16BE");
+        CHECK(look_at_start("\xff\xfe\0\0"sv, false, format).encoding.name == "UTF-32LE");
+        CHECK(!look_at_start("\xff\xfe\0"sv, false, format).known);
+    }
+    CHECK(!look_at_start("\xff\xfez\0"sv, false, record_format::fixed).encoding.is_stated());
+}
+
+TEST_CASE("the byte order of text without a mark is not guessed") {
+    using namespace std::string_view_literals;
+    CHECK(look_at_start("\0x\0y"sv, false, record_format::csv, "utf-16").problem.contains("`encoding: utf-16be`"));
+    CHECK(look_at_start("x\0y\0"sv, false, record_format::csv).problem.contains("`encoding: utf-16le`"));
+    CHECK(look_at_start("x\0\0\0"sv, false, record_format::jsonl).problem.contains("`encoding: utf-32le`"));
+    CHECK(look_at_start("x\0y\0"sv, false, record_format::csv, "utf-16").problem.empty());
+    CHECK(look_at_start("x\0y\0"sv, false, record_format::raw).problem.empty());
 }
 
 TEST_CASE("a compressed file is named") {

@@ -1,5 +1,7 @@
 #include "intake.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include "binary_intake.hpp"
 #include "csv_intake.hpp"
 #include "formats/framing/framed_intake.hpp"
@@ -14,6 +16,8 @@ public:
     explicit raw_intake(const format_options& c)
         : splitter_(c.delimiter_byte(), c.max_record_bytes, true), delimiter_(c.delimiter_byte()), keeps_empty_lines_(c.keep_empty_lines) {}
 
+    void set_longest(std::size_t longest) override { splitter_.set_longest(longest); }
+
     // All messages of a batch share one block of metadata.
     void begin(sdk::batch& to, std::uint64_t lane, std::vector<std::uint64_t>* ends) override {
         intake::begin(to, lane, ends);
@@ -23,11 +27,18 @@ public:
         metadata_size_ = size;
         metadata_at_ = to.keep(size);
     }
+    look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+        return requires_utf8_ ? take_lines<true>(unread, at_end, to, limits) : take_lines<false>(unread, at_end, to, limits);
+    }
+
+private:
     // Flattened, because a call costs about as much as copying a short line.
-    [[gnu::flatten]] look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
+    template <bool RequiresUtf8>
+    [[gnu::flatten]] look take_lines(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) {
         return take_all(unread, 0, to, limits, [&](std::string_view rest) {
             const look seen = keeps_empty_lines_ ? next_line(rest, at_end) : splitter_.next(rest, at_end);
             if (seen.what != found::record) return seen;
+            if (RequiresUtf8 && !base::is_utf8(rest.substr(seen.begin, seen.size))) return as_wrong(seen);
             if (!limits.admits(to, seen.size)) return full;
             mqb_message& message = to.add(rest.substr(seen.begin, seen.size)).lane(lane_).raw();
             message.metadata = {to.at(metadata_at_), metadata_size_, message.payload.owner};
@@ -35,7 +46,6 @@ public:
         });
     }
 
-private:
     // The splitter skips an empty line, so it is shown a short line alone. That may also be the end of a record that is too long.
     look next_line(std::string_view rest, bool at_end) noexcept {
         const std::size_t size = rest.substr(0, 2).find(delimiter_);

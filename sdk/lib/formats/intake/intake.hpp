@@ -32,6 +32,15 @@ public:
     // While it is set, a record of several lines does not wait for the start of the next one.
     virtual void set_idle(bool) {}
 
+    // Whether a format that can carry any bytes reports a record that is not UTF-8 as wrong_type. The others always do.
+    void require_utf8(bool is_required) noexcept { requires_utf8_ = is_required; }
+
+    // Replaces max_record_bytes for the following calls of take().
+    virtual void set_longest(std::size_t) {}
+
+    // Not 0: the header in this line is not UTF-8, so every row is wrong_type.
+    virtual std::uint64_t invalid_header_line() const { return 0; }
+
     // Whether a record can be told from what the file begins with: a CSV header.
     virtual bool knows_columns() const { return true; }
 
@@ -79,10 +88,12 @@ protected:
         return {found::record, 0, 0, taken};
     }
     static constexpr look full{found::no_room, 0, 0, 0};
+    static constexpr look as_wrong(const look& record) noexcept { return {found::wrong_type, record.begin, record.size, record.taken}; }
 
     std::uint64_t lane_ = 0;
     std::vector<notice> notices_;
     std::int64_t lossy_rows_ = 0;
+    bool requires_utf8_ = false;
 
 private:
     std::vector<std::uint64_t>* ends_ = nullptr;

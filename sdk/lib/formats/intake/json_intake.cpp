@@ -11,6 +11,7 @@
 
 #include <mqb/base/json_scanner.hpp>
 #include <mqb/base/text.hpp>
+#include <mqb/base/utf8.hpp>
 
 namespace mqb::formats {
 namespace {
@@ -34,6 +35,10 @@ public:
         return true;
     }
     char line_end() const override { return line_end_; }
+    void set_longest(std::size_t longest) override {
+        longest_ = longest;
+        splitter_.set_longest(longest);
+    }
 
 protected:
     look next_line(std::string_view rest, bool at_end) {
@@ -74,6 +79,7 @@ public:
             const std::string_view text = rest.substr(seen.begin, seen.size);
             auto* const start = reinterpret_cast<char*>(to.prepare(envelope_reader::most_room(seen.size)));
             const envelope line = reader_.read(text, start);
+            if (!line.why_raw.empty() && is_invalid_text(text)) return as_wrong(seen);
             if (!limits.admits(to, line.payload.size())) return full;
             const auto behind = [start](std::string_view part) { return static_cast<std::size_t>(part.data() + part.size() - start); };
             const std::size_t metadata_end = line.metadata.empty() ? 0 : behind(line.metadata);
@@ -90,6 +96,11 @@ public:
 
 private:
     enum warning : unsigned { not_envelope = 1, ignored_keys = 2 };
+
+    // A line that cannot be an envelope is read as `lines` reads it.
+    bool is_invalid_text(std::string_view line) const noexcept {
+        return (requires_utf8_ || base::trim(line).starts_with('{')) && !base::is_utf8(line);
+    }
 
     void report(const envelope& line, std::string_view text) {
         if (!line.why_raw.empty() && is_new(not_envelope)) {
@@ -164,6 +175,7 @@ public:
         splitter_.resume(start);
         return true;
     }
+    void set_longest(std::size_t longest) override { splitter_.set_longest(longest); }
     std::string why_wrong() const override { return why_wrong_; }
 
     look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {

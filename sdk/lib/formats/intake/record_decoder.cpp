@@ -1,21 +1,23 @@
 #include "record_decoder.hpp"
 
-#include <mqb/sdk/utf8.hpp>
+#include <mqb/base/utf8.hpp>
 
-#include "file_start.hpp"
 #include "line_counter.hpp"
 
 namespace mqb::formats {
 namespace {
 
-void drop_line_end(std::string& record, char delimiter) {
-    if (!record.ends_with(delimiter)) return;
-    record.pop_back();
-    if (delimiter == '\n' && record.ends_with('\r')) record.pop_back();
+// A longer record waits in a long_record until its size is known.
+constexpr std::uint64_t max_buffered_record = 4 << 20;
+
+std::string_view without_line_end(std::string_view record, char delimiter) {
+    if (!record.ends_with(delimiter)) return record;
+    record.remove_suffix(delimiter == '\n' && record.ends_with("\r\n") ? 2 : 1);
+    return record;
 }
 
 file_start readable_start(std::string_view bytes, bool is_end_reached, const format_options& options) {
-    file_start start = look_at_start(bytes, is_end_reached, options.format, options.encoding_kind());
+    file_start start = look_at_start(bytes, is_end_reached, options.format, options.encoding);
     if (!start.problem.empty()) throw undecodable("it " + start.problem);
     return start;
 }
@@ -25,36 +27,37 @@ file_start readable_start(std::string_view bytes, bool is_end_reached, const for
 void record_decoder::start(std::string subject, const intake_source& source, std::uint64_t origin) {
     subject_ = std::move(subject);
     intake_ = make_intake(options_, source);
-    converter_ = text_decoder();
-    text_.clear();
+    text_.start(origin);
     malformed_ = {};
-    supplied_ = origin;
-    unconverted_size_ = resumed_at_ = records_ = lines_ = 0;
-    is_start_known_ = intake_knows_batch_ = false;
+    long_record_end_ = resumed_at_ = records_ = lines_ = 0;
+    may_use_file_ = source.may_be_copied && !options_.encryption;
+    intake_knows_batch_ = false;
 }
 
 std::uint64_t record_decoder::resume(std::uint64_t position, std::string_view first_bytes) {
+    const std::uint64_t origin = text_.end_offset();
     if (is_binary(options_.format)) {
         // The position may have been saved with another format or record length.
         const std::uint64_t header = options_.header_bytes;
         position -= position < header ? position : (position - header) % options_.record_bytes.value_or(1);
         if (position > 0) intake_->resume({});
         resumed_at_ = position;
+        text_.set_encoding({}, 0);
     } else {
         const file_start start = readable_start(first_bytes, true, options_);
-        converter_ = options_.decoder(start.encoding);
-        std::string text;
-        options_.decoder(start.encoding).append(first_bytes.substr(start.skip), text);
+        text_.append(first_bytes);
+        set_encoding(start);
+        std::string text(unread());
         resumed_at_ = position;
-        // The end of a file is found by its last line feed, which is the first byte of a UTF-16LE character.
-        if (converter_.is_utf16() && position % 2 != 0) {
+        // The end of a file is found by its last line feed, which is the first byte of a little-endian code unit.
+        const std::size_t unit = start.encoding.unit_size();
+        if (position % unit != 0) {
             if (position == first_bytes.size()) text += options_.delimiter_byte();
-            ++position;
+            position += unit - position % unit;
         }
         if (!intake_->resume(text)) throw undecodable(sdk::join("it has no CSV header in its first ", first_bytes.size(), " bytes"));
     }
-    is_start_known_ = true;
-    supplied_ += position;
+    text_.go_to(origin + position);
     return position;
 }
 
@@ -73,55 +76,16 @@ std::span<char> record_decoder::room() {
     return free.first(std::min(free.size(), max_piece));
 }
 
-void record_decoder::filled(std::span<const char> bytes) {
-    supplied_ += bytes.size();
-    if (converter_.converts())
-        append_converted({bytes.data(), bytes.size()});
-    else
-        text_.filled(bytes.size());
-}
-
-// `bytes` may lie in the free part of the buffer.
-void record_decoder::append_converted(std::string_view bytes) {
-    converted_.clear();
-    converter_.append(bytes, converted_);
-    if (converter_.take_first_invalid()) warn(invalid_bytes_warning);
-    text_.append(converted_);
-    unconverted_size_ += bytes.size();
-}
-
-void record_decoder::check_last_character() {
-    if (converter_.held_back() == 0) return;
-    const std::string_view kind = converter_.is_utf16() ? "UTF-16" : "multibyte";
-    log_(sdk::join(subject_, " ends inside a ", kind, " character; the file looks truncated"), true);
-}
-
-void record_decoder::drop(std::size_t size) {
-    if (converter_.converts()) unconverted_size_ -= converter_.source_size(unread().substr(0, size));
-    converter_.drop(size);
-    text_.drop(size);
-}
-
-void record_decoder::trim() {
-    text_.trim();
-    std::string().swap(converted_);
-}
-
 bool record_decoder::knows_start(bool is_end_reached) {
-    if (is_start_known_) return true;
+    if (text_.knows_encoding()) return true;
     const file_start start = readable_start(unread(), is_end_reached, options_);
-    if (!start.known) return false;
-    if (start.is_undecoded_utf16)
-        warn("it starts with a UTF-16 byte order mark, but `raw` splits it as bytes; set `encoding: utf-16` to read its lines");
-    text_.drop(start.skip);
-    converter_ = options_.decoder(start.encoding);
-    if (converter_.converts()) {
-        const std::string_view bytes = unread();
-        text_.clear();
-        append_converted(bytes);
-    }
-    is_start_known_ = true;
-    return true;
+    if (start.known) set_encoding(start);
+    return start.known;
+}
+
+void record_decoder::set_encoding(const file_start& start) {
+    text_.set_encoding(start.encoding, start.skip);
+    intake_->require_utf8(start.encoding.is_stated());
 }
 
 void record_decoder::begin_batch(std::uint64_t lane, std::vector<std::uint64_t>* ends, bool is_repeat) noexcept {
@@ -135,8 +99,21 @@ bool record_decoder::take(sdk::batch& batch, const batch_limits& limits, data_en
     if (!knows_start(end.is_reached)) return true;
     if (!std::exchange(intake_knows_batch_, true)) intake_->begin(batch, lane_, ends_);
     intake_->set_idle(end.is_idle);
+    for (;;) {
+        if (end.ends_record) text_.finish();
+        const look result = take_records(batch, limits, end.ends_record);
+        if (!has_malformed() || !malformed_.copy) return result.what != found::record;
+        restore_long_record();
+    }
+}
+
+look record_decoder::take_records(sdk::batch& batch, const batch_limits& limits, bool ends_record) {
+    const bool has_long_record = text_.offset() < long_record_end_;
+    intake_->set_longest(has_long_record ? options_.max_record_bytes : std::min(options_.max_record_bytes, max_buffered_record));
     const std::uint32_t size_before = batch.size();
-    const look result = intake_->take(unread(), end.ends_record, batch, limits);
+    const look result = intake_->take(unread(), ends_record, batch, limits);
+    // A file that was read to its end before needs no columns.
+    if (resumed_at_ == 0 && records_ == 0) check_header();
     const std::uint32_t count = batch.size() - size_before;
     records_ += count;
     if (ends_ != nullptr) convert_ends(ends_->size() - count);
@@ -144,28 +121,24 @@ bool record_decoder::take(sdk::batch& batch, const batch_limits& limits, data_en
     if (result.what == found::too_much || is_broken(result.what)) keep_malformed(result);
     const bool has_only_messages = !intake_->took_extra_lines() && (result.what == found::record || result.what == found::more);
     lines_ = has_only_messages ? lines_ + count : line_of(result.taken) - 1;
-    drop(result.taken);
-    return result.what != found::record;
+    text_.drop(result.taken);
+    return result;
 }
 
 // The intake has given indexes into the buffer.
 void record_decoder::convert_ends(std::size_t first) {
     const std::span<std::uint64_t> ends = std::span(*ends_).subspan(first);
-    std::uint64_t offset = buffer_offset();
-    if (!converter_.converts()) {
-        for (std::uint64_t& end : ends) end += offset;
+    if (text_.is_converted()) {
+        for (std::uint64_t& end : ends) end = text_.offset_of(end);
         return;
     }
-    std::uint64_t index = 0;
-    for (std::uint64_t& end : ends) {
-        offset += converter_.source_size(unread().substr(index, end - index), index);
-        index = std::exchange(end, offset);
-    }
+    const std::uint64_t offset = text_.offset();
+    for (std::uint64_t& end : ends) end += offset;
 }
 
-// From 1. It is 0 in a format whose lines are not counted.
+// From 1. It is 0 if the records are bytes, whose lines are not counted.
 std::uint64_t record_decoder::line_of(std::size_t index) const {
-    if (options_.format == record_format::raw || is_binary(options_.format)) return 0;
+    if (is_binary(options_.format) || (options_.format == record_format::raw && !text_.encoding().is_stated())) return 0;
     return 1 + lines_ + count_lines(unread().substr(0, index), intake_->line_end());
 }
 
@@ -182,39 +155,96 @@ void record_decoder::report_notices() {
     if (rows > 0 && !is_repeat_) host_.count(lossy_rows_counter, rows);
 }
 
-// An oversized record comes in several parts.
 void record_decoder::keep_malformed(const look& record) {
     if (record.earlier == 0) {
-        malformed_.begin = offset_of(record.begin);
-        malformed_.line = line_of(record.begin + (record.what == found::wrong_type ? intake_->wrong_at() : 0));
+        malformed_.begin = text_.offset_of(record.begin);
+        malformed_.line = line_of(record.begin);
     }
-    const std::size_t free = options_.max_record_bytes - malformed_.bytes.size();
-    malformed_.bytes.append(unread().substr(record.begin, std::min(free, record.size - record.earlier)));
     malformed_.size = record.size;
-    malformed_.end = offset_of(record.taken);
     if (is_broken(record.what)) malformed_.kind = record.what;
+    if (record.earlier > 0 || record.what == found::too_much || record.what == found::too_long || record.size > options_.max_record_bytes) {
+        keep_long_part(record);
+    } else {
+        std::string_view text = unread().substr(record.begin, record.size);
+        const bool is_bytes = is_binary(options_.format);
+        if (record.what == found::wrong_type && !is_bytes && options_.format != record_format::raw)
+            text = without_line_end(text, intake_->line_end());
+        const std::size_t valid_size = is_bytes ? text.size() : base::valid_utf8_prefix(text);
+        malformed_.is_invalid_text = valid_size < text.size();
+        malformed_.bytes = malformed_.is_invalid_text ? text_.original_bytes(record.begin, text.size()) : text;
+        if (malformed_.is_invalid_text || record.what == found::wrong_type)
+            malformed_.line = line_of(record.begin + (malformed_.is_invalid_text ? valid_size : intake_->wrong_at()));
+    }
+    malformed_.end = text_.offset_of(record.taken);
+}
+
+// A record that is longer than the intake's limit comes in several parts.
+void record_decoder::keep_long_part(const look& part) {
+    const std::size_t free = options_.kept_bytes() - malformed_.bytes.size();
+    malformed_.bytes.append(unread().substr(part.begin, std::min(free, part.size - part.earlier)));
+    if (part.size > options_.max_record_bytes) {
+        malformed_.copy.reset();
+        return;
+    }
+    if (!malformed_.copy) malformed_.copy.emplace(may_use_file_);
+    malformed_.copy->append(text_.original_bytes(part.begin, part.taken - part.begin));
+}
+
+// The record is within max_record_bytes after all, so the intake sees it again, with that limit.
+void record_decoder::restore_long_record() {
+    malformed_record record = std::exchange(malformed_, {});
+    const std::string following(text_.unread_bytes());
+    text_.go_to(record.begin);
+    lines_ = record.line - 1;
+    long_record_end_ = record.end;
+    for (std::string piece; !(piece = record.copy.value().take_piece()).empty();) text_.append(piece);
+    text_.append(following);
+}
+
+// Records that were delivered before are only counted, even if an earlier release guessed their encoding.
+void record_decoder::check_header() const {
+    const std::uint64_t line = intake_->invalid_header_line();
+    if (line > 0 && !is_repeat_) throw undecodable(sdk::join("line ", line, ", the header: ", text_.encoding().why_invalid()));
 }
 
 std::string record_decoder::describe_malformed() const {
     const std::string line = malformed_.line > 0 ? sdk::join("line ", malformed_.line, ", ") : "";
     const std::string start = resumed_at_ > 0 ? sdk::join(" since byte ", resumed_at_) : "";
     const std::string place = sdk::join(line, "record ", records_ + 1, start, ", at byte ", malformed_.begin);
+    if (malformed_.is_invalid_text) return sdk::join(place, ": ", text_.encoding().why_invalid());
+    if (malformed_.size > options_.max_record_bytes && malformed_.kind != found::wrong_type)
+        return sdk::join(place, ", ", describe_oversized());
     if (malformed_.kind == found::wrong_type) return sdk::join(place, ": ", intake_->why_wrong());
-    if (malformed_.kind == found::too_long)
-        return sdk::join(place, ", has ", malformed_.size, " bytes, more than max_message_bytes (", options_.max_record_bytes, ')');
-    const std::string_view container = is_table(options_.format) ? "quoted field" : "JSON document";
-    return sdk::join("it ends inside a ", container, " (", place, "); the file looks truncated");
+    if (is_table(options_.format))
+        return sdk::join("it ends inside a quoted field (", place, "); the quote is stray, or the file is truncated");
+    return sdk::join("it ends inside a JSON document (", place, "); the file looks truncated");
+}
+
+std::string record_decoder::describe_oversized() const {
+    constexpr std::uint64_t max_plausible_lines = 100;
+    std::string text = sdk::join("has ", malformed_.size, " bytes, more than max_message_bytes (", options_.max_record_bytes, ')');
+    const bool is_open = malformed_.kind == found::open_quote;
+    constexpr std::string_view advice = "; correct the quote, or set `csv.quote: none`";
+    if (is_open && !is_table(options_.format))
+        text += ", because a bracket or a quote in it is never closed";
+    else if (is_open)
+        text += sdk::join(", because a quote in it is never closed", advice);
+    else if (is_table(options_.format) && lines_ > malformed_.line + max_plausible_lines)
+        text += sdk::join(", because quotes join the following lines to it, up to line ", lines_, advice);
+    return text;
 }
 
 bool record_decoder::add_malformed(sdk::batch& batch, const batch_limits& limits) {
+    check_header();
     std::string problem = describe_malformed();
     if (intake_->has_lost_boundaries()) throw undecodable(problem);
     if (!intake_->knows_columns()) throw undecodable(problem + "; this record defines the columns, so the file cannot be read");
+    // CSV is often exported in a legacy encoding. Rejecting would divide the file by the letters that its rows happen to have.
+    if (malformed_.is_invalid_text && is_table(options_.format) && !text_.encoding().is_stated() && !is_repeat_) throw undecodable(problem);
     if (!limits.admits(batch, malformed_.bytes.size())) return false;
-    if (malformed_.bytes.size() < malformed_.size) problem += sdk::join("; only its first ", malformed_.bytes.size(), " bytes are kept");
-    if (malformed_.kind == found::wrong_type && !is_binary(options_.format)) drop_line_end(malformed_.bytes, intake_->line_end());
+    if (malformed_.size > options_.max_record_bytes) problem += sdk::join("; only its first ", malformed_.bytes.size(), " bytes are kept");
     std::string reason;
-    sdk::append_as_utf8(with_subject(subject_, problem), reason);
+    base::append_as_utf8(with_subject(subject_, problem), reason);
     batch.add_broken(malformed_.bytes, reason).lane(lane_);
     if (ends_ != nullptr) ends_->push_back(malformed_.end);
     if (!is_repeat_) host_.count(refused_records_counter, 1);

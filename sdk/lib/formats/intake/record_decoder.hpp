@@ -6,9 +6,11 @@
 
 #include <mqb/sdk/host.hpp>
 
-#include "block.hpp"
+#include "decoded_text.hpp"
+#include "file_start.hpp"
 #include "formats/reader.hpp"
 #include "intake.hpp"
+#include "long_record.hpp"
 
 namespace mqb::formats {
 
@@ -20,8 +22,8 @@ struct data_end {
 };
 
 // Invariants:
-// - An offset counts the supplied bytes, before any conversion. `supplied_` is the offset behind the last of them.
-// - Once the start of the file is known, the buffer holds UTF-8.
+// - An offset counts the supplied bytes, before any conversion.
+// - The buffer holds a record of more than a few MiB only after its end has shown that it is within the limit.
 // - A malformed record stops take() until add_malformed() has put it into a batch, so the order of records is kept.
 // What cannot be decoded is thrown as undecodable, and start() must follow. Threads: one at a time.
 class record_decoder {
@@ -42,12 +44,12 @@ public:
     void check_size(std::uint64_t size, bool may_refuse);
 
     std::span<char> room();
-    void filled(std::span<const char> bytes);
-    // No more bytes follow: warns of an incomplete character.
-    void check_last_character();
-    void discard_unread() { drop(text_.unread().size()); }
+    void filled(std::size_t size) { text_.filled(size); }
+    // Whether converted text ends with an incomplete character. It becomes invalid when take() is told that the record ends.
+    bool ends_inside_character() const noexcept { return text_.ends_inside_character(); }
+    void discard_unread() { text_.drop(unread().size()); }
     // Frees the buffers while the source is idle.
-    void trim();
+    void trim() { text_.trim(); }
 
     // Before the first take() into a batch. `ends` gets the offset behind each message. Records that were delivered before are not
     // counted in metrics again.
@@ -61,48 +63,47 @@ public:
     // Since start(), malformed ones included.
     std::uint64_t records() const noexcept { return records_; }
     // The offset of the first byte that is in no message yet.
-    std::uint64_t offset() const noexcept { return malformed_.size > 0 ? malformed_.begin : buffer_offset(); }
-    std::uint64_t unfinished_bytes() const noexcept { return supplied_ - offset(); }
+    std::uint64_t offset() const noexcept { return malformed_.size > 0 ? malformed_.begin : text_.offset(); }
+    std::uint64_t unfinished_bytes() const noexcept { return text_.end_offset() - offset(); }
     std::string_view unread() const noexcept { return text_.unread(); }
     bool has_unfinished_data() const noexcept { return malformed_.size > 0 || unread().find_first_not_of(" \t\r\n") != std::string::npos; }
 
 private:
     struct malformed_record {
         found kind = found::more;  // until the record is complete
-        std::string bytes;         // the first max_record_bytes
+        std::string bytes;         // of an oversized record, only the first
         std::uint64_t size = 0;
         std::uint64_t begin = 0, end = 0;
         std::uint64_t line = 0;
+        bool is_invalid_text = false;     // then `bytes` are not converted
+        std::optional<long_record> copy;  // of the supplied bytes, while the record may still be within the limit
     };
 
     bool knows_start(bool is_end_reached);
-    void append_converted(std::string_view bytes);
-    void drop(std::size_t size);
-    std::uint64_t buffer_offset() const noexcept { return supplied_ - (converter_.converts() ? unconverted_size_ : unread().size()); }
-    std::uint64_t offset_of(std::size_t index) const noexcept {
-        return buffer_offset() + converter_.source_size(unread().substr(0, index));
-    }
+    void set_encoding(const file_start& start);
+    look take_records(sdk::batch& batch, const batch_limits& limits, bool ends_record);
     std::uint64_t line_of(std::size_t index) const;
     void convert_ends(std::size_t first);
     void report_notices();
     void warn(std::string_view text) { log_(sdk::join(subject_, ": ", text), true); }
     void keep_malformed(const look& record);
+    void keep_long_part(const look& part);
+    void restore_long_record();
+    void check_header() const;
     std::string describe_malformed() const;
+    std::string describe_oversized() const;
 
     sdk::host_ref host_;
     const format_options& options_;
     const log_function log_;
     std::string subject_;
     std::unique_ptr<intake> intake_;
-    text_decoder converter_;
-    block text_;
-    std::string converted_;  // scratch
+    decoded_text text_;
     malformed_record malformed_;
-    std::uint64_t supplied_ = 0;
-    std::uint64_t unconverted_size_ = 0;  // of the buffer and of what the converter holds back
+    std::uint64_t long_record_end_ = 0;  // the offset behind the last restored one
     std::uint64_t resumed_at_ = 0, records_ = 0;
     std::uint64_t lines_ = 0;  // before the buffer
-    bool is_start_known_ = false;
+    bool may_use_file_ = false;
 
     std::uint64_t lane_ = 0;
     std::vector<std::uint64_t>* ends_ = nullptr;

@@ -13,6 +13,8 @@ class json_array_splitter {
 public:
     explicit json_array_splitter(std::size_t longest) noexcept : longest_(longest) {}
 
+    void set_longest(std::size_t longest) noexcept { longest_ = longest; }
+
     // Reading continues after an element of a file that starts with this text.
     void resume(std::string_view start) noexcept;
 

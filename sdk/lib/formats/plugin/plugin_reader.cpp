@@ -83,7 +83,8 @@ void plugin_reader::accept(destination& target, const mqb_format_record& record)
     position_ = record.position;
     ++records_;
     const std::string rejection = rejection_of(record);
-    const std::string_view payload = sdk::view(record.payload).substr(0, owner_.options().max_record_bytes);
+    std::string_view payload = sdk::view(record.payload);
+    if (payload.size() > owner_.options().max_record_bytes) payload = payload.substr(0, owner_.options().kept_bytes());
     if (overflow_.empty() && target.limits.admits(target.batch, payload.size()))
         deliver(target, payload, rejection, position_, types_);
     else
