@@ -1,5 +1,6 @@
 #include <mqb/base/credential_names.hpp>
 #include <mqb/base/files.hpp>
+#include <mqb/base/fnv.hpp>
 #include <mqb/base/url.hpp>
 
 #include <doctest/doctest.h>
@@ -104,4 +105,11 @@ TEST_CASE("a fallback variable for the temporary directory counts only if it nam
     CHECK(base::temporary_directory() == "/");
     ::setenv("TMPDIR", before.c_str(), 1);
     CHECK(base::temporary_directory() == before);
+}
+
+TEST_CASE("FNV-1a gives the published values, also in parts") {
+    CHECK(base::fnv1a("") == 0xcbf29ce484222325);
+    CHECK(base::fnv1a("foobar") == 0x85944171f73967e8);
+    CHECK(base::fnv1a("bar", base::fnv1a("foo")) == 0x85944171f73967e8);
+    CHECK(base::fnv1a("\xff") == 0xaf64724c8602eb6e);
 }

@@ -83,6 +83,13 @@ TEST_CASE("what is not UTF-8 is refused") {
     CHECK(parse_json("\"\xf4\x8f\xbf\xbf\"").text.size() == 4);
 }
 
+TEST_CASE("a byte order mark is refused") { CHECK(is_refused("\xef\xbb\xbf{}")); }
+
+TEST_CASE("a fault is described with its place") {
+    CHECK_THROWS_WITH(parse_json("[1,]"), "it has a trailing comma at byte 3");
+    CHECK_THROWS_WITH(parse_json(R"({"a":[{}],"\u0061":2})"), "it has a duplicate key at byte 10");
+}
+
 TEST_CASE("a repeated key is refused") { CHECK(is_refused(R"({"a":1,"b":2,"a":3})")); }
 
 TEST_CASE("depth, values and size are bounded") {

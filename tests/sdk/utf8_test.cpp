@@ -1,3 +1,4 @@
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <doctest/doctest.h>
@@ -46,4 +47,30 @@ TEST_CASE("every bad part becomes one replacement character, and what is good st
     CHECK(repaired("\xf0\x9f\x98\xe2\x82\xac") == r + "\xe2\x82\xac");
     CHECK(repaired("\xed\xa0\x80") == r + r + r);  // a surrogate: no byte of it begins a character
     CHECK(repaired(std::string_view("\0\xc0", 2)) == std::string(1, '\0') + r);
+}
+
+TEST_CASE("every character is read back from its bytes and from its surrogates") {
+    namespace base = mqb::base;
+    int mismatches = 0;
+    for (char32_t code = 0; code <= 0x10ffff; ++code) {
+        std::string bytes;
+        base::append_code_point(bytes, code);
+        std::string_view rest = bytes;
+        const bool is_read_back = is_utf8(bytes) && base::take_code_point(rest) == code && rest.empty();
+        mismatches += is_read_back != base::is_unicode_scalar(code);
+        if (code <= 0xffff) continue;
+        const char32_t high = base::high_surrogate(code), low = base::low_surrogate(code);
+        mismatches += !base::is_surrogate_pair(high, low) || base::is_surrogate_pair(low, high) || base::join_surrogates(high, low) != code;
+    }
+    CHECK(mismatches == 0);
+}
+
+TEST_CASE("a text is counted and cut by whole characters") {
+    constexpr std::string_view text = "aé€😀";
+    CHECK(mqb::base::count_characters(text) == 4);
+    CHECK(mqb::base::first_characters(text, 3) == "aé€");
+    CHECK(mqb::base::first_characters(text, 5) == text);
+    CHECK(mqb::base::utf8_prefix(text, 5) == "aé");
+    CHECK(mqb::base::utf8_prefix(text, 6) == "aé€");
+    CHECK(mqb::base::utf8_prefix(text, 10) == text);
 }
