@@ -22,7 +22,7 @@ inline void forget_type(types::field& parent, std::string_view path) {
 
 // A malformed notation stays, so that the output reports it.
 inline std::string types_after_get(std::string_view notation, std::string_view into) try {
-    types::field root = types::parse_notation(notation, types::metadata_key);
+    types::field root = types::parse_passing_notation(notation, types::metadata_key);
     forget_type(root, into);
     return types::notation_of(root);
 } catch (const types::type_error&) { return std::string(notation); }

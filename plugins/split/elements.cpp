@@ -23,16 +23,18 @@ std::vector<std::string_view> lines_of(std::string_view text) {
 }
 
 std::string element_types(std::string_view notation, std::string_view path) try {
-    const types::field root = types::parse_notation(notation, types::metadata_key);
+    const types::field root = types::parse_passing_notation(notation, types::metadata_key);
     const types::field* array = &root;
-    while (array != nullptr && !path.empty()) {
+    const auto is_mixed = [&] { return array != nullptr && array->type.form == types::encoding::mixed; };
+    while (array != nullptr && !is_mixed() && !path.empty()) {
         const std::string_view name = path.substr(0, path.find('.'));
         path.remove_prefix(std::min(name.size() + 1, path.size()));
         array = array->type.is_repeated() ? &array->children.back() : array->find(name);
     }
+    if (is_mixed()) return types::notation_of(*array);
     if (array == nullptr || array->type.kind != types::type_kind::list) return {};
     const types::field& element = array->children.back();
-    return element.type.kind == types::type_kind::unknown ? std::string() : types::notation_of(element);
+    return element.type == types::value_type{} ? std::string() : types::notation_of(element);
 } catch (const types::type_error&) { return std::string(notation); }
 
 array_reader::array_reader(std::string path)

@@ -4,7 +4,7 @@ import json
 
 import bridge
 
-DAY, PRICE = "date as days", "decimal(38,10)"
+DAY, PRICE, MIXED = "date as days", "decimal(38,10)", "unknown as mixed"
 LINE = {"sku": "string", "qty": "int16"}
 HOME = {"zip": "int32", "since": DAY}
 TYPES = {"id": "uint64", "price": PRICE, "ratio": "double", "day": DAY, "name": "string"}
@@ -62,9 +62,18 @@ class Case(bridge.Case):
 
 
 class Transform(Case):
-    def test_a_lost_encoding_is_reported(self):
-        self.through([{"transform": "{a: day ?? home.since, b: home ?? undeclared}"}])
-        self.assertIn("$.b is either an encoded value", self.log)
+    def test_a_mixed_encoding_stays_marked_until_it_is_declared(self):
+        mix = {"transform": "{a: day ?? home.since, b: home ?? undeclared}"}
+        for step, expected in (
+            ({"transform": "{c: b.since, d: a}"}, {"c": MIXED, "d": DAY}),
+            ({"transform": "b"}, MIXED),
+            ({"transform": "omit($root, 'b')"}, {"a": DAY}),
+            ({"types": {"b": HOME}}, {"a": DAY, "b": HOME}),
+            ({"types": {"b": "unknown"}}, {"a": DAY, "b": "unknown"}),
+        ):
+            with self.subTest(step):
+                self.assertEqual(self.through([mix, step])[0][1], expected)
+                self.assertNotIn("encoded", self.log)
 
     def test_kept_and_renamed_fields_keep_their_types(self):
         cases = {
@@ -95,8 +104,8 @@ class Transform(Case):
             "set($root, 'day', day / 7, 'id', string(id), 'ok', day > 1)": TYPES | {"day": "unknown", "id": "string", "ok": "boolean"},
             "update($root, 'lines[0].qty', # / 4)": TYPES | {"lines": [LINE | {"qty": "unknown"}]},
             "set($root, 'tags.b', name)": TYPES | {"tags": {"*": "unknown"}},
-            "{a: day ?? id, b: home.zip ?? 0.5, c: id ?? -1, d: null}": dict.fromkeys("abcd", "unknown"),
-            "day > 0 ? set($root, 'day', name) : $root": TYPES | {"day": "unknown"},
+            "{a: day ?? id, b: home.zip ?? 0.5, c: id ?? -1, d: null}": {"a": MIXED} | dict.fromkeys("bcd", "unknown"),
+            "day > 0 ? set($root, 'day', name) : $root": TYPES | {"day": MIXED},
             "set($root, name, 1)": None,
             "merge($root, parseJson(toJson(home)))": None,
             "mapValues(home, # / 3)": None,

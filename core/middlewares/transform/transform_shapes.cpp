@@ -26,8 +26,8 @@ std::uint32_t transform_schema::json_types_of(const shapes::shape& value) {
     using types::type_kind;
     const encoding form = value.type.form;
     const bool is_numeric = value.type.is_integer() || value.is(type_kind::floating) || value.is(type_kind::decimal);
-    if (form == encoding::number || form >= encoding::days || (is_numeric && form == encoding::plain)) return is_integer | is_number;
     if (value.is(type_kind::unknown)) return 0;
+    if (form == encoding::number || form >= encoding::days || (is_numeric && form == encoding::plain)) return is_integer | is_number;
     if (value.is(type_kind::null)) return is_null;
     if (value.is(type_kind::boolean)) return is_bool;
     if (value.is(type_kind::list)) return is_list;

@@ -49,6 +49,7 @@ bool is_timestamp(const shape& value) { return value.is(type_kind::timestamp) ||
 
 // The payload keeps its form, so a declaration without an encoding takes that of the message.
 shape redeclared(const shape& incoming, shape declared) {
+    if (incoming.is_mixed()) return declared;
     if (declared.is(type_kind::json) && incoming.type == declared.type && incoming.is_required) declared.is_required = true;  // a JSON null
     const types::encoding form = incoming.type.form;
     const bool counts_time = is_timestamp(incoming) && is_timestamp(declared) && form != types::encoding::utc;

@@ -109,7 +109,7 @@ private:
     // It replaces a JSON null on purpose.
     shape of_coalesce(const node& term) {
         shape result = any_operand(term, 0);
-        if (result.is_any_json()) result.has_lost_encoding = false;
+        if (result.is_any_json()) result.has_unmarked_null = false;
         return result;
     }
 

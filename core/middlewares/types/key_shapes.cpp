@@ -69,9 +69,10 @@ void add_leaves(shape& flat, const std::string& prefix, const shape& object, std
     for (const shape& member : object.children) {
         std::string key = prefix + member.name;
         const bool is_opaque = member.is(type_kind::map) || member.is(type_kind::interval) || member.is_any_json();
+        const bool is_untyped = member.is(type_kind::unknown) && !member.is_mixed();
         if (member.is(type_kind::object))
             add_leaves(flat, key.append(separator), member, separator, enters_lists);
-        else if (is_opaque || member.is(type_kind::unknown) || (enters_lists && member.is(type_kind::list)))
+        else if (is_opaque || is_untyped || (enters_lists && member.is(type_kind::list)))
             flat.rest = std::max(flat.rest, others::possible);
         else
             flat.put(key, flat.find(key) ? shape{} : nullable(member));
@@ -92,7 +93,7 @@ shape flattened(const expressions::code& code, const expressions::node& call, co
     if (!object.is(type_kind::object)) return {};
     shape flat = empty_object(std::max(object.rest, others::unlikely));
     add_leaves(flat, {}, object, separator, enters_lists);
-    flat.has_lost_encoding = holds_json_null(object);
+    flat.has_unmarked_null = holds_json_null(object);
     return flat;
 }
 

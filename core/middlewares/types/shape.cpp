@@ -43,10 +43,10 @@ bool may_hide(const shape& object, const shape& member) {
 // A time with or without `Z` is readable without its type.
 bool needs_decoding(const shape& value) {
     const bool is_encoded = value.type.form != types::encoding::plain && value.type.form != types::encoding::utc;
-    return is_encoded || value.has_lost_encoding || std::ranges::any_of(value.children, needs_decoding);
+    return is_encoded || std::ranges::any_of(value.children, needs_decoding);
 }
 
-bool may_be_json_null(const shape& value) { return value.is_any_json() && (value.is_required || value.has_lost_encoding); }
+bool may_be_json_null(const shape& value) { return value.is_any_json() && (value.is_required || value.has_unmarked_null); }
 
 shape either_object(const shape& first, const shape& second) {
     shape result = empty_object(std::max(first.rest, second.rest));
@@ -132,6 +132,7 @@ shape from_field(const types::field& described) {
 
 types::field to_field(const shape& value) {
     const bool is_null_literal = value.is(type_kind::null) && value.is_computed;
+    if (value.is_mixed()) return {value.name, value.type};
     if (is_null_literal || value.is(type_kind::unknown)) return {value.name};
     types::field result{value.name, value.type, value.is_required};
     for (const shape& child : value.children) result.children.push_back(to_field(child));
@@ -153,6 +154,7 @@ shape list_of(shape element) {
 }
 
 shape member_of(const shape& parent, std::string_view name) {
+    if (parent.is_mixed()) return {.type = parent.type};
     if (parent.is(type_kind::map)) return nullable(parent.children.back());
     // `json not null` marks a JSON null in this very message, so its parent exists.
     if (const shape* const member = parent.find(name)) return parent.is_required || member->is_any_json() ? *member : nullable(*member);
@@ -161,6 +163,7 @@ shape member_of(const shape& parent, std::string_view name) {
 }
 
 shape element_of(const shape& list) {
+    if (list.is_mixed()) return {.type = list.type};
     if (list.rest == others::typed) return empty_object(others::typed);
     return list.is(type_kind::list) ? nullable(list.children.back()) : shape{};
 }
@@ -173,8 +176,10 @@ shape any_child_of(const shape& parent) {
     return result;
 }
 
+bool may_lose_json_null(const shape& value) { return value.has_unmarked_null || std::ranges::any_of(value.children, may_lose_json_null); }
+
 shape nullable(shape value) {
-    if (may_be_json_null(value)) value.has_lost_encoding = true;
+    if (may_be_json_null(value)) value.has_unmarked_null = true;
     value.is_required = false;
     value.is_written = false;
     return value;
@@ -191,8 +196,9 @@ shape either(const shape& first, const shape& second) {
     result.is_required = first.is_required && second.is_required;
     result.is_written = first.is_written && second.is_written;
     result.is_computed = first.is_computed && second.is_computed;
-    result.has_lost_encoding = result.is(type_kind::unknown) && (needs_decoding(first) || needs_decoding(second));
-    if (!result.is_required && (may_be_json_null(first) || may_be_json_null(second))) result.has_lost_encoding = true;
+    if (result.is(type_kind::unknown) && (needs_decoding(first) || needs_decoding(second))) result.type.form = types::encoding::mixed;
+    result.has_unmarked_null = result.is(type_kind::unknown) && (may_lose_json_null(first) || may_lose_json_null(second));
+    if (!result.is_required && (may_be_json_null(first) || may_be_json_null(second))) result.has_unmarked_null = true;
     return result;
 }
 
@@ -217,7 +223,7 @@ shape merged(shape base, const shape& addition, bool is_deep) {
     }
     base.rest = std::max(base.rest, addition.rest);
     base.is_computed = false;
-    base.has_lost_encoding = base.has_lost_encoding || addition.has_lost_encoding;
+    base.has_unmarked_null = base.has_unmarked_null || addition.has_unmarked_null;
     return base;
 }
 

@@ -25,10 +25,11 @@ struct shape {
     others rest = others::unlikely;
     std::string number = {};           // the text of a numeric literal
     std::vector<shape> children = {};  // as in types::field
-    bool has_lost_encoding = false;    // if unknown, one of its alternatives is encoded; otherwise it may hold an unmarked JSON null
+    bool has_unmarked_null = false;    // it may hold a JSON null that its type does not mark
 
     [[nodiscard]] bool is(type_kind kind) const noexcept { return type.kind == kind; }
     [[nodiscard]] bool is_any_json() const noexcept { return type == types::value_type{type_kind::json}; }
+    [[nodiscard]] bool is_mixed() const noexcept { return type.form == types::encoding::mixed; }
     // Null unless this is an object with that member.
     [[nodiscard]] const shape* find(std::string_view member) const noexcept;
     [[nodiscard]] shape* find(std::string_view member) noexcept;
@@ -48,11 +49,14 @@ struct shape {
 // Of an element or a member that only the message selects.
 [[nodiscard]] shape any_child_of(const shape& parent);
 
+// Also in its members and elements.
+[[nodiscard]] bool may_lose_json_null(const shape& value);
+
 // The value may be null or absent.
 [[nodiscard]] shape nullable(shape value);
 // So may everything inside it.
 [[nodiscard]] shape thinned(shape value);
-// Of a value that is one or the other. Parts on which they disagree are unknown.
+// Of a value that is one or the other. Parts on which they disagree are unknown, and mixed if one of them is encoded.
 [[nodiscard]] shape either(const shape& first, const shape& second);
 [[nodiscard]] shape merged(shape base, const shape& addition, bool is_deep);
 

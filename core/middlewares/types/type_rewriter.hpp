@@ -23,7 +23,7 @@ public:
     [[nodiscard]] const std::string& result_for(std::string_view notation);
     // Replaces `notation`, the types of the message. Throws type_error also if the metadata has no room.
     void rewrite(message& subject, std::string_view notation, std::vector<counted_block>& blocks);
-    // Not empty once, after the first derivation that has lost an encoding.
+    // Not empty once, after the first derivation that can lose a JSON null.
     [[nodiscard]] std::string take_warning() { return std::exchange(warning_, {}); }
 
 private:

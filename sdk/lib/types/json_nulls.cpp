@@ -55,7 +55,7 @@ std::string mark_json_nulls(field& root, const json_nulls& nulls) {
 
 std::string_view with_all_nulls_marked(std::string_view notation, std::string_view payload, std::string& scratch) try {
     if (payload.find("null") == std::string_view::npos || notation.find("\"json\"") == std::string_view::npos) return notation;
-    field root = parse_notation(notation, metadata_key);
+    field root = parse_passing_notation(notation, metadata_key);
     json::document parsed;
     null_usages usages;
     collect_nulls(root, "$", parsed.try_read(payload), {}, usages);

@@ -70,6 +70,7 @@ constexpr named_encoding named_encodings[] = {
     {"ms", encoding::milliseconds, type_kind::time, type_kind::local_timestamp},
     {"us", encoding::microseconds, type_kind::time, type_kind::local_timestamp},
     {"ns", encoding::nanoseconds, type_kind::time, type_kind::local_timestamp},
+    {"mixed", encoding::mixed, type_kind::unknown, type_kind::unknown},
 };
 
 constexpr sdk::json_limits notation_limits{.bytes = 4U << 20U, .values = 1U << 15U};
@@ -158,6 +159,25 @@ field parse_field(const sdk::json_value& notation, const std::string& place, int
     return map_of(std::move(members.front()), parse_scalar(key.substr(2, key.size() - 3), place + "." + key).type);
 }
 
+// Empty if no value has that encoding.
+std::string path_of_mixed(const field& described, const std::string& path) {
+    if (described.type.form == encoding::mixed) return path;
+    for (const field& child : described.children) {
+        if (child.children.empty() && child.type.form != encoding::mixed) continue;
+        std::string found = path_of_mixed(child, described.type.is_repeated() ? path + "[*]" : path + '.' + child.name);
+        if (!found.empty()) return found;
+    }
+    return {};
+}
+
+field decodable(field root) {
+    const std::string path = path_of_mixed(root, "$");
+    if (path.empty()) return root;
+    throw type_error(path +
+                     " is either an encoded value or one of another type, so it cannot be decoded; "
+                     "declare the same type for both alternatives, or declare the result with the step `types`");
+}
+
 std::string encoded_name(const value_type& type) {
     std::string name = type.name();
     if (type.form != encoding::plain)
@@ -217,11 +237,15 @@ std::string value_type::name() const {
     return std::string(found->name);
 }
 
-field parse_notation(const sdk::json_value& notation, std::string_view place) { return parse_field(notation, std::string(place), 0); }
+field parse_notation(const sdk::json_value& notation, std::string_view place) {
+    return decodable(parse_field(notation, std::string(place), 0));
+}
 
-field parse_notation(std::string_view json, std::string_view place) {
+field parse_notation(std::string_view json, std::string_view place) { return decodable(parse_passing_notation(json, place)); }
+
+field parse_passing_notation(std::string_view json, std::string_view place) {
     try {
-        return parse_notation(sdk::parse_json(json, notation_limits), place);
+        return parse_field(sdk::parse_json(json, notation_limits), std::string(place), 0);
     } catch (const sdk::json_error& error) { throw type_error(std::string(place) + " does not hold types in JSON: " + error.what()); }
 }
 

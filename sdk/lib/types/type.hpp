@@ -47,7 +47,8 @@ enum class encoding : std::uint8_t {
     seconds,   // this and the following: a time since midnight, or a timestamp since 1970
     milliseconds,
     microseconds,
-    nanoseconds
+    nanoseconds,
+    mixed  // unknown: some values are encoded and others are not, so none can be decoded
 };
 
 struct value_type {
