@@ -31,7 +31,9 @@ struct route_shape {
     std::string path;             // "routes.orders", or empty for a lone route
     bool states_edition = false;  // its file has `edition: 2`
     bool is_named = true;
-    bool is_copy = false;  // of the command `transfer`
+    bool is_copy = false;          // of the command `transfer`
+    bool keeps_unmatched = false;  // its filter must not destroy the messages that do not match
+    bool is_publisher = false;     // an application sends to its output and gets the responses; the input is a placeholder
     replica_setting replicas = {};
 
     // Several hosts run it at the same time.

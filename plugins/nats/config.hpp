@@ -24,7 +24,7 @@ struct config : broker::settings, broker::header_settings {
     std::optional<reply_subject_policy> reply_subject;
     std::vector<std::string> stream_subjects;
     bool jetstream, resume, deduplicate, tls_handshake_first, pipeline_ordered, pending_first;
-    bool browse = false;
+    bool browse = false, keeps_unmatched = false;
     std::int64_t stream_max_messages, stream_max_bytes;
     int max_in_flight, ack_wait_ms, stream_replicas;
 
@@ -90,6 +90,11 @@ struct config : broker::settings, broker::header_settings {
                        .consumer_only()
                        .doc("Reads a stream without leaving anything on the server: it creates no stream, and deletes its temporary "
                             "consumer when it stops. It needs `resume: false`, and a stream that keeps acknowledged messages."),
+                   option("keeps_unmatched", &config::keeps_unmatched)
+                       .by_default(false)
+                       .consumer_only()
+                       .doc("Set by the host for a `transfer` with a filter. The input then refuses a stream that removes acknowledged "
+                            "messages. A route file may not contain it."),
                    option("group", &config::durable)
                        .alias("durable")
                        .consumer_only()

@@ -59,6 +59,11 @@ void jetstream_reader::open() {
         throw sdk::failure(refused.answer,
                            sdk::join(stamper_ ? "exactly_once" : "browsing", " needs the state of the stream: ", stream_refusal));
     }
+    if (!stream && config_.keeps_unmatched)
+        throw sdk::failure(jetstream_->refused().answer,
+                           sdk::join("the filter would destroy the other messages if the stream is a work queue; to accept that, add "
+                                     "--discard-unmatched. The stream's state is unknown: ",
+                                     stream_refusal));
     ids_ = stream ? std::optional(broker::position_ids(stream->identity)) : std::nullopt;
     if (stream && stream->is_new) owner_.report_created(sdk::join("the stream '", *config_.stream, '\''));
     const bool is_stream_replaced = stream && gaps_.is_replacement(*stream) && config_.resume;

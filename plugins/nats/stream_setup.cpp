@@ -45,6 +45,16 @@ stream_info create_missing_stream(jetstream& server, sdk::host_ref host, const c
     return stream;
 }
 
+void check_retention(const config& options, const stream_info& stream) {
+    if (stream.has_limits_retention) return;
+    const std::string problem =
+        sdk::join("the stream \"", *options.stream, "\" has ", stream.is_work_queue ? "work-queue" : "interest", " retention, so ");
+    if (options.browse)
+        throw sdk::bad_config(problem, "a consumer could remove its messages; use `mqbridge tap` on its route, or `nats stream get`");
+    if (options.keeps_unmatched)
+        throw sdk::bad_config(problem, "the filter would destroy the messages that do not match; to delete them, add --discard-unmatched");
+}
+
 void check_subjects(jetstream& server, const config& options, const stream_info& stream, bool reads) {
     const std::vector<std::string>& known = reads ? stream.stored_subjects : stream.subjects;
     for (const std::string& subject : options.subject.names()) {
@@ -62,9 +72,7 @@ std::optional<stream_info> open_stream_of(jetstream& server, sdk::host_ref host,
     jetstream::stream_search search = server.find_stream();
     if (search.is_refused) return {};
     stream_info stream = search.stream ? std::move(*search.stream) : create_missing_stream(server, host, options);
-    if (options.browse && !stream.has_limits_retention)
-        throw sdk::bad_config("the stream \"", *options.stream, "\" has ", stream.is_work_queue ? "work-queue" : "interest",
-                              " retention, so a consumer could remove its messages; use `mqbridge tap` on its route, or `nats stream get`");
+    check_retention(options, stream);
     check_subjects(server, options, stream, side == MQB_SIDE_CONSUMER);
     return stream;
 }

@@ -60,7 +60,7 @@ bool has_rules(const schema& options) { return options.appearance && options.app
 
 // A step may encode on an input, or decode on an output.
 core::side side_of_fact(std::string_view fact, core::side of_step) {
-    if (fact == "typed" || fact == "infers_types" || fact == "applies_deletes") return core::publisher_side;
+    if (fact == "typed" || fact == "infers_types" || fact == "applies_deletes" || fact == "reads_source") return core::publisher_side;
     return fact == "gives_types" ? core::consumer_side : of_step;
 }
 
@@ -226,6 +226,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.route["name"] = name;
     context.route["named"] = route.is_named;
     context.route["copy"] = route.is_copy;
+    context.route["keeps_unmatched"] = route.keeps_unmatched;
     context.route["exclusive"] = route.options.exclusive.has_value();
     context.route["replicated"] = route.is_replicated();
     const auto& permanent_paths = route.replicas.permanent_paths;

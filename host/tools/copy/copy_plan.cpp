@@ -255,6 +255,7 @@ private:
             route.definition.name = name;
             route.is_named = false;
             route.is_copy = true;
+            route.keeps_unmatched = !options_.is_of_mq_bridge && !options_.discards_unmatched;
             route.definition.drain = drains;
         }
         for (auto unknown = set.unknown_names(plan_.types); !unknown.empty(); unknown = set.unknown_names(plan_.types))

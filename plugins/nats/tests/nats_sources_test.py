@@ -38,6 +38,23 @@ class Changes(Case):
         self.assertNotIn("created the", self.read(self.source()))
         self.assertRegex(self.send_lines(self.source(stream="fresh", subject="fresh.a"), "x"), "created the stream .fresh")
 
+    def test_a_filtered_transfer_empties_a_stream_only_on_request(self) -> None:
+        for retention, group in (("workqueue", ""), ("workqueue", "&group=g"), ("interest", "&group=g"), ("limits", "&group=g")):
+            with self.subTest(retention, group=group):
+                name = f"{self.name}{next(self.hosts)}"
+                self.add_stream(name, retention=retention)
+                if group:
+                    self.add_consumer(name, "g", f"{name}.new")
+                self.publish(f"{name}.new", "1", "2", "3")
+                source = f"{self.server.url()}?stream={name}&subject={name}.new{group}"
+                search = ["transfer", source, "-", "--drain", "--filter", "$text == '2'"]
+                done = self.bridge(*search)
+                self.assertEqual(self.administer(lambda api, name=name: api.stream_info(name)).state.messages, 3)
+                if retention != "limits":
+                    self.assertIn("add --discard-unmatched", self.finish(done, 1))
+                    done = self.bridge(*search, "--discard-unmatched")
+                self.assertEqual((done.returncode, done.stdout), (0, "2\n"), done.stderr)
+
     def test_the_error_for_a_misspelt_stream_names_the_stream_of_the_subject(self) -> None:
         self.add_stream(self.name)
         misspelt = self.source(stream="rwos")
