@@ -6,7 +6,7 @@
 namespace mqb::websocket {
 
 consumer::consumer(const sdk::context& made, const config& with)
-    : sdk::consumer(made), hub(made.host(), with, with.mode == "listen"), queue_([this] {
+    : sdk::consumer(made), hub(made, with, with.mode == "listen"), queue_([this] {
           if (has_paused_.exchange(false)) loop_.post([this] { resume_paused(); });
       }),
       max_queued_bytes_(std::clamp<std::uint64_t>(made.byte_budget(), 64U << 10, 64U << 20)) {}

@@ -2,20 +2,22 @@
 
 #include "net/headers.hpp"
 #include "net/listener_access.hpp"
+#include "support/connect_check.hpp"
 
 namespace mqb::websocket {
 
-hub::hub(sdk::host_ref host, config with, bool with_server)
-    : log_(host), settings_(std::move(with)), is_server_(with_server), authorizations_(settings_.accepted_authorizations()),
+hub::hub(const sdk::context& made, config with, bool with_server)
+    : log_(made.host()), settings_(std::move(with)), is_server_(with_server), is_check_(support::is_connect_check(made)),
+      authorizations_(settings_.accepted_authorizations()),
       secrets_(settings_.secret_files, with_server ? net::secret_watch::role::listener : net::secret_watch::role::client),
       acceptor_(loop_.context(),
                 {[this](net::tcp_socket socket) { accept(std::move(socket)); }, [this](std::string_view text) { warn(text); }}) {
     if (is_server_) {
         path_ = settings_.local().path;
-        if (authorizations_.empty() && !settings_.tls.ca_file) net::warn_of_open_address(host, settings_.local());
+        if (authorizations_.empty() && !settings_.tls.ca_file) net::warn_of_open_address(log_, settings_.local());
     } else {
         const remote_url remote = settings_.remote();
-        settings_.warn_of_risks(host, remote.host, remote.is_tls, !authorizations_.empty());
+        settings_.warn_of_risks(log_, remote.host, remote.is_tls, !authorizations_.empty());
     }
 }
 
@@ -102,6 +104,7 @@ void hub::accept(net::tcp_socket socket) {
 }
 
 std::optional<refusal> hub::on_handshake(channel& of, const handshake& request) {
+    if (is_check_) return refusal{503, "The route is not running", "retry-after: 1\r\n"};
     refresh_secrets();
     const sdk::metadata_view headers = request.headers.view();
     if (!net::matches_path(path_, request.path)) return refusal{404, "No route has this path", ""};
@@ -122,7 +125,8 @@ void hub::on_open(channel& of) {
     member& one = members_.at(of.id);
     one.has_joined = has_connected_ = true;
     on_joined(of, std::exchange(one.request, {}));
-    for (const std::string& greeting : settings_.on_connect) of.send({greeting, true});
+    if (!is_check_)
+        for (const std::string& greeting : settings_.on_connect) of.send({greeting, true});
     if (connecting_) connecting_.complete(sdk::status::done);
 }
 

@@ -22,7 +22,7 @@ public:
 
 protected:
     // `with_server` makes it listen. Throws bad_config.
-    hub(sdk::host_ref host, config with, bool with_server);
+    hub(const sdk::context& made, config with, bool with_server);
 
     void cancel_connect(std::uint64_t operation);
     // Closes the connections, waiting at most a second for their handshakes, and ends the thread.
@@ -68,6 +68,7 @@ private:
     void warn(std::string_view text) const;
     std::vector<std::shared_ptr<channel>> connections() const;
 
+    const bool is_check_;  // it neither takes nor sends a message
     std::string path_;
     std::vector<std::string> authorizations_;
     net::secret_watch secrets_;

@@ -15,7 +15,7 @@ namespace mqb::websocket {
 // Threads: the public functions hand their work to the loop, which owns the private state.
 class publisher final : public sdk::publisher, public hub {
 public:
-    publisher(const sdk::context& made, const config& with) : sdk::publisher(made), hub(made.host(), with, false) {}
+    publisher(const sdk::context& made, const config& with) : sdk::publisher(made), hub(made, with, false) {}
     ~publisher() override { stop(); }
     // A pong does not show that the application has processed a message.
     static sdk::promises promise(const config& /*with*/) { return sdk::promises().unconfirmed().ordered(); }

@@ -70,6 +70,19 @@ class Session(websocket_test.Case):
         self.assertIn("ping", received)
         self.assertEqual([message for message in received if message != "ping"], numbers(20))
 
+    def test_a_check_neither_takes_nor_sends_a_message(self):
+        sessions = []
+
+        async def feed(link):
+            with contextlib.suppress(websockets.ConnectionClosed):
+                sessions.append([message async for message in link])
+
+        self.serve(feed)
+        done = self.check(self.remote(mode="connect"), self.remote(on_connect=["hello"]), "--connect")
+        self.assertEqual((done.returncode, "input.websocket: not tried" in done.stdout), (0, True), done.stdout + done.stderr)
+        self.until(lambda: sessions)
+        self.assertEqual(sessions, [[]])
+
     def test_a_client_logs_the_reason_of_a_close(self):
         async def refuse(link):
             await link.close(1008, "invalid api\nkey")
