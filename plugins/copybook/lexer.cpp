@@ -16,19 +16,6 @@ constexpr std::size_t card_width = 80;
 
 std::string_view without_indent(std::string_view text) { return text.substr(std::min(text.size(), text.find_first_not_of(' '))); }
 
-bool starts_character(char byte) { return (byte & 0xC0) != 0x80; }
-
-std::size_t column_count(std::string_view text) { return static_cast<std::size_t>(std::ranges::count_if(text, starts_character)); }
-
-std::string_view first_columns(std::string_view text, std::size_t count) {
-    for (std::size_t offset = 0; offset < text.size(); ++offset) {
-        if (!starts_character(text[offset])) continue;
-        if (count == 0) return text.substr(0, offset);
-        --count;
-    }
-    return text;
-}
-
 // As UTF-8, with tabs expanded and without trailing spaces.
 std::vector<std::string> source_lines(std::string_view bytes) {
     const auto text = base::decode_text(bytes);
@@ -83,7 +70,7 @@ public:
             text_.erase(text_.find_last_not_of(' ') + 1);
         }
         append(text);
-        unused_columns_ = code_width - std::min(code_width, column_count(code));
+        unused_columns_ = code_width - std::min(code_width, base::count_characters(code));
     }
 
     std::vector<token> finish() {
@@ -162,7 +149,7 @@ std::vector<margins> possible_margins(std::string_view source) {
         if (is_comment(line)) continue;
         // A YAML block removes the blank columns 1 to 6 or 7 of the fixed form, but not the text after column 72.
         if (!fits_fixed_form(line)) return {{0, SIZE_MAX}, {0, code_width}, {0, code_width - 1}};
-        if (column_count(line) > card_width) has_long_line = true;
+        if (base::count_characters(line) > card_width) has_long_line = true;
     }
     if (has_long_line) std::ranges::reverse(fixed_forms);
     return fixed_forms;
@@ -174,7 +161,7 @@ std::string margin_warning(std::string_view source, margins columns) {
     std::size_t number = 0;
     for (const std::string& line : source_lines(source)) {
         ++number;
-        const std::string_view card = first_columns(line, columns.skipped + columns.width);
+        const std::string_view card = base::first_characters(line, columns.skipped + columns.width);
         const std::string_view excess = std::string_view(line).substr(card.size());
         if (excess.empty() || excess.size() == identification_width || is_comment(card.substr(columns.skipped))) continue;
         if (card.ends_with(' ') || card.ends_with('.') || excess.starts_with(' ') || card.find("*>") != std::string_view::npos) continue;
@@ -188,8 +175,8 @@ std::vector<token> tokenize(std::string_view source, margins columns) {
     std::size_t number = 0;
     for (const std::string& line : source_lines(source)) {
         ++number;
-        const std::string_view sequence = first_columns(line, columns.skipped);
-        const std::string_view code = first_columns(std::string_view(line).substr(sequence.size()), columns.width);
+        const std::string_view sequence = base::first_characters(line, columns.skipped);
+        const std::string_view code = base::first_characters(std::string_view(line).substr(sequence.size()), columns.width);
         // A change mark in the sequence area, such as *CR12, does not make its line a comment.
         const bool has_change_mark = !sequence.empty() && code.starts_with(' ') && is_digits(without_indent(code).substr(0, 2));
         if (is_comment(code) || (is_comment(line) && !has_change_mark)) continue;

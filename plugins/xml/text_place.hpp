@@ -1,6 +1,8 @@
 // A line and a column, counted from 1.
 #pragma once
 
+#include <mqb/base/utf8.hpp>
+
 #include <algorithm>
 #include <cstdint>
 #include <string>
@@ -18,7 +20,7 @@ struct text_place {
             ++line;
             column = 1;
         }
-        column += std::ranges::count_if(text, [](unsigned char byte) { return (byte & 0xc0) != 0x80; });
+        column += static_cast<std::ptrdiff_t>(base::count_characters(text));
     }
     std::string name() const { return "line " + std::to_string(line) + ", column " + std::to_string(column); }
 };

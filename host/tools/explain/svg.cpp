@@ -2,6 +2,8 @@
 #include "host/tools/common/xml_text.hpp"
 #include "host/tools/explain/drawing.hpp"
 
+#include <mqb/base/utf8.hpp>
+
 #include <sstream>
 
 namespace mqb::host {
@@ -25,7 +27,7 @@ text { font: 12px monospace; fill: #1f2328; text-anchor: middle } .type, .title 
 // Characters of three bytes or more count twice: many of them are wide.
 std::size_t width_of(std::string_view text) {
     std::size_t cells = 0;
-    for (const char byte : text) cells += (byte & 0xff) >= 0xe3 ? 2 : (byte & 0xc0) != 0x80;
+    for (const char byte : text) cells += (byte & 0xff) >= 0xe3 ? 2 : !base::is_utf8_continuation(byte);
     return cells * 73 / 10;
 }
 

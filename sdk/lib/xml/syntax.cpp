@@ -2,7 +2,7 @@
 
 #include "code_page/code_page.hpp"
 
-#include <mqb/sdk/utf8.hpp>
+#include <mqb/base/utf8.hpp>
 
 #include <algorithm>
 
@@ -11,16 +11,7 @@ namespace mqb::xml {
 namespace {
 
 // Removes the first character of a text that is not empty. Returns 0 if it is not UTF-8.
-char32_t pop_character(std::string_view& text) noexcept {
-    const int length = sdk::utf8_character(text);
-    if (length < 0) return 0;
-    const auto size = static_cast<std::size_t>(length);
-    char32_t code = static_cast<unsigned char>(text.front());
-    if (size > 1) code &= 0x7fu >> size;
-    for (std::size_t i = 1; i < size; ++i) code = code << 6 | (static_cast<unsigned char>(text[i]) & 0x3fu);
-    text.remove_prefix(size);
-    return code;
-}
+char32_t pop_character(std::string_view& text) noexcept { return base::utf8_character(text) < 0 ? 0 : base::take_code_point(text); }
 
 bool starts_name(char32_t code) noexcept {
     if (code < 0x80) return (code >= 'a' && code <= 'z') || (code >= 'A' && code <= 'Z') || code == '_' || code == ':';
