@@ -55,7 +55,7 @@ class Deletions(Case):
                 name = self.name + form
                 options = {"format": "debezium"} if form == "debezium" else {}
                 self.sqlite.sql(f"CREATE TABLE {name} ({key} INTEGER PRIMARY KEY, v TEXT)")
-                table = self.sqlite.table(name, key=key, **options)
+                table = self.sqlite.table(name, key=key, on_removed_field="clear", **options)
                 targets = [table, self.mongodb.output(name, **{"format": "raw"} | options), self.topic(name)]
                 running = self.drain(source, {"fanout": targets}, steps=[self.cache(name)], require=["ordered"])
                 self.assertEqual(running.ledgers()["r"]["dead_lettered"], 0, running.text)

@@ -196,6 +196,22 @@ class Operations(Case):
     def test_check_refuses_a_filter_that_would_hide_deletes_from_a_reader(self):
         self.assert_check(self.route_file(self.capture(), file("out", format="envelope"), steps=PAID), "test the operation")
 
+    def test_check_refuses_a_filter_that_would_hide_deletes_among_change_events(self):
+        log, paid = file("out", format="envelope"), "after.state == 'paid'"
+        mysql = {"mysql_cdc": {"url": "mysql://u@127.0.0.1/d", "tables": ["t"], "format": "debezium"}}
+        for source, condition, advice in (
+            (self.capture(format="debezium"), paid, '$tombstone or op in ["d", "t"] or'),
+            (mysql, "payload." + paid, "$tombstone or payload.op in"),
+            (self.collection(format="debezium"), "after != null", "$tombstone or op in"),
+            (self.collection(format="change_event"), "fullDocument.state == 'paid'", "$tombstone or operationType in"),
+        ):
+            with self.subTest(source=source, condition=condition):
+                self.assert_check(self.route_file(source, log, steps=[{"filter": condition}]), advice)
+        for conditions in (["$tombstone or op in ['d', 't'] or " + paid], ["op == 'c'", paid], ["before.state != after.state"]):
+            steps = [{"filter": condition} for condition in conditions]
+            self.assert_check(self.route_file(self.capture(format="debezium"), log, steps=steps))
+        self.assert_check(self.route_file(self.capture(format="debezium", consume="snapshot"), log, steps=[{"filter": paid}]))
+
     def test_a_delete_that_check_cannot_foresee_fails(self):
         changes = [change("insert", 1, "paid"), change("delete", 1), change("truncate", 1)]
         for target in (file("out", format="jsonl"), self.sqlite.table(self.name)):
@@ -250,6 +266,34 @@ class Operations(Case):
                 rows = server.sql(f"SELECT name, phone, own FROM {drain(number, server, source, target)} ORDER BY _id")
                 self.assertEqual(rows, [("a", None, "kept"), ("b", None, "kept"), ("a", "123", "kept")])
         self.assertNotIn("as input a capture", "".join(logs))
+
+    def test_a_route_into_an_existing_table_chooses_what_a_removed_field_means(self):
+        collection = self.documents[self.name]
+        collection.insert_one({"_id": 1, "name": "a", "phone": "123"})
+        choices = [
+            ({}, {"on_removed_field": "clear"}, 0, ("b", None, None)),
+            ({}, {"on_removed_field": "keep"}, 0, ("b", "123", "other")),
+            ({}, {"fields": ["_id", "name", "phone"]}, 0, ("b", None, "other")),
+            ({"format": "debezium"}, {"format": "debezium"}, 3, ("a", "123", "other")),
+        ]
+        done = self.check(self.collection(), self.postgres.table(self.name, key="_id"))
+        self.assertEqual((done.returncode, "on_removed_field: is missing" in done.stderr), (2, True), done.stderr)
+
+        def drain(table, source, target):
+            path = self.route_file(self.collection(**source), self.postgres.table(table, key="_id", **target), table)
+            return self.bridge("run", path, "--drain", "--state-dir", table)
+
+        for number, (source, target, _, _) in enumerate(choices):
+            table = f"{self.name}{number}"
+            self.postgres.sql(f"CREATE TABLE {table} (_id int PRIMARY KEY, name text, phone text, own text)")
+            self.assertEqual(drain(table, source, target).returncode, 0)
+            self.postgres.sql(f"UPDATE {table} SET own = 'other'")
+        collection.update_one({"_id": 1}, {"$unset": {"phone": ""}, "$set": {"name": "b"}})
+        for number, (source, target, code, row) in enumerate(choices):
+            with self.subTest(target):
+                done = drain(f"{self.name}{number}", source, target)
+                rows = self.postgres.sql(f"SELECT name, phone, own FROM {self.name}{number}")
+                self.assertEqual((done.returncode, rows), (code, [row]), done.stderr)
 
     def test_a_plain_decimal_widens_its_column(self):
         self.documents[self.name].insert_many([{"_id": 1, "n": 1}, {"_id": 2, "n": bson.Decimal128("19.90")}])

@@ -167,9 +167,9 @@ public:
     }
 
     // The server would also update a row that collides on another unique index. Assigning the version does not change the condition.
-    std::string checked_upsert_clause(std::string_view /*table*/, std::span<const std::string> key, std::span<const std::string> others,
-                                      std::string_view version) const override {
-        std::vector<std::string> assignments{same_key_assertion(key)};
+    std::string checked_upsert_clause(std::string_view /*table*/, std::span<const std::string> key, std::span<const std::string> exact_key,
+                                      std::span<const std::string> others, std::string_view version) const override {
+        std::vector<std::string> assignments{same_key_assertion(key, exact_key)};
         for (const std::string& name : others) {
             std::string assigned = sdk::join("VALUES(", name, ')');
             if (!version.empty()) assigned = sdk::join("IF(", version, " > VALUES(", version, "), ", name, ", ", assigned, ')');

@@ -7,7 +7,7 @@ namespace mqb::sqlx {
 
 namespace {
 
-constexpr std::string_view other_key_marker = "mqb_other_key";
+constexpr std::string_view other_key_marker = "mqb_other_key", other_spelling_marker = "mqb_other_spelling";
 
 // Codes of MySQL, which the headers of MariaDB lack.
 enum mysql_code : unsigned {
@@ -86,11 +86,20 @@ sdk::status class_of_error(unsigned code, std::string_view state, std::string_vi
     return has_message_values && !concerns_server(code, state) ? sdk::status::rejected : sdk::status::disconnected;
 }
 
+// An expression cannot SIGNAL. Adding to the largest integer fails for any column and sql_mode, and the error quotes the marker.
+std::string assertion(std::string_view marker, const std::vector<std::string>& conditions) {
+    return sdk::join("LENGTH('", marker, "') * IF(", joined(conditions, " AND "), ", 0, 1) + ~0");
+}
+
 }  // namespace
 
 sql_error mariadb_error(unsigned code, std::string_view state, std::string_view message, bool has_message_values) {
     if (code == ER_DATA_OUT_OF_RANGE && message.find(other_key_marker) != std::string_view::npos)
         return {sdk::status::rejected, "a row with another key has the same value in a unique index", true};
+    if (code == ER_DATA_OUT_OF_RANGE && message.find(other_spelling_marker) != std::string_view::npos)
+        return {sdk::status::rejected,
+                "it would overwrite a row whose key differs only in case, accents or trailing spaces; give the key column a binary "
+                "collation, utf8mb4_0900_bin on MySQL or utf8mb4_nopad_bin on MariaDB, or spell each key in one way"};
     if (code == ER_XAER_RMFAIL && has_message_values && message.find("ACTIVE") != std::string_view::npos)
         return transaction_control_error();
     const bool needs_tls = code == mysql_insecure_transport;
@@ -110,12 +119,14 @@ sql_error transaction_control_error() {
             "remove COMMIT, ROLLBACK, START TRANSACTION and DDL from it and its procedures"};
 }
 
-// An expression cannot SIGNAL. Adding to the largest integer fails for any column and sql_mode, and the error quotes the marker.
-std::string same_key_assertion(std::span<const std::string> key) {
-    std::vector<std::string> comparisons;
-    for (const std::string& name : key) comparisons.push_back(sdk::join(name, " <=> VALUES(", name, ')'));
-    const std::string sum = sdk::join("LENGTH('", other_key_marker, "') * IF(", joined(comparisons, " AND "), ", 0, 1) + ~0");
-    return sdk::join(key[0], " = IF(", sum, ", ", key[0], ", NULL)");
+std::string same_key_assertion(std::span<const std::string> key, std::span<const std::string> exact_key) {
+    std::vector<std::string> equal, identical;
+    for (const std::string& name : key) equal.push_back(sdk::join(name, " <=> VALUES(", name, ')'));
+    for (const std::string& name : exact_key)
+        identical.push_back(sdk::join("CAST(", name, " AS BINARY) <=> CAST(VALUES(", name, ") AS BINARY)"));
+    std::string condition = assertion(other_key_marker, equal);
+    if (!identical.empty()) condition += " AND " + assertion(other_spelling_marker, identical);
+    return sdk::join(key[0], " = IF(", condition, ", ", key[0], ", NULL)");
 }
 
 }  // namespace mqb::sqlx

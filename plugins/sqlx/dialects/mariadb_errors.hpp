@@ -11,7 +11,8 @@ sql_error mariadb_error(unsigned code, std::string_view state, std::string_view 
 // For a statement that tries to commit or roll back within an XA transaction.
 sql_error transaction_control_error();
 
-// An assignment for ON DUPLICATE KEY UPDATE that changes nothing, but fails if the colliding row has another key. The names are quoted.
-std::string same_key_assertion(std::span<const std::string> key);
+// An assignment for ON DUPLICATE KEY UPDATE that changes nothing, but fails if the colliding row has another key, or is not identical
+// in the columns of `exact_key`. The names are quoted.
+std::string same_key_assertion(std::span<const std::string> key, std::span<const std::string> exact_key);
 
 }  // namespace mqb::sqlx

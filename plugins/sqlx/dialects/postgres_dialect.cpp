@@ -137,8 +137,8 @@ public:
 
     // Writing rows
 
-    std::string checked_upsert_clause(std::string_view table, std::span<const std::string> key, std::span<const std::string> others,
-                                      std::string_view version) const override {
+    std::string checked_upsert_clause(std::string_view table, std::span<const std::string> key, std::span<const std::string> /*exact_key*/,
+                                      std::span<const std::string> others, std::string_view version) const override {
         return on_conflict_clause(key, others, version, sdk::join(table, '.', version));
     }
 

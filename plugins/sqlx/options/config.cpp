@@ -32,6 +32,8 @@ write_policy config::policy() const {
     if (on_delete.text == "ignore") result.deletes = delete_policy::ignore;
     if (on_truncate.text.empty() ? mirror : on_truncate.text == "delete") result.truncates = truncate_policy::apply;
     if (on_truncate.text == "ignore") result.truncates = truncate_policy::ignore;
+    result.removed_fields = on_removed_field;
+    if (!on_removed_field && (create || mirror || !fields.empty())) result.removed_fields = removed_field_policy::clear;
     result.rejects_unknown_fields = on_unknown_field.text.empty() ? mirror || !extra_column : on_unknown_field.text == "reject";
     result.creates_tables = allows("create");
     result.adds_columns = allows("add_columns");

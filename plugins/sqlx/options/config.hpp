@@ -22,6 +22,7 @@ enum class key_source : std::uint8_t { message_key, kafka_position, none };
 enum class load_policy : std::uint8_t { append, atomic_append, replace };
 enum class rounding_policy : std::uint8_t { warn, reject };
 enum class invalid_value_policy : std::uint8_t { reject, replace };
+enum class removed_field_policy : std::uint8_t { clear, keep };
 // By default, the deletes of an SQL capture are applied, and tombstones are not.
 enum class delete_policy : std::uint8_t { by_default, apply, ignore };
 enum class truncate_policy : std::uint8_t { reject, apply, ignore };
@@ -30,6 +31,7 @@ enum class truncate_policy : std::uint8_t { reject, apply, ignore };
 struct write_policy {
     delete_policy deletes = delete_policy::by_default;
     truncate_policy truncates = truncate_policy::reject;
+    std::optional<removed_field_policy> removed_fields;  // empty if another program may fill some of the table's columns
     bool rejects_unknown_fields = false;
     bool creates_tables = false, adds_columns = false, widens_columns = false;
 };
@@ -44,6 +46,7 @@ struct config : server_settings {
     std::optional<sdk::json_value> checkpoint_store, key;
     std::optional<std::string> version_column, date_order;
     std::optional<rounding_policy> on_rounding;
+    std::optional<removed_field_policy> on_removed_field;
     std::optional<changes::guess_policy> on_unknown_encoding;
     bool flattened = false, refuse_skips = false;
     sdk::json_value on_unknown_field, on_delete, on_truncate;  // policy() interprets them
@@ -291,6 +294,12 @@ struct config : server_settings {
                 .publisher_only()
                 .doc(
                     "What happens to a field without a column: `reject` rejects the message, and `warn` writes the row without the field."),
+            option("on_removed_field", &config::on_removed_field)
+                .value("clear", removed_field_policy::clear)
+                .value("keep", removed_field_policy::keep)
+                .publisher_only()
+                .doc("What happens to a column whose field a captured MongoDB document lacks: `clear` sets it to NULL, and `keep` leaves "
+                     "its value. The default is `clear` with `create`, `mirror` or `fields`. Otherwise such a route must choose."),
             option("on_rounding", &config::on_rounding)
                 .value("warn", rounding_policy::warn)
                 .value("reject", rounding_policy::reject)

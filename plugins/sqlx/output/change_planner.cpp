@@ -147,7 +147,7 @@ void change_planner::plan_upsert() {
 void change_planner::plan_new_row(const outgoing& item) {
     if (!item.metadata("cdc.snapshot_pending").empty()) return;  // the snapshot delivers the row after its parents
     const changes::row_values& decoded = assign_row(item);
-    if (item.change.server == changes::origin::mongodb) rows_.clear_absent_cells(row_);
+    if (item.change.server == changes::origin::mongodb) rows_.clear_absent_cells(row_, item.change.action == changes::operation::update);
     if (policy_.truncates == truncate_policy::apply || config_.mirror) {
         const bool is_late = !item.change.is_snapshot && truncates_.note_change(item.metadata("postgres.lsn"));
         if (is_late) lookup_.note_difference("a change has arrived behind a later truncate");

@@ -259,7 +259,9 @@ TEST_CASE("a field that a captured document lacks is cleared only in a column th
     constexpr std::string_view created = R"("key":"id","create":true)";
     CHECK(writes_name(created, "", replaced));
     CHECK(writes_name(R"("key":"id","fields":["name"])", "", replaced));
-    CHECK_FALSE(writes_name(keyed, "", replaced));
+    CHECK(writes_name(R"("key":"id","on_removed_field":"clear")", "", replaced));
+    CHECK_FALSE(writes_name(R"("key":"id","create":true,"on_removed_field":"keep")", "", replaced));
+    CHECK(planning(keyed, "").plan(replaced, partial_row).starts_with("rejected: the document has no field"));
     CHECK_FALSE(writes_name(created, "", updated));
     CHECK_FALSE(writes_name(created, "required", replaced));
     CHECK_FALSE(writes_name(R"("key":"id","fields":["stock"])", "", replaced));

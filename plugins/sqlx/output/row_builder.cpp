@@ -4,7 +4,7 @@ namespace mqb::sqlx {
 
 row_builder::row_builder(sdk::host_ref host, const config& options, const dialect& language)
     : host_(host), converter_(host, options, language), listed_fields_(options.fields.begin(), options.fields.end()),
-      is_copy_(options.create || options.mirror), policy_(options.policy()) {}
+      policy_(options.policy()) {}
 
 void row_builder::adopt(const target_table& table) {
     table_ = &table;
@@ -14,8 +14,7 @@ void row_builder::adopt(const target_table& table) {
         const column& target = table.columns[index];
         if (!target.is_nullable || target.has_default || target.is_generated) continue;
         const auto names_it = [&](const std::string& name) { return table.find(name) == &target; };
-        const bool is_from_source = listed_fields_.empty() ? is_copy_ : std::ranges::any_of(listed_fields_, names_it);
-        if (is_from_source || index == table.extra) clearable_.push_back(index);
+        if (index != table.extra && (listed_fields_.empty() || std::ranges::any_of(listed_fields_, names_it))) clearable_.push_back(index);
     }
 }
 
@@ -69,10 +68,17 @@ void row_builder::assign_row(field_span fields, std::span<const std::string> jso
     if (table_->version) require_version(row);
 }
 
-void row_builder::clear_absent_cells(table_row& row) const {
-    for (const std::size_t index : clearable_)
-        if (!row.has(index)) row.set(index, {});
-    if (table_->extra && !row.has(table_->extra.value())) row.set(table_->extra.value(), {type::json, "{}"});
+void row_builder::clear_absent_cells(table_row& row, bool is_update) const {
+    for (const std::size_t index : clearable_) {
+        if (row.has(index)) continue;
+        if (policy_.removed_fields == removed_field_policy::clear) row.set(index, {});
+        if (!policy_.removed_fields && is_update)
+            throw sdk::rejected("the document has no field for the column ", broker::quoted(table_->columns[index].name), " of ",
+                                table_->sql_name, "; set on_removed_field to clear or keep, or list the documents' columns in `fields`");
+    }
+    if (!table_->extra || row.has(table_->extra.value())) return;
+    const column& extra = table_->columns[table_->extra.value()];
+    row.set(table_->extra.value(), extra.is_nullable && !extra.has_default ? value{} : value{type::json, "{}"});
 }
 
 void row_builder::assign_identity(field_span fields, table_row& row, std::span<const std::string> json_nulls) {

@@ -22,8 +22,8 @@ public:
     bool suggests_new_column(field_span fields);
     void assign_row(field_span fields, std::span<const std::string> json_nulls, table_row& row);
     // After assign_row() for a whole document, which lacks the fields that were removed from it. Columns that the table fills itself,
-    // or that `fields` leaves out, are not the document's.
-    void clear_absent_cells(table_row& row) const;
+    // or that `fields` leaves out, are not the document's. If the options do not say what to do, an update is rejected.
+    void clear_absent_cells(table_row& row, bool is_update) const;
     // Assigns only what finds a row: the key and the version, or all columns of a table without a key.
     void assign_identity(field_span fields, table_row& row, std::span<const std::string> json_nulls = {});
     void require_key(const table_row& row) const;
@@ -36,7 +36,6 @@ private:
     sdk::host_ref host_;
     schema::field_converter converter_;
     const std::vector<std::string> listed_fields_;
-    const bool is_copy_;  // otherwise another program may fill some of the table's columns
     const target_table* table_ = nullptr;
     std::vector<std::size_t> clearable_;  // columns that can become NULL
     std::set<std::string, std::less<>> unknown_names_;

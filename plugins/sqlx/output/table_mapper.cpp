@@ -35,6 +35,7 @@ void table_mapper::adopt(table_description description) {
     if (config_.mirror && !table_) warn_of_triggers(output_.host, output_.writer.drain(), table.location);
     table.excludes_heirs = config_.mirror && output_.database.language.can_have_heirs(output_.writer.drain(), table);
     table.prefer_key(identity_);
+    exact_key_.apply_to(table);
     if (saving_time_ms_ != 0) table.saving = prepare_saving(table);
     table_ = std::make_shared<const target_table>(std::move(table));
     writes_.emplace(table_, output_.database, output_.writer, planner_, config_.bulk_copy && !config_.mirror);
@@ -168,6 +169,7 @@ bool table_mapper::map(const outgoing& item) {
 // A message is not rejected on the grounds of an outdated description.
 table_mapper::action_span table_mapper::plan_for_current_table(const outgoing& item) {
     adopt_replica_identity(item);
+    if (exact_key_.is_outdated(*table_, item)) adopt(static_cast<const table_description&>(*table_));
     const bool is_logged_delete = item.change.server == changes::origin::postgres && item.change.action == changes::operation::remove;
     if (config_.mirror && is_logged_delete && !std::exchange(has_checked_cascades_, true))
         warn_of_delete_cascades(output_.host, output_.writer.drain(), table_->location);

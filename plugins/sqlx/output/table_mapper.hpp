@@ -2,6 +2,7 @@
 #pragma once
 
 #include "change_planner.hpp"
+#include "exact_key.hpp"
 #include "mirror_positions.hpp"
 #include "planned_writes.hpp"
 #include "schema/table_builder.hpp"
@@ -72,6 +73,7 @@ private:
     std::optional<planned_writes> writes_;
     std::optional<schema::table_builder> builder_;
     change_planner planner_;
+    exact_key_finder exact_key_{output_.database.language};
     std::vector<std::string> identity_;  // the unique key by which the source identifies rows, if known
     std::uint64_t described_turn_ = 0, children_turn_ = 0;
     std::uint64_t saving_time_ms_ = 0;

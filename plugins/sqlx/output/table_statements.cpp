@@ -128,12 +128,14 @@ private:
     }
 
     std::string upsert_clause(std::span<const std::size_t> indexes) const {
-        std::vector<std::string> key, others;
+        std::vector<std::string> key, exact_key, others;
         key.reserve(table_.key.size());
         for (const std::size_t index : table_.key) key.push_back(name(index));
+        exact_key.reserve(table_.exact_key.size());
+        for (const std::size_t index : table_.exact_key) exact_key.push_back(name(index));
         for (const std::size_t index : indexes)
             if (!table_.is_key(index) && !table_.columns[index].is_always_identity) others.push_back(name(index));
-        return language_.checked_upsert_clause(table_.sql_name, key, others, table_.version ? name(table_.version.value()) : "");
+        return language_.checked_upsert_clause(table_.sql_name, key, exact_key, others, table_.version ? name(table_.version.value()) : "");
     }
 
     void insert_missing() {
@@ -185,6 +187,13 @@ private:
         for (const std::size_t index : table_.key) {
             text_ << (index == table_.key.front() ? "(" : " AND ") << name(index) << " = ";
             bind(index, age);
+        }
+        for (const std::size_t index : table_.exact_key) {
+            const auto [before, after] = language_.exact_comparison(table_.columns[index]);
+            const bool drops_padding = table_.columns[index].declared_type.starts_with("char(");
+            text_ << " AND " << before << (drops_padding ? "RTRIM(" : "");
+            bind(index, age);
+            text_ << (drops_padding ? ")" : "") << after;
         }
         text_ << ")";
     }

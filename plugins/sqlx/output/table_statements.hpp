@@ -19,7 +19,8 @@ struct target_table : table_description {
     std::vector<column> key_columns() const;
 
     std::vector<std::size_t> key;
-    std::vector<std::size_t> required;  // NOT NULL without a default
+    std::vector<std::size_t> exact_key;  // the part of `key` in which a row must be identical, whatever its collation says
+    std::vector<std::size_t> required;   // NOT NULL without a default
     std::optional<std::size_t> extra, payload, version;
     bool prefers_own_key;         // as constructed
     bool excludes_heirs = false;  // statements leave the tables that inherit from it alone

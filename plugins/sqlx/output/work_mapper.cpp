@@ -22,9 +22,11 @@ work_mapper::work_mapper(const output_context& output, repair::work_table work, 
 }
 
 void work_mapper::adopt() {
-    const auto table = std::make_shared<const target_table>(work_.description(), config_, true);
-    writes_.emplace(table, output_.database, output_.writer, planner_, false);
-    planner_.adopt(table);
+    target_table table(work_.description(), config_, true);
+    exact_key_.apply_to(table);
+    table_ = std::make_shared<const target_table>(std::move(table));
+    writes_.emplace(table_, output_.database, output_.writer, planner_, false);
+    planner_.adopt(table_);
 }
 
 void work_mapper::fit(field_span fields) {
@@ -56,6 +58,7 @@ void work_mapper::plan(const outgoing& item, table_mapper& original) {
         fit(original.fields_of(item));
         has_row_columns_ = true;
     }
+    if (exact_key_.is_outdated(*table_, item)) adopt();
     const outgoing own{item.ticket, item.turn, item.message, reader_.read(item.message), reader_, item.row_type};
     actions_ = planner_.plan(own);
     if (std::ranges::count(actions_, row_action::insert) != 0) work_.require_cells(planner_.row());

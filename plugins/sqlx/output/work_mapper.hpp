@@ -35,6 +35,8 @@ private:
     repair::work_table work_;
     changes::reader reader_;
     change_planner planner_;
+    exact_key_finder exact_key_{output_.database.language};
+    std::shared_ptr<const target_table> table_;
     schema::table_builder builder_;  // of the mirrored table, whose types the work table follows
     std::optional<planned_writes> writes_;
     table_mapper* original_ = nullptr;  // during plan()

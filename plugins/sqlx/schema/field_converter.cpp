@@ -96,23 +96,12 @@ std::string_view typed_json(const json_field& field, std::string_view column_tit
 void field_converter::adopt(const table_description& table) {
     targets_.clear();
     money_ = table.money;
-    caseless_key_.reset();
     for (const column& described : table.columns) {
-        if (described.collation.ends_with("_ci") && std::ranges::count(table.primary_key, described.name) != 0)
-            caseless_key_ = targets_.size();
         std::string title =
             sdk::join("the column ", broker::quoted(described.name), " (", described.declared_type, ") of ", table.sql_name);
         targets_.push_back(
             {std::move(title), type_of_column(language_, described), described.kind, language_.has_numeric_affinity(described)});
     }
-}
-
-void field_converter::set_source(changes::origin server) {
-    source_ = server;
-    if (!caseless_key_ || server == changes::origin::unknown || server == changes::origin::mysql) return;
-    warn_once(targets_[*caseless_key_],
-              "ignores case, so source rows whose keys differ only in case are merged; give it a binary collation");
-    caseless_key_.reset();
 }
 
 value field_converter::convert(const json_field& field, std::size_t column_index, std::string& scratch,

@@ -19,7 +19,7 @@ public:
 
     void adopt(const table_description& table);
     // The server that the following fields were captured from.
-    void set_source(changes::origin server);
+    void set_source(changes::origin server) noexcept { source_ = server; }
     // The result borrows from `field` or `scratch`. `json_nulls` names the fields whose `null` is the JSON value.
     value convert(const json_field& field, std::size_t column_index, std::string& scratch, std::span<const std::string> json_nulls = {});
 
@@ -58,8 +58,7 @@ private:
     changes::origin source_ = changes::origin::unknown;
     std::vector<target> targets_;
     money_format money_;
-    const types::field* declared_ = nullptr;   // the message's type for the current field
-    std::optional<std::size_t> caseless_key_;  // a key column that ignores case, until it is reported
+    const types::field* declared_ = nullptr;  // the message's type for the current field
     std::set<std::string> warnings_;
 };
 

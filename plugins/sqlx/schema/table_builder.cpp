@@ -212,9 +212,6 @@ void table_builder::compare_collation(const table_description& table, const colu
     if (!loss) return;
     const bool is_in_key = std::ranges::any_of(table.unique_keys, [&](const auto& key) { return size_of_key_with(key, target.name) != 0; });
     state.needs_source_collation = config_.mirror && ((is_in_key && loss->merges_case) || loss->lacks_characters);
-    if (is_in_key && !state.needs_source_collation)
-        host_.warn(sdk::join("the key column ", broker::quoted(target.name), " of ", name_, " has the collation ", current, ", but ",
-                             broker::quoted(declared), " in the source, which can merge rows; alter the column"));
 }
 
 void table_builder::compare_types(const table_description& table) {

@@ -138,7 +138,9 @@ public:
     // The clause after VALUES that updates `others` in a row with the same `key`, for a table without other unique indexes.
     virtual std::string upsert_clause(std::span<const std::string> key, std::span<const std::string> others) const;
     // The same for any table. Unless `version` is empty, a row with a higher value in that column stays unchanged.
-    virtual std::string checked_upsert_clause(std::string_view table, std::span<const std::string> key, std::span<const std::string> others,
+    // The statement fails for a row that is not identical in `exact_key`, which is empty unless columns have collations.
+    virtual std::string checked_upsert_clause(std::string_view table, std::span<const std::string> key,
+                                              std::span<const std::string> exact_key, std::span<const std::string> others,
                                               std::string_view version) const = 0;
     // What stands in VALUES for a column that a row omits.
     virtual std::string_view missing_value(const column& /*target*/) const { return "DEFAULT"; }

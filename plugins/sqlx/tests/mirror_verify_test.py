@@ -251,8 +251,11 @@ class PostgresToMySql(AnyTypes, Case):
 
     def test_keys_that_the_collation_merges_are_a_difference(self):
         self.target.sql("CREATE TABLE t (id VARCHAR(9) PRIMARY KEY)")
-        self.create("t", "id VARCHAR(9) PRIMARY KEY", "('a'), ('A')")
+        self.create("t", "id VARCHAR(9) PRIMARY KEY", "('a')")
         self.mirror()
+        self.source.sql("INSERT INTO t VALUES ('A')")
+        done = self.bridge("run", self.config, "--drain")
+        self.assertEqual((done.returncode, "differs only in case" in done.stderr), (1, True), done.stderr)
         self.assertIn("merges 2 rows", self.verify(3)["t"]["reason"])
 
 

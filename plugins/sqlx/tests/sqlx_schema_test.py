@@ -59,6 +59,15 @@ class Tables:
         self.assertEqual(self.rows(), [(1, 2**53 + 1, None, None), (2, 1.25, "007", True)])
         self.assertEqual(self.counts(running), {})
 
+    def test_a_value_that_may_be_encoded_fails_until_it_is_declared(self):
+        self.create("id int, day text")
+        steps = [{"types": {"day": "date as days"}}, {"transform": "{id: id, day: day ?? 'never'}"}]
+        rows, target = ['{"id":1,"day":19000}'], self.server.table(self.name)
+        self.assert_rejected(self.send(rows, target, steps=steps), r"\$\.day is either an encoded value")
+        self.assertEqual(self.rows(), [])
+        self.assert_rejected(self.send(rows, target, steps=[*steps, {"types": {"day": "date as days"}}]))
+        self.assertEqual(self.texts("day"), ["2022-01-08"])
+
     def test_keys_that_differ_in_case_accents_or_spaces_stay_apart(self):
         keys = ["a", "A", "ä", "a ", "😀", "😁"]
         self.write_rows([{"id": key} for key in keys], create=True, key="id")
@@ -384,9 +393,31 @@ class MariaDb(Servers, Case):
         self.assertEqual(self.counts(self.write_rows(rows, on_invalid_value="replace")), {"replaced_values": 5})
         self.assertEqual(self.rows(), [(None,) * 4] * 5)
 
-    def test_a_key_that_ignores_case_gives_a_warning(self):
-        self.create("id VARCHAR(9) COLLATE utf8mb4_general_ci PRIMARY KEY")
-        self.assertIn("ignores case", self.apply([change({"id": "a"}, {"id": "text"})]).text)
+    def test_a_key_that_ignores_case_merges_no_records(self):
+        self.create("id VARCHAR(9) COLLATE utf8mb4_general_ci UNIQUE, v INT")
+        keys = ["a", "A", "ä", "a ", "b", "b"]
+        running = self.write_rows([{"id": key, "v": number} for number, key in enumerate(keys)], key="id")
+        self.assert_rejected(running, *["differs only in case"] * 3)
+        self.assertEqual(self.rows(), [("a", 0), ("b", 5)])
+
+    def test_a_change_of_another_spelling_leaves_the_row_alone(self):
+        self.create("id CHAR(9) COLLATE utf8mb4_general_ci PRIMARY KEY, v INT, needed INT NOT NULL")
+        types = {"id": "text", "v": "integer", "needed": "integer"}
+        changes = [change({"id": key, "v": 1, "needed": 1}, types) for key in ("a", "b ", "c")]
+        changes += [change({"id": "A", "v": 2}, types, operation="update")]
+        changes += [change({"id": key}, types, operation="delete") for key in ("A", "b ")]
+        changes += [change({"id": "C", "v": 3, "needed": 1}, types, operation="update")]
+        changes[-1]["metadata"]["postgres.old_row"] = '{"id":"c"}'
+        self.assert_rejected(self.apply(changes, key="id"), "'needed' cannot be null")  # the update finds no row
+        self.assertEqual(self.rows("id, v"), [("a", 1), ("C", 3)])
+
+    def test_keys_are_merged_only_if_the_source_has_the_same_collation(self):
+        self.create("id VARCHAR(9) COLLATE utf8mb4_general_ci PRIMARY KEY, v INT")
+        for collation, errors, value in (("utf8mb4_bin", ["differs only in case"], 0), ("utf8mb4_general_ci", [], 1)):
+            types = {"id": {"type": "varchar(9)", "collation": collation}, "v": "int"}
+            running = self.apply([change({"id": key, "v": number}, types, "mysql") for number, key in enumerate("aA")])
+            self.assert_rejected(running, *errors)
+            self.assertEqual(self.rows(), [("a", value)])
 
 
 class MySql(MariaDb):
