@@ -52,6 +52,13 @@ struct config : broker::settings {
             R"("text":"each reply is a JSON array of envelopes; set format: plain for an ordinary peer"},)"
             R"({"limit":true,"is":"multipart","with":{"socket_type":"rep"},)"
             R"("text":"each reply is a JSON array of envelopes; set format: plain for an ordinary peer"}])";
+        constexpr std::string_view socket_notes =
+            R"([{"limit":true,"unset":true,"sides":["publisher"],"without":["ack"],)"
+            R"("text":"a message counts as delivered before the peer has read it, and is lost if that peer then leaves"},)"
+            R"({"limit":true,"matches":"[pd]*","sides":["publisher"],"without":["ack"],)"
+            R"("text":"a message counts as delivered before the peer has read it, and is lost if that peer then leaves"},)"
+            R"({"limit":true,"is":"router","sides":["publisher"],)"
+            R"("text":"a message counts as delivered before the peer has read it, and is lost if that peer then leaves"}])";
         return sdk::options(
                    option("url", &config::url)
                        .alias("listen")
@@ -65,6 +72,7 @@ struct config : broker::settings {
                        .doc("The address to connect to, or with `bind` to listen on: `tcp://host:port` or `ipc:///path`. The socket uses "
                             "all addresses of a list. Under the name `listen`, it implies `bind: true`."),
                    option("socket_type", &config::socket_type)
+                       .warns(socket_notes)
                        .value("push", pattern::push)
                        .value("pull", pattern::pull)
                        .value("pub", pattern::pub)

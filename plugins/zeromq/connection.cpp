@@ -182,25 +182,25 @@ void connection::answer_login() {
     logins_->send(answer);
 }
 
-bool connection::serve() {
+peer_changes connection::serve() {
     if (logins_ && config_.is_check && config_.bind)
         (void)logins_->number(ZMQ_EVENTS);  // a peer without an answer keeps its messages, and connects again when the route listens
     else
         while (logins_ && logins_->receive(event_)) answer_login();
-    bool has_lost = false;
+    if (config_.is(pattern::router)) sockets_.release_closed();
     while (monitor_->receive(event_)) {
         std::uint16_t event = 0;
         std::memcpy(&event, event_.all()[0].data(), sizeof event);
         int descriptor = 0;
         std::memcpy(&descriptor, event_.all()[0].data() + sizeof event, sizeof descriptor);
-        if (note_of_sockets(event, descriptor)) has_lost = true;
+        note_of_sockets(event, descriptor);
         if ((event & new_connections) != 0) continue;
         note(event, event_.all().back());
         last_event_ = event;
     }
     if (is_outdated_ && !is_ready(ZMQ_POLLIN)) throw sdk::disconnected(config_.url, ": reconnecting with the replaced credentials");
     // After a breach of the protocol, such as a frame that is too large, the library does not connect again.
-    if (is_retried_ || is_ready(ZMQ_POLLIN) || !lost_.is_due(std::chrono::seconds(1))) return has_lost;
+    if (is_retried_ || is_ready(ZMQ_POLLIN) || !lost_.is_due(std::chrono::seconds(1))) return sockets_.take_changes();
     if (obstacle_ != obstacle::lost) throw sdk::disconnected(trouble_);
     throw sdk::disconnected(trouble_, ", because the peer broke the protocol or sent a frame far above max_message_bytes");
 }
@@ -215,11 +215,10 @@ void connection::note(int event, std::string_view address) {
     note_of_client(event, address);
 }
 
-// True: a peer has gone.
-bool connection::note_of_sockets(int event, int descriptor) {
+void connection::note_of_sockets(int event, int descriptor) {
     if ((event & new_connections) != 0) sockets_.add(descriptor);
     if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) sockets_.note_handshake();
-    return event == ZMQ_EVENT_DISCONNECTED && sockets_.remove(descriptor);
+    if (event == ZMQ_EVENT_DISCONNECTED) sockets_.remove(descriptor);
 }
 
 void connection::note_of_listener(int event) {

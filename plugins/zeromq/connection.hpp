@@ -26,8 +26,8 @@ public:
     bool is_ready(int events) const noexcept { return (data_->number(ZMQ_EVENTS) & events) != 0; }
     // Whether the next serve() has something to report, such as the loss of a peer.
     bool has_event() const noexcept { return (monitor_->number(ZMQ_EVENTS) & ZMQ_POLLIN) != 0; }
-    // True: a peer has gone since the last call.
-    bool serve();
+    // Returns the changes since the last call.
+    peer_changes serve();
     // When serve() is due if nothing arrives.
     broker::clock::time_point next_deadline() const noexcept {
         return is_retried_ && !is_outdated_ ? broker::clock::time_point::max() : broker::clock::time_point{};
@@ -51,7 +51,7 @@ private:
     void handle_logins();
     void answer_login();
     void note(int event, std::string_view address);
-    bool note_of_sockets(int event, int descriptor);
+    void note_of_sockets(int event, int descriptor);
     void note_of_listener(int event);
     void note_of_client(int event, std::string_view address);
     void report(obstacle kind, std::string text);
@@ -69,7 +69,7 @@ private:
     obstacle obstacle_ = obstacle::none;
     std::string trouble_;                            // why one that connects has no peer
     std::multiset<std::string, std::less<>> peers_;  // the addresses of its completed handshakes
-    peer_sockets sockets_;
+    peer_sockets sockets_{config_.is_output && !config_.is_answered()};
     bool is_queue_abandoned_ = false;
     bool has_peer_ = false, is_retried_ = true, has_warned_ = false;
     broker::pace lost_;

@@ -20,15 +20,18 @@ void publisher::close() noexcept {
 // PUB and ROUTER say that there is room while any peer has some.
 pollfd publisher::watched() {
     const bool tells_of_room = !config_.is(pattern::pub) && !config_.is(pattern::router);
-    // As late as possible, so that a peer which takes the last message and leaves does not seem to have missed it.
-    if (!waits_for_room_) queue_.note_releases();
+    // Before the next call on the socket, so that a peer which takes the last message and leaves does not seem to have missed it.
+    if (!queue_.is_empty()) {
+        if (connection_->has_event()) return hurry(), connection_->watched();
+        queue_.note_releases();
+    }
     if (connection_->is_ready(ZMQ_POLLIN | (waits_for_room_ && tells_of_room ? ZMQ_POLLOUT : 0))) hurry();
     if (waits_for_room_ && !tells_of_room) hurry(std::chrono::milliseconds(5));
     // Neither libzmq nor the kernel signals that a message has left.
     if (!queue_.is_empty()) hurry(std::chrono::milliseconds(has_moved_ ? 1 : 5));
-    // libzmq drops a lost peer's frames after it has reported the loss, and after a later call on the socket, such as the one above.
-    may_drop_frames_ = !queue_.is_empty() && connection_->has_event();
-    if (may_drop_frames_) hurry();
+    const bool has_event = !queue_.is_empty() && connection_->has_event();
+    last_call_ = has_event ? socket_call::other : socket_call::harmless;
+    if (has_event) hurry();
     return connection_->watched();
 }
 
@@ -40,7 +43,7 @@ bool publisher::follows_messages() const noexcept {
 }
 
 bool publisher::awaits_subscribers() {
-    if (subscriptions_ >= config_.wait_for_subscribers.value_or(0)) return false;
+    if (subscriber_count() >= config_.wait_for_subscribers.value_or(0)) return false;
     if (!std::exchange(has_told_of_waiting_, true))
         host().info("waiting for a subscriber; to discard the messages meanwhile, set wait_for_subscribers: 0");
     return true;
@@ -67,6 +70,7 @@ socket::outcome publisher::send_message(broker::ticket number, sdk::message_view
     const std::size_t bytes = write(number, message);
     watched_frame* const last = follows_messages() ? &queue_.add(number, bytes) : nullptr;
     const socket::outcome result = connection_->data().send(writer_.all(), message.raw().payload, last);
+    last_call_ = result == socket::outcome::sent && last != nullptr ? socket_call::send : socket_call::other;
     if (result != socket::outcome::sent) {
         if (last != nullptr) queue_.remove_last();
     } else if (last != nullptr) {
@@ -82,7 +86,8 @@ socket::outcome publisher::send_message(broker::ticket number, sdk::message_view
 
 bool publisher::publish(broker::ticket number, sdk::message_view message) {
     if (awaits_subscribers()) return false;
-    if (config_.is(pattern::pub) && subscriptions_ == 0) return ++unheard_, confirmed(number, MQB_DISCARDED), true;
+    if (config_.is(pattern::pub) && subscriber_count() == 0) return ++unheard_, confirmed(number, MQB_DISCARDED), true;
+    if (connection_->peers().awaits_peer() && follows_messages()) return false;
     switch (send_message(number, message)) {
         case socket::outcome::sent: break;
         case socket::outcome::unroutable: put_off(number, sdk::join("no connected peer matches the message's ", routing_id_key)); break;
@@ -101,22 +106,37 @@ void publisher::flush() {
 }
 
 // libzmq drops the queue of a lost peer, and does not tell which messages were in it. Ending the connection returns them all to the route.
-void publisher::confirm_sent(bool has_lost_peer) {
+// The events are read last, so that they show any loss that has released a frame or emptied the kernel's queue.
+peer_changes publisher::confirm_sent() {
     const peer_sockets& peers = connection_->peers();
-    const std::vector<broker::ticket> sent = queue_.take_sent(peers.unsent_bytes(), peers.count());
+    // A socket that has begun to drop the queue of its only peer accepts no further frame for it.
+    const bool was_writing = last_call_ == socket_call::send && peers.count() == 1 && queue_.has_written_newest();
+    const bool has_new_releases = queue_.note_releases();
+    const std::size_t unsent = queue_.is_empty() ? 0 : peers.unsent_bytes(), peer_count = peers.count();
+    const peer_changes changes = connection_->serve();
+    const bool has_other_subscribers = config_.is(pattern::pub) && peers.count() != 0;
+    if (changes.lost != 0 && !has_other_subscribers) {
+        const bool may_have_dropped = has_new_releases && last_call_ != socket_call::harmless && !(was_writing && changes.joined == 0);
+        if (!queue_.is_empty() && (may_have_dropped || queue_.has_queued() || changes.has_stranded_bytes))
+            throw sdk::disconnected("a peer disconnected before it had taken its messages");
+    }
+    if (changes.joined != 0) return changes;  // `unsent` lacks the new connection
+    const std::vector<broker::ticket> sent = queue_.take_sent(peers.count() == 0 ? 0 : unsent, peer_count);
     for (const broker::ticket number : sent) confirmed(number);
     has_moved_ = !sent.empty();
-    const bool has_other_subscribers = config_.is(pattern::pub) && peers.count() != 0;
-    if (has_lost_peer && queue_.has_queued() && !has_other_subscribers)
-        throw sdk::disconnected("a peer disconnected before it had taken its messages");
+    // Beside other peers, nothing shows when the socket stops giving messages to the lost one.
+    if (changes.lost != 0 && peers.count() != 0 && has_end_ && !has_other_subscribers && follows_messages())
+        throw sdk::disconnected("one of several peers disconnected");
+    return changes;
 }
 
 void publisher::serve() {
     constexpr int most_at_once = 4096;
     waits_for_room_ = false;
-    if (!may_drop_frames_) queue_.note_releases();  // before the loss of a peer can release its frames
-    const bool has_lost_peer = connection_->serve();
-    if (!queue_.is_empty()) confirm_sent(has_lost_peer);
+    const peer_changes changes = confirm_sent();
+    const bool has_lost_peer = changes.lost != 0;
+    last_call_ = socket_call::other;
+    if (changes.joined != 0) (void)connection_->is_ready(0);  // the socket then knows of the earlier losses too
     for (int i = 0; i < most_at_once && !config_.is(pattern::push) && connection_->data().receive(frames_, config_.max_message_bytes);
          ++i) {
         if (config_.is(pattern::pub) && frames_.all().size() == 1) take_subscription(frames_.all()[0]);

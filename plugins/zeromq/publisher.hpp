@@ -20,6 +20,13 @@ public:
     static sdk::promises promise(const config& with);
 
 private:
+    // libzmq drops a lost peer's frames only after it has reported the loss, and only in or after a later call on the socket.
+    enum class socket_call : std::uint8_t {
+        harmless,  // no loss was reported when it had returned
+        send,      // it has accepted the newest frame of `queue_`
+        other
+    };
+
     void open() override {
         secrets_.reread();
         connection_.emplace(host(), config_, secrets_);
@@ -37,7 +44,8 @@ private:
     bool awaits_subscribers();
     std::size_t write(broker::ticket number, sdk::message_view message);
     socket::outcome send_message(broker::ticket number, sdk::message_view message);
-    void confirm_sent(bool has_lost_peer);
+    int subscriber_count() const noexcept { return connection_->peers().awaits_peer() ? 0 : subscriptions_; }
+    peer_changes confirm_sent();
     void take_subscription(std::string_view frame);
     void take_answer();
 
@@ -51,11 +59,11 @@ private:
     frame_reader reader_{host()};
     frame_writer writer_;
     std::deque<broker::ticket> unanswered_;
+    socket_call last_call_ = socket_call::other;
     int subscriptions_ = 0;
     std::int64_t dropped_ = 0, unheard_ = 0;  // since the last flush
     bool waits_for_room_ = false, has_told_of_waiting_ = false;
     bool has_confirmed_queued_ = false;  // on this connection: a message that the socket may still hold
-    bool may_drop_frames_ = false;       // until the next serve(): a released frame need not have been sent
     bool has_moved_ = false;             // in this turn: a message has entered or left `queue_`
 };
 

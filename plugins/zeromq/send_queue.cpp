@@ -12,9 +12,20 @@ watched_frame& send_queue::add(sdk::broker::ticket number, std::size_t bytes) {
     return added.frame;
 }
 
-void send_queue::note_releases() noexcept {
-    for (entry& one : entries_)
-        if (one.reached == stage::queued && one.frame.is_released.load(std::memory_order_acquire)) one.reached = stage::released;
+bool send_queue::has_written_newest() const noexcept {
+    if (entries_.empty()) return false;
+    const watched_frame& newest = entries_.back().frame;
+    return newest.is_released.load(std::memory_order_acquire) && !newest.is_released_by_sender;
+}
+
+bool send_queue::note_releases() noexcept {
+    bool has_new = false;
+    for (entry& one : entries_) {
+        if (one.reached != stage::queued || !one.frame.is_released.load(std::memory_order_acquire)) continue;
+        one.reached = stage::released;
+        has_new = true;
+    }
+    return has_new;
 }
 
 bool send_queue::has_queued() const noexcept { return std::ranges::contains(entries_, stage::queued, &entry::reached); }

@@ -20,8 +20,10 @@ public:
     void clear() noexcept { entries_.clear(); }
     bool is_empty() const noexcept { return entries_.empty(); }
 
-    // Notes the frames that libzmq has released by now.
-    void note_releases() noexcept;
+    // Whether libzmq's own thread has released the frame that was added last.
+    bool has_written_newest() const noexcept;
+    // Notes the frames that libzmq has released by now. Returns whether there were new ones.
+    bool note_releases() noexcept;
     // Whether it still held any at that time.
     bool has_queued() const noexcept;
     // Returns and removes the released messages that are not among the `unsent` bytes in the kernel, measured after note_releases().

@@ -18,6 +18,7 @@ void mark_shared(zmq_msg_t& frame) noexcept { const frame_reference second(frame
 void release_watched(void* /*data*/, void* hint) {
     auto* const watched = static_cast<watched_frame*>(hint);
     if (watched->owner != nullptr) watched->owner->release(watched->owner);
+    watched->is_released_by_sender = watched->sender == std::this_thread::get_id();
     watched->is_released.store(true, std::memory_order_release);
 }
 
@@ -46,6 +47,7 @@ int send_shared(void* socket, const mqb_buffer& payload, int flags) noexcept {
 
 int send_watched(void* socket, std::string_view bytes, mqb_owner* owner, watched_frame& watched, int flags) {
     watched.owner = owner;
+    watched.sender = std::this_thread::get_id();
     watched.is_released.store(false, std::memory_order_relaxed);
     if (owner == nullptr) bytes = watched.copy.assign(bytes);
     zmq_msg_t frame;

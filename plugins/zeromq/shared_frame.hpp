@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <thread>
 
 namespace mqb::zeromq {
 
@@ -40,6 +41,8 @@ int send_shared(void* socket, const mqb_buffer& payload, int flags) noexcept;
 struct watched_frame {
     std::string copy;
     mqb_owner* owner = nullptr;  // instead of the copy
+    std::thread::id sender;
+    bool is_released_by_sender = false;  // and so was never written; valid after is_released
     std::atomic<bool> is_released{false};
 };
 

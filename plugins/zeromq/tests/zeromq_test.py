@@ -217,6 +217,31 @@ class ZeroMq(Case):
             pass
         self.assertEqual(running.end(), 0, running.text)
 
+    def test_what_waits_in_the_kernel_for_a_worker_that_leaves_goes_to_the_next(self):
+        jobs = [f"{n:01000}" for n in range(300)]
+        with self.peer(zmq.PULL, rcvhwm=1, rcvbuf=4096) as worker:
+            running = self.host("--drain", r=route(self.append(jobs), self.at("push", bind=True, format="plain")))
+            worker.recv()
+            self.until(lambda: self.status(running).get("received") == len(jobs))
+        worker, arrived = self.peer(zmq.PULL), set()
+        while jobs[-1] not in arrived and (running.process.poll() is None or worker.poll(1000)):
+            if worker.poll(10):
+                arrived.add(worker.recv_string())
+        self.assertEqual((len(set(jobs[50:]) - arrived), running.end()), (0, 0), running.text)
+
+    def test_a_drain_ends_if_its_peer_takes_the_last_message_and_leaves(self):
+        for kind, peer_kind, options in (("push", zmq.PULL, {}), ("pub", zmq.SUB, {"subscribe": b""})) * (50 if LONG else 3):
+            running = self.host("--drain", r=route(self.append(numbers(3)), self.at(kind, bind=True, format="plain")))
+            with self.peer(peer_kind, **options) as peer:
+                self.assertEqual([peer.recv_string() for _ in range(3)], numbers(3))
+            self.assertEqual(running.end(), 0, running.text)
+
+    def test_check_says_that_a_peer_which_leaves_loses_messages(self):
+        for kind, options in ((None, {}), ("push", {}), ("pub", {}), ("router", {}), ("dealer", {}), ("dealer", {"ack": True}), ("req", {})):
+            with self.subTest(kind, **options):
+                done = self.check(self.append([]), self.at(kind, **options))
+                self.assertEqual((done.returncode, "lost if that peer then leaves" in done.stdout), (0, kind != "req" and not options))
+
     def test_a_check_takes_no_message_from_a_peer(self):
         for binds in (True, False):
             with self.subTest(binds=binds), self.peer(zmq.PUSH, binds, f"ipc://{self.folder}/{binds}", reconnect_ivl=1) as ventilator:
