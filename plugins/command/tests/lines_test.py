@@ -34,6 +34,12 @@ class Lines(routes.Case):
         for pattern in patterns:
             self.assertRegex("\n".join(errors), pattern)
 
+    def test_a_check_does_not_start_the_program_of_an_input(self):
+        for options in ({}, {"interval": "1ms"}):
+            done = self.check(command("touch", "started", **options), None, "--connect")
+            self.assertEqual((done.returncode, "not tried" in done.stdout), (0, not options), done.stdout + done.stderr)
+            self.assertFalse((self.folder / "started").exists())
+
     def test_lines_pass_three_programs_in_order(self):
         self.drain(command("seq", "0", "19999"), command("tee", "out"), steps=[command("cat", pure=True)])
         self.assertEqual(self.lines(), numbers(20000))
