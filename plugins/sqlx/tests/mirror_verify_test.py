@@ -69,13 +69,16 @@ class Case(routes.Case):
             self.source.sql(f"ALTER TABLE {name} REPLICA IDENTITY FULL")
 
     def mirror(self, steps=(), **options):
+        self.write_mirror(steps, **options)
+        self.catch_up()
+
+    def write_mirror(self, steps=(), **options):
         capture = {"url": self.source.url()}
         slot = {"slot_name": self.name, "publication": "mirror", "create_publication": True}
         source = {"postgres_cdc": capture | slot} if self.source.is_postgres else {"mysql_cdc": capture}
         output = {"url": self.target.url(), "table": "${metadata:cdc.table}", "mirror": True, "create": True}
         route = routes.route(source | {"steps": list(steps)}, {"sqlx": output | options}, require=["ordered"])
         self.config = self.write("mirror.json", json.dumps({"routes": {"r": route}}))
-        self.catch_up()
 
     def catch_up(self):
         done = self.bridge("run", self.config, "--drain")
@@ -248,6 +251,13 @@ class PostgresToSqlite(AnyTarget, Case):
 
 class PostgresToMySql(AnyTypes, Case):
     target_type = mirror_test.MySql
+
+    def test_keys_that_the_collation_merges_stop_a_snapshot(self):
+        self.target.sql("CREATE TABLE t (id VARCHAR(9) PRIMARY KEY)", "INSERT INTO t VALUES ('b')")
+        self.create("t", "id VARCHAR(9) PRIMARY KEY", "('a'), ('A')")
+        self.write_mirror()
+        done = self.bridge("run", self.config, "--drain")
+        self.assertEqual((done.returncode, "differs only in case" in done.stderr), (1, True), done.stderr)
 
     def test_keys_that_the_collation_merges_are_a_difference(self):
         self.target.sql("CREATE TABLE t (id VARCHAR(9) PRIMARY KEY)")
