@@ -1,0 +1,1 @@
+mqb_add_python_test(e2e.container_logs container_logs_test.py PLUGINS container_logs)
