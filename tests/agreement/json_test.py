@@ -140,6 +140,11 @@ class LineProtocol(Case):
         self.assert_agrees("line_protocol", step, stored=lambda: self.written(r"n=(\d\d)"))
 
 
+class MessagePack(Case):
+    def test_it_agrees_with_the_table(self):
+        self.assert_agrees("msgpack", *({"msgpack": {"to": to}} for to in ("msgpack", "json")))
+
+
 class Protobuf(Case):
     def test_it_agrees_with_the_table(self):
         self.write("row.proto", 'syntax = "proto3"; message Row { int32 n = 1; string s = 2; repeated int32 x = 3; }')
