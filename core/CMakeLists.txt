@@ -96,6 +96,7 @@ add_library(mqb_expressions STATIC
     expressions/date_precision.cpp
     expressions/date_text.cpp
     expressions/dates.cpp
+    expressions/embedded_null.cpp
     expressions/evaluator.cpp
     expressions/failure_context.cpp
     expressions/foreign_syntax.cpp

@@ -1,5 +1,6 @@
 #include "core/expressions/evaluator.hpp"
 
+#include "core/expressions/embedded_null.hpp"
 #include "core/expressions/failure_context.hpp"
 #include "core/expressions/functions.hpp"
 #include "core/expressions/machine.hpp"
@@ -60,46 +61,15 @@ value state_of(std::string_view json, workspace& work) {
     return lifted(work.document, work.document.at(0), work.memory);
 }
 
-enum class embedding { none, in_text, in_structure };
-
-struct embedded_null {
-    const node* field = nullptr;
-    embedding place = embedding::none;
-};
-
-// Finds a field or metadata key without a value that went into the result as the word null. Conditions and defaults end the search.
-embedded_null find_embedded_null(const code& program_code, const workspace& work, const node& term, embedding place) {
-    if (term.what == op::field || term.what == op::metadata) {
-        const workspace::slot& slot = (term.what == op::field ? work.fields : work.metadata)[term.data];
-        const bool is_embedded = place != embedding::none && slot.evaluation == work.evaluation && slot.what.is_null();
-        return is_embedded ? embedded_null{&term, place} : embedded_null{};
-    }
-    const std::string_view name = term.what == op::call ? all_functions()[term.data].name : std::string_view{};
-    const bool is_text = term.what == op::join || name == "string";
-    const bool is_structure = term.what == op::list || term.what == op::object || name == "toJson";
-    const bool forwards = term.what == op::add || term.what == op::sequence || (term.what == op::call && name != "compact");
-    if (!is_text && !is_structure && !forwards) return {};
-    const embedding inner = is_text ? embedding::in_text : is_structure ? embedding::in_structure : embedding::none;
-    embedded_null worst;
-    for (const std::uint32_t operand : program_code.kids_of(term)) {
-        const embedded_null found = find_embedded_null(program_code, work, program_code.nodes[operand], inner);
-        if (found.place == embedding::in_text) return found;
-        if (!worst.field) worst = found;
-    }
-    return worst;
-}
-
-// Keys that are built from missing fields are equal for unrelated messages. In an array or an object, a null can be meant.
-void check_embedded_null(const code& program_code, const workspace& work, machine& by) {
-    const auto is_missing = [&](const workspace::slot& slot) { return slot.evaluation == work.evaluation && slot.what.is_null(); };
-    if (std::ranges::none_of(work.fields, is_missing) && std::ranges::none_of(work.metadata, is_missing)) return;
-    const embedded_null found = find_embedded_null(program_code, work, program_code.nodes[program_code.start], embedding::none);
-    if (!found.field || (work.warning && found.place == embedding::in_structure)) return;
-    const std::string text =
-        '"' + by.described(*found.field) +
-        "\" is missing or null in a message, but a text or key was built from it; correct the name, or give it a default with ??";
-    if (found.place == embedding::in_text) by.fail(*found.field, text);
-    by.warn_once(*found.field, text);
+// Fails for a missing field inside a text. Returns the name of one inside an array or an object, where a null can be meant.
+std::string_view check_embedded_null(const code& program_code, const workspace& work, const machine& by) {
+    const embedded_null found = find_embedded_null(program_code, work);
+    if (!found.field) return {};
+    if (found.place == embedding::in_structure)
+        return std::string_view{program_code.source}.substr(found.field->offset, found.field->length);
+    by.fail(*found.field,
+            '"' + by.described(*found.field) +
+                "\" is missing or null in a message, but a text or key was built from it; correct the name, or give it a default with ??");
 }
 
 // What the evaluation answers, or why it has none. Exceptions end here.
@@ -132,6 +102,11 @@ outcome<T> evaluated(const program& p, workspace& work, const message& input, st
 }
 
 }  // namespace
+
+std::string typed_result::why_incomplete() const {
+    const std::string name{null_field};
+    return '"' + name + "\" is missing or null; correct the name, or write " + name + " ?? null if that is expected";
+}
 
 evaluator::evaluator() : work_(std::make_unique<workspace>()) {}
 evaluator::evaluator(std::shared_ptr<json_document> shared)
@@ -182,8 +157,7 @@ outcome<typed_result> evaluator::evaluate(const program& p, const message& input
         } else {
             m.append_json(out_, v);
         }
-        check_embedded_null(p.internal(), *work_, m);
-        return typed_result{plain_kind(v), out_};
+        return typed_result{plain_kind(v), out_, v.is_null() ? std::string_view{} : check_embedded_null(p.internal(), *work_, m)};
     });
     work_->document.shrink();
     return result;

@@ -19,6 +19,11 @@ struct typed_result {
     kind what = kind::null;  // never a raw kind or a range
     // A string, bytes or a date without quotes or escapes, and any other value as JSON. Valid until the next evaluation.
     std::string_view bytes;
+    // A missing or null field that went into an array or an object without a default, as the expression spells it. Such a result
+    // can be a payload, but not a key.
+    std::string_view null_field;
+
+    [[nodiscard]] std::string why_incomplete() const;  // if there is a null_field
 };
 
 class evaluator {

@@ -187,8 +187,12 @@ void renderer::write_expression(task& t, const template_part& part) {
     t.payload = payload_state::unread;  // an evaluation frees the index of a very long payload
     const auto evaluation = evaluator_->evaluate(*part.expression, t.of);
     if (!evaluation) return fail_evaluation(t, evaluation.error().full_text());
-    const auto [type, text] = *evaluation;
+    const auto [type, text, null_field] = *evaluation;
     if (type == kind::null) return t.lacks();
+    if (!null_field.empty() && t.result.is_whole()) {
+        evaluation_error_ = evaluation->why_incomplete();
+        t.lacks(lack::value, evaluation_error_);
+    }
     if (type == kind::bytes && part.through != token_filter::base64 && !simdjson::validate_utf8(text))
         return fail_evaluation(t, "the result is not UTF-8; encode it with hex() or base64()");
     if (type != kind::text && type != kind::bytes && type != kind::date) return put(t, part, text, !part.is_in_quotes);
@@ -246,7 +250,8 @@ void renderer::write_payload(task& t, const template_part& part) {
     const std::string_view text = t.of.payload.text();
     if (is_json_value(t.code, part) && read_payload(t)) return put(t, part, document_->raw(0), true);
     if (part.through == token_filter::base64 || simdjson::validate_utf8(text)) return put(t, part, text);
-    t.lacks(lack::value, "the payload is not UTF-8");
+    if (!t.result.has_failed())
+        t.result = {rendered::partial, lack::text, t.part, "the payload is not UTF-8; add | base64, or convert it with decodeText"};
     if (!t.has_room(text.size())) return;
     scratch_.clear();
     base::append_as_utf8(text, scratch_);

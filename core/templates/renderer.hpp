@@ -14,23 +14,23 @@
 
 namespace mqb::core::templates {
 
-// whole: every token has a value. partial: a token has none, or one that text cannot say; it is empty, or U+FFFD stands in it.
-// too_long: nothing is written.
+// whole: every token has a value. partial: a token has none; it is empty, or has null in that place. too_long: nothing is written.
 enum class rendered : std::uint8_t { whole, partial, too_long };
 
 // What a token lacks. evaluation: its expression failed, which takes precedence over the others.
-enum class lack : std::uint8_t { value, json, file_name, evaluation };
+// text: the payload is not UTF-8, and is written with U+FFFD for the sake of a log line.
+enum class lack : std::uint8_t { value, json, file_name, text, evaluation };
 
 struct rendering {
     rendered what = rendered::whole;
     lack of = lack::value;
     std::uint32_t part = 0;        // partial: the first such token
-    std::string_view reason = {};  // static, or for an evaluation valid until the next rendering; empty: there is nothing of that name
+    std::string_view reason = {};  // valid until the next rendering; empty: there is nothing of that name
     std::size_t json_offset = 0;   // lack::json: where the payload has its problem
 
     [[nodiscard]] bool is_whole() const noexcept { return what == rendered::whole; }
     // The text must not be used, even where a missing value is acceptable.
-    [[nodiscard]] bool has_failed() const noexcept { return what == rendered::too_long || of == lack::evaluation; }
+    [[nodiscard]] bool has_failed() const noexcept { return what == rendered::too_long || of == lack::text || of == lack::evaluation; }
 };
 
 class renderer {

@@ -89,10 +89,17 @@ TEST_CASE("types of metadata, and the last one of a key") {
     CHECK(t("${metadata:bad}") == "/w==");
 }
 
+TEST_CASE("a payload that is not UTF-8 fails the rendering, also after a missing value") {
+    const trial t{"h\xffi"};
+    std::string text;
+    CHECK(renderer{}.append(text, compile("${metadata:none}${message:payload}").value(), t.of).has_failed());
+}
+
 TEST_CASE("the message: its id and its payload as text") {
     trial t{"h\xffi"};
     CHECK(t("${message:id}") == "0190163d-8694-739b-aea5-966c26f8ad91");
-    CHECK(t("${message:payload}") == "h\xef\xbf\xbdi (${message:payload} has no value: the payload is not UTF-8)");
+    CHECK(t("${message:payload}") ==
+          "h\xef\xbf\xbdi (${message:payload} has no value: the payload is not UTF-8; add | base64, or convert it with decodeText)");
     CHECK(t("${message:payload | base64}") == "aP9p");
     t.of.id = {};
     CHECK(t("${message:id}") == " (${message:id} has no value)");
@@ -173,7 +180,7 @@ TEST_CASE("in a JSON text values are escaped, unless they are raw or stand there
     CHECK(t(R"({"o":"${payload:o}","\"${x:}":"${payload:l}"})", escaping::json) == R"({"o":"{\"x\":\"y\"}","\"${x:}":"[1,\"z\"]"})");
     CHECK(t(R"({"o":${payload:o | raw}})", escaping::json) == R"({"o":{"x":"y"}})");
     CHECK(trial{"a\"\xff"}(R"("${message:payload}")", escaping::json) ==
-          "\"a\\\"\xef\xbf\xbd\" (${message:payload} has no value: the payload is not UTF-8)");
+          "\"a\\\"\xef\xbf\xbd\" (${message:payload} has no value: the payload is not UTF-8; add | base64, or convert it with decodeText)");
 }
 
 TEST_CASE("U16: outside the quotes of a JSON template a token is exactly one JSON value") {
@@ -308,4 +315,18 @@ TEST_CASE("what a very long message needed is not kept, whatever it was needed f
         if (before != 0) CHECK_MESSAGE(allocations_so_far() > before, source);  // else nobody counts
         out.clear();
     }
+}
+
+TEST_CASE("an array or an object with a missing field has no value, unless the expression provides for that") {
+    trial t{R"({"a":1,"n":null})"};
+    const auto is_whole = [&t](const std::string& expression) { return !t("${expr:" + expression + "}").contains("is missing or null"); };
+    CHECK(t("${expr:[a, b]}") ==
+          R"([1,null] (${expr:[a, b]} has no value: "b" is missing or null; correct the name, or write b ?? null if that is expected))");
+    for (const char* expression :
+         {"[a, n]", "{k: meta.k}", "{[string(a)]: b}", "[a, b ?? c]", "[a, b] ?? $id", "k = [a, b]; sha256(toJson(k))",
+          "a == 1 ? [a, b] : [a]", "[a == 1 ? b : a]", "a == 1 ? `${a}-${b}` : 'x'"})
+        CHECK_MESSAGE(!is_whole(expression), std::string{expression});
+    for (const char* expression : {"[a, b ?? null]", "[a, b ?? a]", "compact([a, b])", "a in [a, b]", "b != null ? [a, b] : [a]",
+                                   "a == 2 ? [a, b] : [a, b ?? 0]", "a == 2 ? `${b}` : b", "[a, b == null]"})
+        CHECK_MESSAGE(is_whole(expression), std::string{expression});
 }

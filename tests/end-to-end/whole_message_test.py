@@ -61,11 +61,30 @@ class Transform(Case):
     def test_a_tombstone_that_gets_a_payload_loses_its_marker(self):
         self.assertEqual(self.drain([("", TOMBSTONE)], {"transform": "[$tombstone]"}), [("[true]", {})])
 
-    def test_a_key_built_from_a_missing_field_is_reported(self):
-        for expression, warnings in (("[x, a]", 1), ("[x, a ?? 0]", 0)):
-            step = {"deduplication": {"store": "s", "ttl": "99s", "key": "${expr:" + expression + "}"}}
-            self.drain(['{"x":1}', '{"x":2}'], step)
-            self.assertEqual(self.log.count("is missing or null"), warnings, self.log)
+    def deduplicate(self, expression):
+        step = {"deduplication": {"store": "s", "ttl": "99s", "key": "${expr:" + expression + "}"}}
+        return [text for text, _ in self.drain(['{"x":1,"id":1}', '{"x":1,"id":2}'], step)]
+
+    def test_a_key_built_from_a_missing_field_fails(self):
+        for expression in ("[x, idd]", "sha256(toJson({x: x, id: idd}))", "x == 1 ? [x, idd] : [x]"):
+            with self.subTest(expression):
+                self.assertEqual(self.deduplicate(expression), [])
+                self.assertEqual(['"idd" is missing or null' in error for error in self.errors], [True, True])
+
+    def test_a_key_can_accept_a_missing_field(self):
+        self.assertEqual(len(self.deduplicate("[id, region ?? null]")), 2)
+
+    def test_no_step_takes_an_array_with_a_missing_field_for_a_key(self):
+        for step in (
+            {"aggregate": {"key": "${expr:[x, idd]}", "expression": "(state ?? 0) + 1", "into": "n", "store": "s"}},
+            {"transform": {"metadata": {"key": "[x, idd]"}}},
+        ):
+            with self.subTest(step):
+                self.assertEqual(self.drain(['{"x":1,"id":1}'], step), [])
+                self.assertIn('"idd" is missing or null', self.errors[0])
+        for step in ({"id": "${expr:[x, idd]}"}, {"metadata": {"set": {"key": "${expr:[x, idd]}"}}}):
+            with self.subTest(step):
+                self.assertEqual(self.drain(['{"x":1,"id":1}'], step), [('{"x":1,"id":1}', {})])
 
     def test_a_text_built_from_a_missing_field_fails(self):
         self.assertEqual(self.drain(['{"x":1}'], {"deduplication": {"store": "s", "ttl": "99s", "key": "${expr:sha256(`${a}`)}"}}), [])

@@ -47,6 +47,7 @@ void transform_metadata::evaluate(const message& input, expressions::evaluator& 
         const auto& [key, expression] = assignments_[i];
         const auto evaluation = evaluator.evaluate(expression, input);
         if (!evaluation) throw transform_failure("metadata." + key, "expression", evaluation.error().full_text());
+        if (!evaluation->null_field.empty()) throw transform_failure("metadata." + key, "expression", evaluation->why_incomplete());
         total_bytes += evaluation->bytes.size();
         if (total_bytes > max_computed_bytes) throw metadata_too_large();
         computed_value& computed = values_[i];
