@@ -30,9 +30,8 @@ std::vector<config_part> config_part::with_entries(std::initializer_list<std::st
 }
 
 std::optional<templates::text_template> config_part::template_of(std::string_view key, std::string_view source) const {
-    // A request that is written as a JSON object must stay one, whatever the message contains.
-    const std::size_t brace = source.find_first_not_of(" \t\r\n"), quote = source.find_first_not_of(" \t\r\n", brace + 1);
-    const bool is_json = key == "payload" && quote != std::string_view::npos && source[brace] == '{' && source[quote] == '"';
+    // A request that is written as JSON must stay JSON, whatever the message contains.
+    const bool is_json = key == "payload" && templates::starts_as_json(source);
     auto made = templates::compile(source, is_json ? templates::escaping::json : templates::escaping::none);
     if (made) return std::move(*made);
     complain(key, made.error().text, expressions::excerpt(source, made.error()), made.error().offset);

@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -54,14 +55,21 @@ struct static_batch {
 
 std::string text_in(const boost::json::value& v) { return std::string{v.get_string().data(), v.get_string().size()}; }
 
-bool is_json(const std::vector<std::pair<std::string, std::string>>& metadata) {
-    return std::ranges::any_of(metadata, [](const auto& entry) {
-        const std::string key = base::lower_case(entry.first);
-        return (key == "content-type" || key == "content_type") && base::lower_case(entry.second).find("json") != std::string::npos;
-    });
+// Nothing if the metadata has no content type.
+std::optional<bool> declares_json(const std::vector<std::pair<std::string, std::string>>& metadata) {
+    std::optional<bool> is_json;
+    for (const auto& [key, value] : metadata)
+        if (const std::string name = base::lower_case(key); name == "content-type" || name == "content_type")
+            is_json = is_json.value_or(false) || base::lower_case(value).contains("json");
+    return is_json;
 }
 
-result<static_config> read(std::string_view config) {
+bool is_in_brackets(std::string_view body) {
+    const std::string_view text = base::trim(body);
+    return (text.starts_with('{') && text.ends_with('}')) || (text.starts_with('[') && text.ends_with(']'));
+}
+
+result<static_config> read(std::string_view config, side which) {
     boost::system::error_code failed;
     const boost::json::value value = boost::json::parse({config.data(), config.size()}, failed);
     if (failed) return failure{status::bad_config, failed.message()};
@@ -76,14 +84,20 @@ result<static_config> read(std::string_view config) {
             metadata.emplace_back(entry.key(), text_in(entry.value()));
         }
     const auto* raw = all.if_contains("raw");
-    const bool is_raw = raw && raw->is_bool() && raw->get_bool();
+    const bool is_raw = which == consumer_side || (raw && raw->is_bool() && raw->get_bool());
     const boost::json::value* body = value.is_string() ? &value : all.if_contains("body");
     if (!body || !body->is_string()) return failure{status::bad_config, "has no body"};
     const std::string text = text_in(*body);
+    const std::optional<bool> declared = declares_json(metadata);
+    const bool is_json = declared.value_or(templates::starts_as_json(text));
     // What is made a JSON string as a whole is escaped then.
-    auto made = templates::compile(text, is_raw && is_json(metadata) ? templates::escaping::json : templates::escaping::none);
+    auto made = templates::compile(text, is_raw && is_json ? templates::escaping::json : templates::escaping::none);
     if (!made)
         return failure{status::bad_config, "body: " + made.error().text, expressions::excerpt(text, made.error()), {}, made.error().offset};
+    if (which == publisher_side && is_raw && !declared && !is_json && is_in_brackets(text) && made->reads_message())
+        return failure{status::bad_config,
+                       "body: could be JSON or text, and only JSON has its values escaped; set metadata: {content-type: application/json} "
+                       "or metadata: {content-type: text/plain}"};
     static_config out{std::move(*made), is_raw, std::move(metadata)};
     if (const auto* count = all.if_contains("count"); count && count->is_int64())
         out.count = static_cast<std::uint64_t>(count->get_int64());
@@ -242,7 +256,7 @@ std::string_view static_factory::schema() const noexcept {
   "properties": {
     "body": {"type": "string", "x-mqb-template": true, "description": "The payload, as a template (see docs/templates.md). On an input there is no incoming message for the template to read."},
     "raw": {"type": "boolean", "default": false, "description": "Makes an output respond with the body as is, instead of encoding it as a JSON string. Ignored on an input."},
-    "metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "The metadata of each message or response. If `content-type` contains `json`, values inserted into a raw body are JSON-escaped."},
+    "metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "The metadata of each message or response. Values inserted into the body are JSON-escaped if `content-type` contains `json`, or if it is unset and the body starts as JSON."},
     "count": {"type": "integer", "minimum": 1, "description": "The total number of messages that an input produces. If unset, it produces messages indefinitely, or one batch when draining."}
   },
   "required": ["body"],
@@ -251,7 +265,7 @@ std::string_view static_factory::schema() const noexcept {
 }
 
 result<promises> static_factory::promise(std::string_view config, side which) const {
-    const auto read_config = read(config);
+    const auto read_config = read(config, which);
     if (!read_config) return read_config.error();
     promises out;
     if (which == publisher_side) {
@@ -264,7 +278,7 @@ result<promises> static_factory::promise(std::string_view config, side which) co
 }
 
 boost::asio::awaitable<result<std::unique_ptr<consumer>>> static_factory::make_consumer(instance_context context, std::string config) {
-    const auto read_config = read(config);
+    const auto read_config = read(config, consumer_side);
     if (!read_config) co_return read_config.error();
     std::uint64_t count = read_config->count;
     if (count == UINT64_MAX && context.drain) count = context.batch_messages;
@@ -272,7 +286,7 @@ boost::asio::awaitable<result<std::unique_ptr<consumer>>> static_factory::make_c
 }
 
 boost::asio::awaitable<result<std::unique_ptr<publisher>>> static_factory::make_publisher(instance_context context, std::string config) {
-    const auto read_config = read(config);
+    const auto read_config = read(config, publisher_side);
     if (!read_config) co_return read_config.error();
     stage_log log{context.log, "static", context.route, context.path};
     co_return std::unique_ptr<publisher>{std::make_unique<static_publisher>(*read_config, std::move(log))};

@@ -28,6 +28,11 @@ escaping escaping_named(std::string_view name) noexcept {
     return name == "json" ? escaping::json : name == "path" ? escaping::path : name == "url" ? escaping::url : escaping::none;
 }
 
+bool starts_as_json(std::string_view source) noexcept {
+    const std::size_t quote = source.find_first_not_of("{[ \t\r\n");
+    return quote != std::string_view::npos && source[quote] == '"' && source.find_first_of("{[") < quote;
+}
+
 expressions::outcome<text_template> compile(std::string_view source, escaping how) {
     auto made = std::make_shared<template_code>();
     made->escapes_json = how == escaping::json;

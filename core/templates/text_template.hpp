@@ -23,6 +23,9 @@ enum class escaping { none, json, path, url };
 // For the value of the schema keyword x-mqb-template.
 [[nodiscard]] escaping escaping_named(std::string_view name) noexcept;
 
+// Whether a template starts like a JSON object or array, up to its first string. Without a declared type, such a template is JSON.
+[[nodiscard]] bool starts_as_json(std::string_view source) noexcept;
+
 // More is a mistake.
 constexpr std::size_t longest_template = 16u << 20;
 

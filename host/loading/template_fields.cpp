@@ -130,11 +130,6 @@ core::result<std::string> number_expressions(std::string_view text, templates_li
     return numbered;
 }
 
-bool starts_as_json(std::string_view text) {
-    const std::size_t quote = text.find_first_not_of("{[ \t\r\n");
-    return quote != text.npos && text[quote] == '"' && text.find_first_of("{[") < quote;
-}
-
 bool reads_payload(const core::templates::template_part& part) {
     using core::templates::token_source;
     if (part.expression) return part.expression->internal().reads_payload;
@@ -173,7 +168,7 @@ core::result<prepared_config> prepare_templates(std::string_view schema, std::st
             core::expressions::append_json(out.json, *numbered);
             continue;
         }
-        const std::string_view escaping = is_clock_driven && starts_as_json(text) ? "json" : f.kind;
+        const std::string_view escaping = is_clock_driven && core::templates::starts_as_json(text) ? "json" : f.kind;
         auto made = f.separators && f.separators->is_string()
                         ? core::templates::compile_destination(text, f.separators->get_string().c_str(), f.takes_any_name)
                         : core::templates::compile(text, core::templates::escaping_named(escaping));

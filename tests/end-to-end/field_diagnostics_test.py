@@ -62,20 +62,32 @@ class Templates(Case):
         expected = [{"name": "nut", "qty": None}] + [{"name": 'a"b', "qty": value} for _, value in values]
         self.assertEqual([json.loads(line) for line in self.delivered()], expected)
 
-    def test_check_warns_about_a_json_body_without_a_content_type(self):
-        body = '{"name": "${payload:name}"}'
-        for static, warns in (
-            ({"body": body}, True),
+    def test_a_json_body_escapes_its_values_without_a_content_type(self):
+        name = 'a", "admin": "yes'
+        self.write("r.in", json.dumps({"name": name}) + "\n")
+        self.ask('{"name": "${payload:name}"}')
+        self.assertEqual(self.bridge("run", "r.yaml", "--drain").returncode, 0)
+        self.assertEqual([json.loads(line) for line in self.delivered()], [{"name": name}])
+
+    def test_the_json_body_of_an_input_escapes_its_values_too(self):
+        source = {"static": {"body": '{"text": "${expr:toJson({a: 1})}"}', "count": 1}}
+        self.routes({"r": {"input": source, "output": {"file": {"path": "r.out", "format": "lines"}}}})
+        self.assertEqual(self.bridge("run", "r.yaml", "--drain").returncode, 0)
+        self.assertEqual([json.loads(line) for line in self.delivered()], [{"text": '{"a":1}'}])
+
+    def test_check_refuses_a_body_that_could_be_json_or_text(self):
+        body = "[${payload:name}]"
+        for static, is_refused in (
             (body, True),
             ({"body": body, "metadata": JSON_TYPE}, False),
             ({"body": body, "metadata": {"Content-Type": "text/plain"}}, False),
-            ({"body": '{"n": ${gen:counter}}'}, False),
-            ({"body": "name: ${payload:name}"}, False),
+            ("[${gen:counter}]", False),
+            ("[info] ${payload:name}", False),
         ):
             with self.subTest(static):
                 self.ask(static)
                 done = self.bridge("check", "r.yaml")
-                self.assertEqual((done.returncode, "looks like JSON but has no content type" in done.stderr), (0, warns), done.stderr)
+                self.assertEqual((done.returncode, "could be JSON or text" in done.stderr), (2 * is_refused, is_refused), done.stderr)
 
 
 if __name__ == "__main__":
