@@ -143,12 +143,11 @@ core::result<core::route_snapshot> bridge::run(const route& what) {
 }
 
 core::result<publisher> bridge::open_publisher(const endpoint& to, const open_options& options) {
-    auto checked = engine_->check(around(to, options).input(endpoint{"static", "\"\""}).output(to));
+    auto checked = engine_->check_publisher(around(to, options).input(endpoint{"static", "\"\""}).output(to));
     if (!checked) return checked.error();
     if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
-    const bool has_own_ack = sets_ack(to.json());
-    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), has_own_ack](const std::shared_ptr<engine>& owner) {
-        return std::make_shared<embedding::open_publisher>(plan.routes.front().definition, plan.types, owner, has_own_ack);
+    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked)](const std::shared_ptr<engine>& owner) {
+        return std::make_shared<embedding::open_publisher>(plan.routes.front().definition, plan.types, owner);
     });
     if (!slot) return slot.error();
     return publisher{*slot, options.timeout};

@@ -48,6 +48,8 @@ public:
     [[nodiscard]] core::result<checked_routes> check_one(const std::string& file_name, const std::string& text, const std::string& name,
                                                          const std::shared_ptr<core::handler_factory>& own);
     [[nodiscard]] core::result<checked_routes> check(const route& what, bool has_lasting_name = true);
+    // For a route whose output an application opens as a publisher.
+    [[nodiscard]] core::result<checked_routes> check_publisher(const route& what);
     // Replaces the one route with the replay of its dead letters.
     [[nodiscard]] core::result<checked_routes> replay_of(checked_routes checked);
 
@@ -72,9 +74,10 @@ public:
     [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view path);
 
 private:
-    enum class origin : std::uint8_t { code, unnamed_code, text };
+    enum class origin : std::uint8_t { code, unnamed_code, publisher, text };
     explicit engine(bridge_options options);
     [[nodiscard]] core::result<void> open_state(const std::filesystem::path& path);
+    [[nodiscard]] core::result<checked_routes> check_code(origin from, const route& what);
     [[nodiscard]] core::result<checked_routes> check(origin from, const std::string& file_name, const std::string& text,
                                                      const std::shared_ptr<core::handler_factory>& own, const std::string* only = nullptr);
     void keep_limits();

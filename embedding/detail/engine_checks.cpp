@@ -101,9 +101,15 @@ result<checked_routes> engine::check_one(const std::string& file_name, const std
 }
 
 result<checked_routes> engine::check(const route& what, bool has_lasting_name) {
+    return check_code(has_lasting_name ? origin::code : origin::unnamed_code, what);
+}
+
+result<checked_routes> engine::check_publisher(const route& what) { return check_code(origin::publisher, what); }
+
+result<checked_routes> engine::check_code(origin from, const route& what) {
     const std::vector<std::string> faults = what.faults();
     if (!faults.empty()) return failure{status::bad_config, all_lines(faults)};
-    return check(has_lasting_name ? origin::code : origin::unnamed_code, "route.json", what.json(), what.own_handler());
+    return check(from, "route.json", what.json(), what.own_handler());
 }
 
 result<checked_routes> engine::check(origin from, const std::string& file_name, const std::string& text,
@@ -120,10 +126,11 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
     const core::log_level level = spoken == config::dialect::automatic ? core::log_level::warning : core::log_level::info;
     for (const std::string& note : config::mq_bridge::dialect_notes(set)) log_.write(level, "", "", note);
     for (config::route_file& file : set.files)
-        for (config::route_shape& each : file.routes) each.states_edition |= states_edition_ && !file.is_translated;
-    if (from == origin::unnamed_code)
-        for (config::route_file& file : set.files)
-            for (config::route_shape& each : file.routes) each.is_named = false;
+        for (config::route_shape& each : file.routes) {
+            each.states_edition |= states_edition_ && !file.is_translated;
+            each.is_named &= from != origin::unnamed_code;
+            each.is_publisher = from == origin::publisher;
+        }
     if (only && !found.has_errors() && !set.files.empty()) select_route(set.files.front(), *only, own != nullptr, found);
     if (from == origin::text) refuse_settings(set.all_settings(), file_name, spellings_, found);
     refuse_services(set, found);
