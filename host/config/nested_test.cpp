@@ -148,10 +148,12 @@ TEST_CASE("answers that nobody gets are told where they are made, and refused wh
                                     R"({"type":"object"})", 1, mqb::core::promises::acknowledges,
                                     mqb::core::bit(mqb::core::disposition::ack) | mqb::core::bit(mqb::core::disposition::reply)));
     const auto told = [&](const std::string& text) { return plan({{"f.yaml", text}}, {}, types).lines; };
-    const std::string lost = "messages sent there are discarded, because input.queue does not accept replies";
-    CHECK(told("{input: {queue: {}}, output: {response: {}}}") == lines{"f.yaml:1:31: warning: output.response: " + lost});
+    const std::string lost =
+        "would discard every message, because input.queue does not accept replies; "
+        R"(use an output that keeps the messages, or write "null: {}" to discard them)";
+    CHECK(told("{input: {queue: {}}, output: {response: {}}}") == lines{"f.yaml:1:31: output.response: " + lost});
     CHECK(told("{input: {queue: {}}, output: {fanout: [{response: }, {sink: {}}]}}") ==
-          lines{"f.yaml:1:41: warning: output.fanout[0].response: " + lost});
+          lines{"f.yaml:1:41: output.fanout[0].response: " + lost});
     CHECK(told("{input: {door: {}}, output: {fanout: [{response: {}}, {sink: {}}]}}").empty());
     CHECK(told("{input: {queue: {}}, output: {spread: [{response: {}}]}}").empty());  // who promises no answers reads them itself
     CHECK(told("{input: {door: {}}, output: {response: {x: 1}}}") ==

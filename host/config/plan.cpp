@@ -196,12 +196,13 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
 
 bool refuses_replies(const chain_link& link) { return (link.has.dispositions & core::bit(core::disposition::reply)) == 0; }
 
-// Their messages are read, acknowledged and discarded.
-void warn_of_responses(const planned_ends& ends, findings& to) {
+void refuse_unanswerable_responses(const planned_ends& ends, findings& to) {
     const auto source = std::ranges::find_if(ends.input_chain, refuses_replies);
     if (source == ends.input_chain.end()) return;
     for (const response_place& one : ends.responses)
-        to.warning(one.at, one.path, "messages sent there are discarded, because " + source->name + " does not accept replies");
+        to.error(one.at, one.path,
+                 "would discard every message, because " + source->name +
+                     R"( does not accept replies; use an output that keeps the messages, or write "null: {}" to discard them)");
 }
 
 // Returns null unless a rule of the option's schema has a default at `pointer`, and applies to these options.
@@ -316,7 +317,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
         plan_replies(out, ends, types);
         check_promises(from, ends, types, out, to);
         check_load(from, out, ends, types, to);
-        warn_of_responses(ends, to);
+        if (!from.is_publisher) refuse_unanswerable_responses(ends, to);
         warn_of_types(from, out.definition, ends, types, to);
     }
     if (to.error_count() == earlier_errors)  // a forwarder would repeat them

@@ -35,11 +35,11 @@ class Check(bridge.Case):
         self.assertEqual(self.bridge("check", "--plugin", library, "--plugin", library, "--json").stderr.splitlines()[0], "files is required")
 
     def test_json_has_each_finding_with_its_place(self):
-        self.write("f.yaml", "routes:\n  r:\n    concurency: 2\n    input: {file: {path: x.txt}}\n    output: {response: {}}\n")
+        self.write("f.yaml", "routes:\n  r:\n    concurency: 2\n    input: {file: {path: x.txt}}\n    output: {memory: {topic: '${payload:x}'}}\n")
         told = self.json("f.yaml", code=2)
         self.assertFalse(told["ok"])
         self.assertEqual([(f["severity"], f["file"], f["line"], f["column"], f["path"]) for f in told["findings"]],
-                         [("error", "f.yaml", 3, 5, "routes.r.concurency"), ("warning", "f.yaml", 5, 14, "routes.r.output.response")])
+                         [("error", "f.yaml", 3, 5, "routes.r.concurency"), ("warning", "f.yaml", 5, 30, "routes.r.output.memory.topic")])
         told = self.json("nowhere.yaml", code=2)
         self.assertEqual((told["findings"][0]["file"], told["findings"][0]["line"]), ("nowhere.yaml", None))
 

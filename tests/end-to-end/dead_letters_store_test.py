@@ -175,9 +175,10 @@ class ExitCode(bridge.Case):
         self.assert_exits(3, "1 dead letter", "transfer", "in.csv", "-", "--state-dir", "state")
         self.assert_exits(0, None, "run", self.define(), "--drain", "--no-strict")
 
-    def test_a_message_that_nothing_takes_fails_a_drain(self):
-        routes = self.define(input={"static": {"body": "a", "count": 2}}, output={"response": {}})
-        self.assert_exits(3, "2 discarded messages", "run", routes, "--drain")
+    def test_a_message_that_a_step_discards_fails_a_drain(self):
+        source = {"static": {"body": "a", "count": 3, "metadata": {"order": "1", "part": "x"}}}
+        join = {"weak_join": {"group_by": "order", "branch_by": "part", "expected_count": 2, "timeout": "1h"}}
+        self.assert_exits(3, "2 discarded messages", "run", self.define(input=source, steps=[join]), "--drain")
 
     def test_what_the_route_asks_to_drop_is_no_failure(self):
         self.write("in.jsonl", '{"id":1}\n{"id":1}\n{"id":2}\n{"id":"x"}\n')

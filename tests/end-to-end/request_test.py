@@ -203,10 +203,13 @@ responder:
         self.assertIn('topic "questions": 10 responses arrived too late', self.said)
         self.assertEqual(self.said.count("accepted a message without responding"), 1, self.said)
 
-    def test_a_response_that_nobody_gets_is_told_when_the_file_is_loaded(self):
-        ledger = self.run_routes("r:\n  exit_on_empty: true\n  input: {file: {path: in.jsonl, format: lines}}\n  output: {response: {}}\n", **{"in": [b"a", b"b"]})["r"]
-        self.assertEqual(self.counts(ledger), {"discarded": 2})
-        self.assertEqual(self.said.count("messages sent there are discarded, because input.file does not accept replies"), 1, self.said)
+    def test_an_output_that_only_responds_is_refused_behind_an_input_without_replies(self):
+        self.write("in.jsonl", "a\n")
+        for output in ("{response: {}}", "{reader: {static: x}}", "{request: {to: {static: x}, forward_to: {response: {}}}}"):
+            with self.subTest(output):
+                done = self.bridge("run", self.write_routes(f"r: {{input: {{file: {{path: in.jsonl}}}}, output: {output}}}\n"), "--drain")
+                self.assertEqual(done.returncode, 2, done.stderr)
+                self.assertIn("would discard every message, because input.file does not accept replies", done.stderr)
 
 
 if __name__ == "__main__":

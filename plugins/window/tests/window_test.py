@@ -103,8 +103,9 @@ class Results(StepCase):
     def test_a_path_matches_a_key_with_dots(self):
         self.assertEqual(self.run_steps([{"at": EPOCH, "d.id": 7, "v": 1}], window(group_by=["d.id"])), ['{"id":7,"v":[1]}'])
 
-    def test_a_response_after_a_window_gets_a_warning(self):
+    def test_a_response_after_a_window_is_refused(self):
         done = self.check(with_steps({"memory": {"topic": "t"}}, window()), {"response": {}})
+        self.assertEqual(done.returncode, 2)
         self.assertRegex(done.stderr, "window.* does not accept replies")
 
     def test_padded_numbers_count_and_compact_dates_are_refused(self):
