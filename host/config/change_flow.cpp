@@ -12,6 +12,8 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
+#include <array>
+#include <format>
 #include <ranges>
 
 namespace mqb::config {
@@ -23,6 +25,7 @@ struct unhandled_keys {
     std::vector<std::string> possible;  // a message may have them
     std::vector<std::string> certain;   // those of them that the route's input sets
     bool may_arrive = true;             // false while the messages come straight from an input that reads only payloads
+    bool has_events = false;            // the input sends changes as events, and no component has tested their operation
 
     void remove_if(const auto& is_handled) {
         std::erase_if(possible, is_handled);
@@ -67,6 +70,55 @@ bool reads_fields(const boost::json::object& filter) {
     return condition && condition->needs_payload();
 }
 
+// The members of a change event that has its operation in the payload. A delete has no row.
+struct event_form {
+    std::string_view row;
+    std::string_view old_row;
+    std::string_view operation;
+    std::string_view removals;  // the values of `operation` that remove rows
+};
+
+constexpr std::array event_forms = {
+    event_form{.row = "after", .old_row = "before", .operation = "op", .removals = R"(["d", "t"])"},
+    event_form{.row = "payload.after", .old_row = "payload.before", .operation = "payload.op", .removals = R"(["d", "t"])"},
+    event_form{.row = "fullDocument", .old_row = "fullDocumentBeforeChange", .operation = "operationType", .removals = R"(["delete"])"}};
+
+bool reads_member(const core::expressions::program& condition, std::string_view member) {
+    return std::ranges::any_of(condition.payload_paths(), [member](std::string_view path) {
+        return path.starts_with(member) && (path.size() == member.size() || path[member.size()] == '.' || path[member.size()] == '[');
+    });
+}
+
+bool provides_for_deletes(std::string_view source) {
+    const auto condition = core::expressions::compile(source, core::expressions::purpose::filter);
+    if (!condition) return false;
+    const auto is_tested = [&](const event_form& form) {
+        return reads_member(*condition, form.operation) || reads_member(*condition, form.old_row);
+    };
+    return std::ranges::any_of(event_forms, is_tested) || source.contains("$tombstone") ||
+           std::ranges::any_of(core::operation_keys, [source](std::string_view key) { return source.contains(key); });
+}
+
+bool provides_for_deletes(const core::middleware_definition& step) {
+    return provides_for_deletes(step.when) ||
+           (step.type == "filter" && provides_for_deletes(core::lenient::text(filter_options(step), "expression")));
+}
+
+bool provides_for_deletes(const core::endpoint_definition& output) {
+    const boost::json::value options = core::lenient::parse(output.config);
+    const auto tests_it = [](const boost::json::value& branch) { return provides_for_deletes(core::lenient::text(branch, "if")); };
+    return std::ranges::contains(core::operation_keys, core::lenient::text(options, "metadata_key")) ||
+           std::ranges::any_of(core::lenient::items(options, "when"), tests_it);
+}
+
+// Null unless the filter reads the row of a change event.
+const event_form* event_form_of(const boost::json::object& filter) {
+    const auto condition = core::expressions::compile(core::lenient::text(filter, "expression"), core::expressions::purpose::filter);
+    if (!condition) return nullptr;
+    const auto* const found = std::ranges::find_if(event_forms, [&](const event_form& form) { return reads_member(*condition, form.row); });
+    return found == event_forms.end() ? nullptr : found;
+}
+
 class change_flow {
 public:
     change_flow(const planned_ends& ends, const known_types& types, findings& to) : ends_(ends), types_(types), to_(to) {}
@@ -100,10 +152,12 @@ private:
         std::vector<unhandled_keys> states;
         for (const core::middleware_definition* step : steps) {
             keys.remove_if([step](const std::string& key) { return handles(*step, key); });
+            keys.has_events = keys.has_events && !provides_for_deletes(*step);
             states.push_back(keys);
             const core::component_traits traits = core::step_traits(*step, types_.middlewares);
             const bool may_replace_messages = !traits.keeps_payload && traits.in_comparison.empty();
             if (may_replace_messages) keys.certain.clear();
+            keys.has_events = keys.has_events && !may_replace_messages;
             keys.may_arrive = keys.may_arrive || may_replace_messages;
         }
         std::string format = follow_endpoint(output, std::move(keys));
@@ -118,6 +172,7 @@ private:
 
     std::string follow_endpoint(core::endpoint_definition& output, unhandled_keys keys) {
         keys.remove_if([&output](const std::string& key) { return handles(output, key); });
+        keys.has_events = keys.has_events && !provides_for_deletes(output);
         if (has_fact(output.path, "applies_deletes"))
             return core::lenient::text(core::lenient::parse(output.config), "format") == "debezium" ? "debezium" : "row";
         if (is_buffer_of_copy(output)) return "row";
@@ -179,12 +234,24 @@ private:
             filter.config = boost::json::serialize(options);
             return;
         }
+        if (!keys.certain.empty()) {
+            refuse_filter(filter, "has only its key", without_deletes(keys.certain.front()) + " and …");
+        } else if (const event_form* const form = keys.has_events ? event_form_of(options) : nullptr) {
+            refuse_filter(
+                filter, std::format("has no {}", form->row),
+                std::format("$tombstone or {0} in {1} or … to pass deletes, or not $tombstone and {0} not in {1} and … to drop them",
+                            form->operation, form->removals));
+        }
+    }
+
+    void refuse_filter(const core::middleware_definition& filter, std::string_view obstacle, std::string_view example) {
         const typed_config* const component = component_at(filter.path);
-        if (keys.certain.empty() || component == nullptr) return;
+        if (component == nullptr) return;
         to_.error(component->at, component->path,
-                  "cannot judge a captured delete, which has only its key, or tell a reader that a row has stopped matching. To keep a "
-                  "filtered copy, move the filter to the route that writes the copy. Otherwise test the operation too, as in " +
-                      without_deletes(keys.certain.front()) + " and … (see docs/deletions.md)");
+                  std::format("cannot judge a captured delete, which {}, or tell a reader that a row has stopped matching. To keep a "
+                              "filtered copy, move the filter to the route that writes the copy. Otherwise test the operation too, as in "
+                              "{} (see docs/deletions.md)",
+                              obstacle, example));
     }
 
     const planned_ends& ends_;
@@ -200,6 +267,7 @@ void plan_change_flow(const route_shape& route, core::route_definition& definiti
     // A transfer usually ends before its source deletes anything, so there only the delete itself fails.
     const bool may_refuse = !route.is_copy && definition.output.type != "null" && definition.output.type != "response";
     unhandled_keys keys;
+    keys.has_events = may_refuse && ends.facts.input.contains("change_events");
     for (const std::string_view key : core::operation_keys) {
         keys.possible.emplace_back(key);
         if (may_refuse && ends.facts.input.contains(keys.possible.back())) keys.certain.emplace_back(key);
