@@ -1,5 +1,6 @@
 #include "core/route/route_health.hpp"
 
+#include "core/route/losses.hpp"
 #include "core/route/route_parts_test.hpp"
 
 using namespace mqb::core;
@@ -75,4 +76,12 @@ TEST_CASE("only a pause with the code for unwritable dead letters awaits them, w
     CHECK(rig.snapshot().awaits_dead_letters);
     rig.health.resume();
     CHECK(rig.snapshot().code == cause_code::other);
+}
+
+TEST_CASE_FIXTURE(parts_rig, "a loss is counted after other counts have used up the names") {
+    for (int number = 0; number < 100; ++number) context.status.add_count("other_" + std::to_string(number), 1);
+    for (const char* name : {"source_gaps", "messages_missed", "messages_lost", "rows_with_lost_cells"}) context.status.add_count(name, 2);
+    CHECK(losses_of(snapshot()) == "2 gaps in the source, 2 missed messages, 2 discarded messages");
+    CHECK(context.status.has_count("rows_with_lost_cells"));
+    CHECK_FALSE(context.status.has_count("other_99"));
 }

@@ -1,5 +1,6 @@
 #include "core/route/route_status.hpp"
 
+#include "core/route/losses.hpp"
 #include "core/text/quotations.hpp"
 
 #include <utility>
@@ -88,7 +89,7 @@ void route_status::add_count(std::string_view name, std::int64_t delta) {
     if (delta == 0) return;
     const std::lock_guard lock{mutex_};
     auto count = counts_.find(name);
-    if (count == counts_.end() && counts_.size() < max_names) count = counts_.emplace(name, 0).first;
+    if (count == counts_.end() && (counts_.size() < max_names || decides_exit_code(name))) count = counts_.emplace(name, 0).first;
     if (count != counts_.end()) count->second += static_cast<std::uint64_t>(delta);
 }
 

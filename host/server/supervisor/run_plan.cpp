@@ -94,7 +94,7 @@ std::string failing_losses(const core::route_snapshot& route, const end_options&
     if (options.strict != strictness::strict)
         return options.is_job && options.strict == strictness::by_default ? core::losses_of(route) : std::string{};
     std::string text = core::losses_of(route);
-    for (const char* counter : {"rows_with_lost_cells", "absent_fields"})
+    for (const char* counter : core::strict_counts)
         if (const auto count = route.counts.find(counter); count != route.counts.end())
             text += (text.empty() ? "" : ", ") + count->first + ' ' + std::to_string(count->second);
     return text;
