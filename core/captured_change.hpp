@@ -7,22 +7,11 @@
 
 namespace mqb::core {
 
+using base::captured_operation;
 using base::operation_keys;
 
-struct captured_operation {
-    std::string_view key;
-    std::string_view name;  // empty if the message is not a captured change
-
-    [[nodiscard]] std::string_view prefix() const noexcept { return key.substr(0, key.find('.') + 1); }
-    [[nodiscard]] bool removes_rows() const noexcept { return name == "delete" || name == "truncate"; }
-    [[nodiscard]] bool is_update() const noexcept { return name == "update" || name == "replace"; }
-};
-
 [[nodiscard]] inline captured_operation operation_in(const buffer& metadata) noexcept {
-    if (!metadata.text().contains(".operation")) return {};
-    for (const std::string_view key : operation_keys)
-        if (const std::string_view name = text_of(metadata, key); !name.empty()) return {key, name};
-    return {};
+    return base::find_operation(metadata.text(), [&metadata](std::string_view key) { return text_of(metadata, key); });
 }
 
 }  // namespace mqb::core

@@ -25,11 +25,12 @@ screening_publisher::screened_send& screening_publisher::take(send_call& request
 }
 
 status screening_publisher::send(send_call& request) {
-    if (request.messages.empty()) return output_->send(request);
+    const std::uint32_t first = first_to_screen(request.messages);
+    if (first == request.messages.count) return output_->send(request);
     screened_send& inner = take(request);
     for (std::uint32_t index = 0; index < request.messages.count; ++index) {
         message outgoing = request.messages.copy(index);
-        verdict decision = screen(outgoing);
+        verdict decision = index < first ? verdict{} : screen(outgoing);
         if (!decision.refusal.empty()) {
             request.outcomes[index].set(send_result::refused);
             request.texts.set(index, mark_quotations(decision.refusal, request.messages[index].payload.text()));

@@ -32,6 +32,9 @@ protected:
         bool is_discarded = false;      // it is not passed on, and is settled
     };
     [[nodiscard]] virtual verdict screen(const message& outgoing) = 0;
+    // The messages before this index pass unchanged, without a call of `screen`. If that is all of them, the send goes to the output
+    // as it is, and this class does not track it.
+    [[nodiscard]] virtual std::uint32_t first_to_screen(const message_list& /*outgoing*/) const { return 0; }
     virtual void on_outcome(const message& /*sent*/, const outcome& /*result*/) {}
     [[nodiscard]] bool has_pending_sends() const {
         return sends_.any([](const screened_send& inner) { return inner.upper != nullptr; });

@@ -4,16 +4,15 @@
 #include <mqb/base/operation_keys.hpp>
 #include <mqb/sdk/message.hpp>
 
-#include <algorithm>
-
 namespace mqb::support {
 
 inline bool is_captured_delete(sdk::message_view message) {
-    for (const sdk::metadata_entry entry : message.metadata()) {
-        if (entry.value() != "delete") continue;
-        if (std::ranges::contains(base::operation_keys, entry.key())) return true;
-    }
-    return false;
+    const sdk::metadata_view metadata = message.metadata();
+    const auto text_of = [&metadata](std::string_view key) {
+        const auto entry = metadata.get(key);
+        return entry ? entry->value() : std::string_view{};
+    };
+    return base::find_operation({reinterpret_cast<const char*>(metadata.raw().data), metadata.raw().size}, text_of).is_delete();
 }
 
 }  // namespace mqb::support
