@@ -40,6 +40,7 @@ add_library(mqb_config STATIC
     mq_bridge/advice.cpp
     mq_bridge/expressions.cpp
     mq_bridge/marks.cpp
+    mq_bridge/open_proxy.cpp
     mq_bridge/table.cpp
     mq_bridge/translator.cpp
     mq_bridge/uri.cpp

@@ -173,6 +173,61 @@ class Translation(DialectCase):
         self.assertEqual((first, list(second)), ({"metadata": {"rename": {"postgres.operation": "postgres.operation"}}}, ["filter"]))
 
 
+class Proxies(DialectCase):
+    LISTENER = {"http": {"url": "127.0.0.1:8080"}}
+    LOGIN = {"basic_auth": ["ada", "secret"]}
+    REFUSAL = "that an anonymous caller of"
+
+    def backend(self, **options):
+        return {"http": {"url": "http://127.0.0.1:8081"} | options}
+
+    def assert_refused(self, parts, *ends):
+        text = json.dumps({f"r{number}": {"input": source, "output": target} for number, (source, target) in enumerate(ends)})
+        for command in ("check", "import"):
+            done = self.on_text(text, command, code=2 if parts else 0)
+            self.assertEqual(f"the {parts} {self.REFUSAL} r0.input" in done.stderr, bool(parts), done.stderr)
+
+    def test_an_anonymous_caller_cannot_use_the_credentials_of_an_output(self):
+        locked = self.backend(**self.LOGIN)
+        for parts, source, target in (
+            ("method and path", self.LISTENER, locked),
+            ("method and path", self.LISTENER, self.backend(custom_headers={"X-Tenant": "secret"})),
+            ("method and path", self.LISTENER, self.backend(url="http://ada:secret@127.0.0.1:8081")),
+            ("method and path", self.LISTENER, self.backend() | {"middlewares": [{"cookie_jar": {}}]}),
+            ("method and path", self.LISTENER, {"fanout": [{"file": {"path": "out"}}, locked]}),
+            ("method and path", {"zeromq": {"url": "tcp://127.0.0.1:8080", "bind": True}}, locked),
+            ("method", self.LISTENER, self.backend(url="http://127.0.0.1:8081/hook?code=secret")),
+            ("path", self.LISTENER, self.backend(method="POST", **self.LOGIN)),
+            ("path", {"http": self.LISTENER["http"] | {"method": "POST"}}, locked),
+        ):
+            with self.subTest(source=source, target=target):
+                self.assert_refused(parts, (source, target))
+        channel = {"memory": {"topic": "requests"}}
+        self.assert_refused("method and path", (self.LISTENER, channel), (channel, locked))
+        uris = "http://127.0.0.1:8080", 'http://127.0.0.1:8081?basic_auth=["ada","secret"]'
+        self.assertIn(self.REFUSAL, self.call("copy", *uris, code=1).stderr)
+
+    def test_other_proxies_stay(self):
+        locked = self.backend(**self.LOGIN)
+        lookup = {"lookup": {"from": locked, "into": "user", "metadata": {"http_path": "/users/${payload:id}"}}}
+        for source, target in (
+            (self.LISTENER, self.backend(custom_headers={"Accept": "text/plain"})),
+            (self.LISTENER, self.backend(method="POST", path="/hook", **self.LOGIN)),
+            (self.LISTENER, {"response": {}, "middlewares": [lookup]}),
+            ({"http": self.LISTENER["http"] | self.LOGIN}, locked),
+            ({"http": self.LISTENER["http"] | {"method": "POST", "path": "/hook"}}, locked),
+            ({"file": {"path": "in"}}, locked),
+        ):
+            with self.subTest(source=source, target=target):
+                self.assert_refused("", (source, target))
+
+    def test_the_file_can_choose(self):
+        for choice in (True, False):
+            text = json.dumps({"r": {"input": self.LISTENER, "output": self.backend(forward_method=choice, **self.LOGIN)}})
+            self.on_text(text, "check")
+            self.assertEqual(self.imported(text)["routes"]["r"]["output"]["http"]["forward_method"], choice)
+
+
 class Import(DialectCase):
     def resolved(self, *arguments):
         return json.loads(self.call("explain", "--resolved", *arguments, PWD=str(self.folder)).stdout)

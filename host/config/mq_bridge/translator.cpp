@@ -3,6 +3,7 @@
 #include "core/sha256_sum.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/mq_bridge/expressions.hpp"
+#include "host/config/mq_bridge/open_proxy.hpp"
 #include "host/config/mq_bridge/table.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
@@ -169,6 +170,9 @@ public:
         return result;
     }
 
+    // After all routes or endpoints that belong together.
+    void finish() { refuse_open_proxies(components_, to_); }
+
 private:
     using component_finder = const component* (*)(std::string_view);
 
@@ -277,7 +281,9 @@ private:
         }
         if (written.key == "null" && written.value->what == shape::null) written.value = new_collection(shape::map, written.at);
         const component* const known = find(written.key);
+        components_.push_back({route_.value_or(""), path, side, written, find == find_endpoint, is_in_lookup_});
         if (!known) return written;
+        const bool was_in_lookup = std::exchange(is_in_lookup_, is_in_lookup_ || written.key == "lookup");
         if (written.value->what == shape::scalar && !known->shorthand.empty())
             written.value = single_entry_map(known->shorthand, written.value->at, written.value);
         if (const option* const only = known->find("expression"); only && written.value->what == shape::scalar)
@@ -286,6 +292,7 @@ private:
             written.value = endpoints(written.value, static_cast<core::side>(known->held_side), path);
         else if (written.value->what == shape::map || written.value->what == shape::null)
             written.value = options_of({*written.value, *known, side, written.at, path});
+        is_in_lookup_ = was_in_lookup;
         return written;
     }
 
@@ -522,13 +529,27 @@ private:
     findings& to_;
     std::optional<std::string> route_;  // the one that is being translated
     bool accepts_loss_ = false;         // a rule of that route's input has asked for it
-    bool is_in_endpoint_ = false;
+    bool is_in_endpoint_ = false, is_in_lookup_ = false;
+    std::vector<written_component> components_;
     std::set<std::string> operation_keys_;  // of the captures in the outermost endpoint that is being translated
 };
 
 }  // namespace
 
-node_ptr translate(const node_ptr& root, const translation_options& options, findings& to) { return translator{options, to}.file(root); }
+node_ptr translate(const node_ptr& root, const translation_options& options, findings& to) {
+    translator reader{options, to};
+    node_ptr result = reader.file(root);
+    reader.finish();
+    return result;
+}
+
+route_ends translate_ends(const route_ends& ends, const translation_options& options, findings& to) {
+    translator reader{options, to};
+    route_ends result{reader.endpoint(ends.source, core::consumer_side, "input"),
+                      reader.endpoint(ends.target, core::publisher_side, "output")};
+    reader.finish();
+    return result;
+}
 
 node_ptr translate_endpoint(const node_ptr& endpoint, core::side side, const translation_options& options, findings& to) {
     return translator{options, to}.endpoint(endpoint, side, options.path);

@@ -23,6 +23,13 @@ struct translation_options {
 // After an error, the result lacks what could not be translated.
 [[nodiscard]] node_ptr translate(const node_ptr& root, const translation_options& options, findings& to);
 
+struct route_ends {
+    node_ptr source, target;
+};
+
+// The same for the input and the output of a route without a name.
+[[nodiscard]] route_ends translate_ends(const route_ends& ends, const translation_options& options, findings& to);
+
 // The same for one endpoint outside a route, which gets no default that needs a route's name.
 [[nodiscard]] node_ptr translate_endpoint(const node_ptr& endpoint, core::side side, const translation_options& options, findings& to);
 

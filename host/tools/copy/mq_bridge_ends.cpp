@@ -29,10 +29,9 @@ std::optional<translated_ends> translate_ends(const copy_options& options, const
     if (options.no_resume) ends.source = mq_bridge::without_cursor(ends.source);
 
     const std::string advice = "for the options of mqbridge, use `mqbridge transfer`";
-    ends.source = mq_bridge::translate_endpoint(ends.source, core::consumer_side, {.path = "input", .advice = advice}, found);
-    ends.target = mq_bridge::translate_endpoint(ends.target, core::publisher_side, {.path = "output", .advice = advice}, found);
+    const auto [source, target] = mq_bridge::translate_ends({ends.source, ends.target}, {.advice = advice}, found);
     if (found.has_errors()) return std::nullopt;
-    return ends;
+    return translated_ends{source, target};
 }
 
 }  // namespace mqb::host
