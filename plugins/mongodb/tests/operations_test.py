@@ -177,8 +177,9 @@ class Operations(Case):
 
     def test_check_refuses_an_output_that_cannot_represent_a_delete(self):
         files = [{"file": {"path": "out." + extension}} for extension in ("jsonl", "csv")]
+        keyed = self.sqlite.table(self.name, key="id", on_removed_field="clear")
         for source in (self.capture(), self.collection(), {"mysql_cdc": {"url": "mysql://u@127.0.0.1/d", "tables": ["t"]}}):
-            for target in (*files, {"fanout": [self.copy, self.sqlite.table("plain")]}):
+            for target in (*files, {"fanout": [keyed, self.sqlite.table("plain")]}):
                 with self.subTest(source=source, target=target):
                     self.assert_check(self.route_file(source, target), "format: debezium")
         self.assert_check(self.route_file(self.capture(), self.sqlite.table("plain")), "set key or mirror: true")
