@@ -147,6 +147,7 @@ void check_tokens(const config& c, std::uint32_t side) {
 config normalized(config chosen, std::uint32_t side) {
     if (chosen.path == "-") chosen.path = side == MQB_SIDE_CONSUMER ? standard_input : standard_output;
     if (side == MQB_SIDE_CONSUMER && chosen.max_message_bytes) chosen.max_record_bytes = *chosen.max_message_bytes;
+    if (chosen.path == standard_output && !chosen.verbatim) chosen.verbatim = true;
     if (chosen.start != "latest") return chosen;
     if (chosen.is_group())
         chosen.read_from_tail = true;

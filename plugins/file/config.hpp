@@ -126,6 +126,7 @@ struct config : format_options {
                 .doc("The encoding of a file without a byte order mark: `utf-8`, `utf-16`, or a name of iconv such as `windows-1251`, "
                      "`shift_jis` or `ibm037`. If unset, it is UTF-8, and `format: lines` passes other bytes unchanged."),
             sdk::option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`."), unknown_field_option().uri_query(),
+            verbatim_option().uri_query(),
             sdk::option("max_message_bytes", &config::max_message_bytes)
                 .size()
                 .uri_query()

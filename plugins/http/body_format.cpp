@@ -10,6 +10,7 @@ formats::format_options body_format::layer_options() const {
     options.on_unknown_field = on_unknown_field;
     options.delimiter = delimiter;
     options.record_start = record_start;
+    options.verbatim = verbatim;
     options.encoding = encoding;
     options.compression = compression_name;
     options.source_types = source_types;

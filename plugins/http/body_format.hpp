@@ -12,6 +12,7 @@ struct body_format {
     std::string compression_name;  // empty if unset
     std::string on_unknown_field;
     bool source_types = false;
+    std::optional<bool> verbatim;
 
     // There are no envelope formats, because they would let a caller set any metadata.
     static constexpr std::string_view schema =
@@ -37,6 +38,7 @@ struct body_format {
             formats::format_options::source_types_option(&body_format::source_types),
             shared_option("csv", &body_format::csv).warns(needs_format).doc("Options for `format: csv` and `format: tsv`, as on `file`."),
             formats::format_options::unknown_field_option(&body_format::on_unknown_field).warns(needs_format),
+            formats::format_options::verbatim_option(&body_format::verbatim),
             shared_option("delimiter", &body_format::delimiter)
                 .warns(needs_format)
                 .doc("The bytes that end a record of `format`, as on the `file` endpoint."),

@@ -75,6 +75,7 @@ struct config : aws::settings, object_properties, formats::format_options {
                      "`whole` (one message for each file), or a plugin such as `parquet`. By default, the extension selects it."),
             plugin_option(), source_types_option(),
             option("csv", &config::csv).doc("Options for `format: csv` and `format: tsv`, as for `file`."), unknown_field_option(),
+            verbatim_option(),
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
             option("delimiter", &config::delimiter)
                 .doc("The bytes that end a record, as text or as hex after `0x`. Only `format: lines` allows several bytes. The default is "

@@ -1,6 +1,7 @@
 mqb_add_python_test(e2e.object_store object_store_test.py PLUGINS object_store COST 40)
 mqb_add_python_test(conformance.object_store_server brokers/database_kit_test.py -k test_object_store PLUGINS object_store CONFIGURATIONS long)
 mqb_add_python_test(e2e.object_selection object_selection_test.py PLUGINS object_store)
+mqb_add_python_test(e2e.object_bad_input formats/bad_input_test.py ObjectStore PLUGINS object_store)
 mqb_add_python_test(e2e.object_decoding object_decoding_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_check object_check_test.py PLUGINS object_store dir_spool sqlite mqtt parquet split xml)
 mqb_add_python_test(e2e.object_ranges object_ranges_test.py PLUGINS object_store parquet)
@@ -22,3 +23,4 @@ mqb_add_python_test(e2e.object_store_peek brokers/peek_test.py Objects PLUGINS o
 mqb_add_python_test(e2e.object_whole object_whole_test.py PLUGINS object_store)
 mqb_add_python_test(e2e.object_written_positions brokers/written_positions_test.py LocalToObjects PLUGINS object_store)
 mqb_add_python_test(e2e.kafka_to_objects brokers/written_positions_test.py KafkaToObjects PLUGINS object_store kafka SHARED kafka)
+mqb_add_python_test(e2e.object_lines formats/round_trip_test.py Objects PLUGINS object_store)

@@ -1,3 +1,4 @@
 mqb_add_python_test(e2e.parquet_reading parquet_reading_test.py PLUGINS parquet)
 mqb_add_python_test(e2e.parquet_types parquet_types_test.py PLUGINS parquet object_store)
 mqb_add_python_test(e2e.parquet_writing parquet_writing_test.py PLUGINS parquet object_store)
+mqb_add_python_test(e2e.parquet_round_trip formats/round_trip_test.py Parquet PLUGINS parquet)

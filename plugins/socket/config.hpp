@@ -46,7 +46,8 @@ struct config : formats::format_options {
                 .doc("How the bytes are divided into messages."),
             option("delimiter", &config::delimiter)
                 .doc("The bytes that end a line, as text or as hex after `0x`. The default is a line feed."),
-            option("record_start", &config::record_start).not_empty().consumer_only().doc(record_start_doc), record_timeout_option(),
+            verbatim_option(), option("record_start", &config::record_start).not_empty().consumer_only().doc(record_start_doc),
+            record_timeout_option(),
             option("record_bytes", &config::record_bytes).size().at_least(1).doc("The length of each record with `format: fixed`."),
             with_prefixes(option("length_prefix", &config::length_prefix)),
             option("length_includes_rdw", &config::length_includes_rdw)

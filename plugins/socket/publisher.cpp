@@ -6,8 +6,7 @@
 namespace mqb::sockets {
 
 publisher::publisher(const sdk::context& made, const config& settings)
-    : sdk::broker::publisher(made, sdk::broker::settings{}), config_(settings), delimiter_(settings.delimiter_text()),
-      writer_(settings.framing()) {
+    : sdk::broker::publisher(made, sdk::broker::settings{}), config_(settings), writer_(settings.framing()) {
     order_on_request(made, promise(settings));
 }
 
@@ -77,8 +76,6 @@ void publisher::append_record(sdk::message_view message) {
         buffer_.append(payload);
         return;
     }
-    if (writer_.is_plain() && formats::is_divided_by(payload, delimiter_))
-        throw sdk::rejected("the payload contains the delimiter, so it would arrive divided; use another `delimiter` or `format`");
     const std::string_view refusal = writer_.append(message, false, buffer_);
     if (!refusal.empty()) throw sdk::rejected(refusal);
 }

@@ -39,7 +39,6 @@ private:
     void linger() noexcept;
 
     const config config_;
-    const std::string delimiter_;
     formats::record_writer writer_;
     std::unique_ptr<net::client_socket> stream_;
     sdk::unique_fd datagrams_;

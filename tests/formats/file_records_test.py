@@ -19,7 +19,7 @@ def with_rdw(records, counted=4):
 
 class Text(Files):
     def test_a_quoted_comma_is_no_evidence(self):
-        for title, separator in (("", ";"), ("", "\t"), ("Preise\n\n", "|")):
+        for title, separator in (("", ";"), ("", "\t"), ("", "|"), ("Preise\n\n", ";")):
             text = title + '"Name";"Preis, netto, EUR"\n"Schraube";12,50\n'.replace(";", separator)
             self.assertEqual(self.read(text), [{"Name": "Schraube", "Preis, netto, EUR": "12,50"}])
             self.assertEqual(len(self.warnings()), int(bool(title)), self.log)

@@ -26,7 +26,9 @@ csv_dialect dialect_of(const std::uint8_t* from) {
     if (from[1] % 8 < 2) made.columns = {"a", "b", "c"};
     made.trim = from[2] / 64 == 1;
     made.drop_empty = from[2] / 64 == 2;
-    made.assume_windows = (from[1] & 8) != 0;
+    made.escape_formulas = (from[1] & 8) != 0;
+    made.keep_all_rows = from[3] % 2 == 0;
+    if (from[3] % 8 >= 6) made.comment = from[3] % 16 < 8 ? "#" : "//";
     made.refuse_mismatch = (from[1] & 48) == 48;
     made.any_line_end = from[1] >= 128 && made.delimiter == '\x1e';
     if (made.any_line_end) made.delimiter = '\r';
@@ -83,7 +85,7 @@ reading read(const csv_dialect& dialect, std::string_view text, std::size_t piec
 void check_json(const reading& of, bool drops_columns) {
     static mqb::core::expressions::json_document document;
     for (const row& one : of.rows) {
-        if (one.what != found::record) continue;
+        if (one.what != found::record || one.json.empty()) continue;
         check(document.read(one.json).empty() && document.is_object(0));
         std::size_t members = 0;
         document.each_member(0, [&](std::uint32_t, std::uint32_t) { ++members; });
@@ -99,11 +101,12 @@ void check_written(csv_dialect dialect, const reading& of) {
     text_buffer to;
     std::vector<std::string> written;
     for (const row& one : of.rows) {
-        if (one.what != found::record) continue;
-        if (writer.append(one.json, to.size() == 0, to).empty())
+        if (one.what != found::record || one.json.empty()) continue;
+        const std::string_view why = writer.append(one.json, to.size() == 0, to);
+        if (why.empty())
             written.push_back(one.json);
         else
-            check(!dialect.quote);
+            check(!dialect.quote || why.starts_with("the row equals the header") || why.ends_with("separator line"));
     }
     const reading again = read(dialect, to.text(), to.size() + 1, 1 << 12, 1 << 20);
     check(again.rows.size() == written.size());

@@ -16,6 +16,16 @@ inline constexpr std::string_view shared_rules = R"json({
   "csv": [
     {"when": "format in ['csv', 'tsv', 'xml']", "fact": "text_fields"}
   ],
+  "record_start": [
+    {"when": "record_start != null", "fact": "keeps_lines"}
+  ],
+  "keep_empty_lines": [
+    {"when": "keep_empty_lines == true", "fact": "keeps_lines"}
+  ],
+  "verbatim": [
+    {"side": "output", "option": "verbatim", "value": true, "when": "'keeps_lines' in route.input or 'keeps_lines' in route.output",
+     "description": "It is also on if the route sets `record_start` or `keep_empty_lines`."}
+  ],
   "plain_headers": [
     {"option": "plain_headers", "value": true,
      "when": "not some(place.within, # in ['dlq.endpoint', 'dead_letters.endpoint'])"}

@@ -111,6 +111,8 @@ void consumer::start_decoding(std::uint64_t position) {
         return;
     }
     const std::uint64_t next = decoder_.resume(position, input().first_bytes(std::min<std::uint64_t>(position, decoder_.header_limit())));
+    while (const std::uint64_t missing = decoder_.missing_earlier_bytes())
+        decoder_.pass_earlier_bytes(input().bytes(position - missing, block::usual));
     if (next != position) input().go_to(next);
 }
 
@@ -229,19 +231,22 @@ bool consumer::read_bytes(bool drains) {
 bool consumer::pass_text() {
     read_file& file = files_->current();
     const std::span<char> room = decoder_.room();
-    const std::optional<std::size_t> size = packed_->read(room.first(std::min(room.size(), passed_->end - packed_->position())));
+    const std::uint64_t stop = passed_->resumed_at ? passed_->end : std::min<std::uint64_t>(passed_->end, decoder_.header_limit());
+    const std::optional<std::size_t> size = packed_->read(room.first(std::min(room.size(), stop - packed_->position())));
     const std::string_view text(room.data(), size.value_or(0));
     passed_->first_bytes += text.substr(0, decoder_.header_limit() - passed_->first_bytes.size());
     const std::size_t tail_size = file.original ? file.original->print.tail_size : 0;
     const auto tail_of = [tail_size](std::string_view bytes) { return bytes.substr(bytes.size() - std::min(bytes.size(), tail_size)); };
     passed_->last_bytes += tail_of(text);
     passed_->last_bytes = std::string(tail_of(passed_->last_bytes));
+    if (!text.empty() && decoder_.missing_earlier_bytes() > 0) decoder_.pass_earlier_bytes(text);
+    if (!passed_->resumed_at && packed_->position() == stop) passed_->resumed_at = decoder_.resume(passed_->end, passed_->first_bytes);
     const bool has_arrived = packed_->position() == passed_->end;
     if (!has_arrived && size != 0) return true;
     if (!has_arrived && input().is_cut()) return false;
     if (!has_arrived) packed_->end();
     const bool is_same_text = has_arrived && (!file.original || checksum(passed_->last_bytes) == file.original->print.tail);
-    if (is_same_text && decoder_.resume(passed_->end, passed_->first_bytes) == passed_->end) {
+    if (is_same_text && passed_->resumed_at == passed_->end) {
         if (file.original) host().info(subject_of(input().path()), " is a compressed rotation, and continues at byte ", passed_->end);
         passed_.reset();
         return true;

@@ -67,6 +67,7 @@ private:
     struct passed_text {
         std::uint64_t end = 0;
         std::string first_bytes, last_bytes;
+        std::optional<std::uint64_t> resumed_at = {};  // once the decoder has the first bytes
     };
 
     bool needs_ends() const noexcept { return files_->keeps_place() || stamps_; }

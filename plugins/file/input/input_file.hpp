@@ -67,6 +67,7 @@ public:
     std::uint64_t size() const;
     // The first bytes, as many as there are; reading goes on where it was.
     std::string first_bytes(std::size_t most) const { return bytes_at(descriptor_, 0, most); }
+    std::string bytes(std::uint64_t offset, std::size_t most) const { return bytes_at(descriptor_, offset, most); }
     const read_mark& mark() const noexcept { return mark_; }
     int descriptor() const noexcept { return descriptor_; }
     const std::string& path() const noexcept { return path_; }

@@ -376,8 +376,12 @@ int publisher::append(const sdk::message_view& message) {
         refuse(message, sdk::join("a payload of ", message.payload().size(), " bytes is longer than max_message_bytes, ",
                                   *config_.max_message_bytes));
     } else if (records_.is_plain() && message.payload().size() >= piece) {
-        if (!has_room_until(end_of_run(message.payload().size() + delimiter_.size()), begin)) return not_written;
-        if (const int error = append_large(message); error != 0) return error;
+        if (const std::string_view why = records_.why_not_plain(message.text(), begins_run && output_.is_empty()); !why.empty())
+            refuse(message, why);
+        else if (!has_room_until(end_of_run(message.payload().size() + delimiter_.size()), begin))
+            return not_written;
+        else if (const int error = append_large(message); error != 0)
+            return error;
     } else {
         const std::size_t before = buffer_.size();
         if (mend_ && begins_run) buffer_.append(delimiter_);
@@ -395,7 +399,6 @@ int publisher::append(const sdk::message_view& message) {
 
 // Not copied.
 int publisher::append_large(const sdk::message_view& message) {
-    records_.check_plain(message.text());
     if (mend_ && run_text_ + buffer_.size() == 0) buffer_.append(delimiter_);
     if (const int error = flush(); error != 0) return error;
     if (const int error = write_out(message.text(), false); error != 0) return error;

@@ -124,25 +124,29 @@ class Csv(Files):
                 self.assertEqual(self.read(text), [{name: value} for value in values])
 
     def test_rows_that_look_like_a_header_are_not_taken_for_one(self):
-        for text in (
-            "tags\nred\ngreen\nblue;cyan\nvideo;4k\nblack\nwhite\n",
-            "my tags\nred\ngreen\nblue;cyan\nvideo;4\nblack\n",
-            "comment\nfine\n\nok;thanks\nlate;sorry\ngood\n",
-            "your comment\nfine\n\nok;thanks\nlate;sorry\ngood\n",
-            ",count\napple,NA\npear,3\nplum,4\n",
-            "name,\nalice,admin\nbob,2nd\n",
-            "full name,\nalice,admin\nbob,2\n",
-            "id,name\n\nal,x,\nbo,y,\n",
-            "#tags\na;b\nc;d\n",
+        """A file with two readings stops, and continues at its position once the option is set."""
+        for text, stops in (
+            ("tags\nred\ngreen\nblue;cyan\nvideo;4k\nblack\nwhite\n", False),
+            ("my tags\nred\ngreen\nblue;cyan\nvideo;4\nblack\n", True),
+            ("comment\nfine\n\nok;thanks\nlate;sorry\ngood\n", False),
+            ("your comment\nfine\n\nok;thanks\nlate;sorry\ngood\n", True),
+            (",count\napple,NA\npear,3\nplum,4\n", False),
+            ("name,\nalice,admin\nbob,2nd\n", True),
+            ("full name,\nalice,admin\nbob,2\n", True),
+            ("id,name\n\nal,x,\nbo,y,\n", False),
+            ("#tags\na;b\nc;d\n", True),
         ):
             with self.subTest(text):
                 names, *lines = [line.split(",") for line in text.split("\n") if line]
                 rows = [dict(zip(names, line, strict=False)) for line in lines]
-                self.assertEqual(self.read(text, on_unknown_field="warn"), rows)
-                self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows")
+                self.assertEqual((self.read(text), self.code), ([], 1) if stops else (rows, 0))
+                self.assertEqual("`csv.skip_rows: 0`" in self.log, stops)
                 self.write("in.g.offset", f"{len(text):020}")
                 (self.folder / "in.g.offset.fingerprint").unlink(missing_ok=True)
-                self.assertEqual(self.read(text + text.splitlines(keepends=True)[-1], on_unknown_field="warn", **BESIDE), rows[-1:])
+                grown = text + text.splitlines(keepends=True)[-1]
+                if stops:
+                    self.assertEqual((self.read(grown, **BESIDE), self.code), ([], 1))
+                self.assertEqual(self.read(grown, csv={"skip_rows": 0} if stops else {}, **BESIDE), rows[-1:])
 
     def test_decoding_takes_linear_time_with_small_batches(self):
         def cpu_seconds(codec):
@@ -160,10 +164,6 @@ class Csv(Files):
         self.assertEqual(self.read("id;price\n1;12,50\n"), [{"id": "1", "price": "12,50"}])
         self.assertEqual(self.log.count('detected the CSV separator ";"'), 1, self.log)
         self.assertEqual(self.read("id;name\n1;bolt\n", csv={"separator": ","}), [{"id;name": "1;bolt"}])
-        self.assertEqual(self.read("a;b|c\n1;2|3\n"), [{"a;b|c": "1;2|3"}])
-        self.assert_warns('";" or "|"', "csv.separator")
-        self.read("id;price, EUR\n1;12,50\n")
-        self.assert_warns('";"', "csv.separator")
 
     def test_the_sep_line_sets_an_automatic_separator_only(self):
         self.assertEqual(self.read("sep=;\nid;name\n1;bolt\n", csv={"separator": "auto"}), BOLT)
@@ -234,8 +234,6 @@ class Csv(Files):
         self.assertEqual(self.read("Stock report\n\nid,name\n1,bolt\n"), BOLT)
         self.assertEqual(self.log.count("skipped 2 line(s)"), 1, self.log)
         self.assert_warns("skipped 2 line(s)", "csv.skip_rows: 2")
-        self.assertEqual(len(self.read("Report\nname;city\nAnn;Rome\n")), 2)
-        self.assert_warns("line 1 may not be the CSV header", "csv.skip_rows: 1")
         self.assertEqual(self.read("Report\nname;city\nAnn;Rome\n", csv={"skip_rows": 1}), [{"name": "Ann", "city": "Rome"}])
         self.assertEqual(
             self.read("Stock\n\nid,name\n1,bolt\n", csv={"skip_rows": 0, "on_mismatch": "warn"}), [{"Stock": "id"}, {"Stock": "1"}]
@@ -249,7 +247,7 @@ class Csv(Files):
 
     def test_empty_rows_and_columns(self):
         text = "id,name,\n1,bolt,\n,,\n  \n"
-        self.assertEqual(self.read(text), [BOLT[0] | {"": ""}, {"id": "", "name": "", "": ""}])
+        self.assertEqual(self.read(text), [BOLT[0] | {"": ""}])
         self.assertEqual(len(self.warnings()), 1, self.log)
         self.assert_warns("csv.drop_empty")
         self.assertEqual((self.read(text, csv={"drop_empty": True}), self.warnings()), (BOLT, []))
@@ -471,12 +469,12 @@ class Json(Files):
 
     def test_a_payload_with_the_delimiter(self):
         line = json.dumps({"message_id": "1", "payload": '{\n "id": 1\n}'}) + "\n"
-        self.assertEqual(self.drain(line * 2, {}), '{\n "id": 1\n}\n' * 2)
-        self.assert_warns("contains the record delimiter")
+        self.assertEqual(self.drain(line * 2, {}, {"verbatim": True}), '{\n "id": 1\n}\n' * 2)
         self.assertEqual(self.drain(line, {}, {"format": "jsonl"}), '{"id":1}\n')
         for payload in ("x" * 15 + "\n", "\n" + "x" * 40, "x" * 20 + "\n" + "y" * 20, "x" * 40 + "\n"):
-            self.assertEqual(self.drain(json.dumps({"message_id": "1", "payload": payload}) + "\n", {}), payload + "\n")
-            self.assert_warns("contains the record delimiter")
+            lines = "".join(json.dumps({"message_id": "1", "payload": text}) + "\n" for text in ("first", payload))
+            self.assertEqual(self.drain(lines, {}), "first\n")
+            self.assert_rejected(1, "contains the delimiter")
 
 
 class Paths(Files):

@@ -4,6 +4,7 @@ add_library(mqb_formats STATIC
     built-in/built_in.cpp built-in/intake_reader.cpp format.cpp plugin/plugin_format.cpp plugin/plugin_reader.cpp plugin/plugin_source.cpp
     plugin/plugin_writer.cpp plugin/spool.cpp unpacked_stream.cpp
     csv/csv_cell.cpp csv/csv_dialect.cpp csv/csv_file_header.cpp csv/csv_header.cpp csv/csv_layout.cpp csv/csv_reader.cpp
+    csv/csv_directive.cpp csv/csv_shape.cpp csv/csv_titles.cpp
     csv/csv_row_end.cpp csv/csv_type.cpp csv/csv_writer.cpp encryption_config.cpp envelope_reader.cpp envelope_writer.cpp
     format_options.cpp intake/binary_intake.cpp intake/block.cpp intake/csv_intake.cpp intake/file_start.cpp
     intake/decoded_text.cpp intake/intake.cpp intake/long_record.cpp intake/json_intake.cpp intake/record_decoder.cpp

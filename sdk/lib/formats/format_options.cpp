@@ -161,17 +161,18 @@ csv_dialect format_options::dialect() const {
     chosen.trim = csv.trim;
     chosen.drop_empty = csv.drop_empty;
     chosen.refuse_mismatch = on_unknown_field != "warn" && csv.on_mismatch != "warn";
-    chosen.assume_windows = !encoding;
     chosen.decimal_mark = csv.decimal_mark == "," ? ',' : '.';
     chosen.null_values = csv.null_values;
     chosen.escape_formulas = csv.escape_formulas;
+    chosen.keep_all_rows = csv.keep_all_rows;
+    chosen.comment = csv.comment.value_or("");
     return chosen;
 }
 
 bool format_options::has_csv_settings() const {
-    return csv.separator.value_or(",") != "," || csv.trim || csv.drop_empty || csv.skip_rows || !csv.null_values.empty() ||
-           csv.decimal_mark == "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() || !csv.types.empty() ||
-           csv.nested != "flatten" || csv.on_mismatch == "fail" || on_unknown_field == "reject";
+    return csv.separator.value_or(",") != "," || csv.trim || csv.drop_empty || csv.skip_rows || csv.comment || csv.keep_all_rows ||
+           !csv.null_values.empty() || csv.decimal_mark == "," || csv.quote != "\"" || !csv.header || !csv.columns.empty() ||
+           !csv.types.empty() || csv.nested != "flatten" || csv.on_mismatch == "fail" || on_unknown_field == "reject";
 }
 
 }  // namespace mqb::formats

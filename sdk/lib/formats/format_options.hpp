@@ -37,6 +37,7 @@ struct format_options {
     std::optional<encryption_config> encryption;
     bool source_types = false;
     bool keep_empty_lines = false;
+    std::optional<bool> verbatim;
 
     // `schema` has the keyword x-mqb-formats, which lists the names that the endpoint takes without a plugin.
     static constexpr auto plugin_option(std::string_view schema = file_formats_schema) {
@@ -61,6 +62,15 @@ struct format_options {
             .doc(
                 "What happens to a CSV row whose fields do not match the columns: `reject`, the default, rejects it, and `warn` delivers "
                 "it without the extra cells.");
+    }
+
+    template <class Owner = format_options>
+    static constexpr auto verbatim_option(std::optional<bool> Owner::*member = &Owner::verbatim) {
+        return sdk::option("verbatim", member)
+            .publisher_only()
+            .doc(
+                "With `format: lines`, writes a payload that would not be read back as one record, such as an empty one or one with a "
+                "line break, instead of rejecting it. It is on for standard output.");
     }
 
     static constexpr std::string_view record_start_doc =

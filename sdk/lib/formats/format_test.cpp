@@ -220,6 +220,17 @@ TEST_CASE_FIXTURE(fixture, "an array is complete when its first record was refus
     CHECK(sink.bytes == "[\n 1\n,2\n]\n");
 }
 
+TEST_CASE_FIXTURE(fixture, "a position counts the skipped lines of a CSV file, as the positions of earlier releases do") {
+    options.format = "csv";
+    const std::string file = "a,b\n1,2\na,b\n,\n\n3,4\n5,6\n,\n";
+    const strings all{R"({"a":"1","b":"2"})", R"({"a":"3","b":"4"})", R"({"a":"5","b":"6"})"};
+    check_reading(file, all);
+    read(file);
+    CHECK(positions == std::vector<std::uint64_t>{1, 4, 5});
+    for (const std::uint64_t position : {2, 3}) CHECK(read(file, position) == strings{all[1], all[2]});
+    CHECK(read(file, 6).empty());
+}
+
 TEST_CASE_FIXTURE(fixture, "a malformed record has a position, and resuming does not count it again") {
     options.format = "jsonl";
     options.max_record_bytes = 4;

@@ -49,8 +49,8 @@ std::string json_of(const csv_dialect& dialect, const std::vector<std::string>& 
     const auto& [columns, types] = std::tie(dialect.columns, dialect.types);
     std::string json;
     for (std::size_t i = 0; i < columns.size(); ++i) {
-        std::string value, utf8;
-        mqb::base::append_as_utf8(i < fields.size() ? fields[i] : "", utf8);
+        const std::string utf8 = i < fields.size() ? fields[i] : "";
+        std::string value;
         value.resize(utf8.size() * longest_escape + chunk_padding);
         value.resize(static_cast<std::size_t>(put_json_text(value.data(), utf8) - value.data()));
         json += (i == 0 ? "{\"" : ",\"") + columns[i] + "\":";
@@ -97,7 +97,7 @@ std::vector<std::string> slow_rows(const csv_dialect& dialect, std::string_view 
         text.remove_prefix(std::min(text.size(), end + 1));
         if (dialect.delimiter == '\n' && row.ends_with('\r')) row.remove_suffix(1);
         const bool is_blank = row.find_first_not_of(dialect.separator == '\t' ? " \r" : " \t\r") == std::string_view::npos;
-        if (is_blank || is_merged) continue;
+        if (is_blank || is_merged || !mqb::base::is_utf8(row)) continue;
         if (std::string json = json_of(dialect, csv_fields(row, dialect)); !json.empty()) rows.push_back(std::move(json));
     }
     return rows;

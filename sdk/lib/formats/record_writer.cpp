@@ -5,6 +5,7 @@
 #include "excerpt.hpp"
 #include "formats/csv/csv_file_header.hpp"
 #include "formats/framing/text_splitter.hpp"
+#include "formats/intake/file_start.hpp"
 #include "formats/json/json_check.hpp"
 #include "formats/json/json_delimiter.hpp"
 #include "json/text.hpp"
@@ -34,8 +35,8 @@ bool copy_and_find(std::string_view text, char wanted, char* to) noexcept {
 }  // namespace
 
 record_writer::record_writer(const format_options& of, std::string path)
-    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(dialect_.refuse_mismatch), frame_(of.frame()),
-      delimiter_(of.delimiter_text()) {
+    : format_(of.format), path_(std::move(path)), dialect_(of.dialect()), strict_(dialect_.refuse_mismatch),
+      is_verbatim_(of.verbatim.value_or(false)), frame_(of.frame()), delimiter_(of.delimiter_text()) {
     if (is_table(of.format))
         csv_.emplace(dialect_, of.csv.nested == "flatten", strict_);
     else if (is_envelope(of.format))
@@ -44,31 +45,50 @@ record_writer::record_writer(const format_options& of, std::string path)
 
 std::string_view record_writer::append(const sdk::message_view& message, bool is_first, text_buffer& to) {
     if (csv_) return csv_->append(message.text(), is_first && dialect_.header, to);
-    if (envelope_) {
-        envelope_->append(message.raw(), to);
-    } else if (!is_plain()) {
-        if (frame_) return why_ = frame_->append(message.text(), to);
-        return append_json(message.text(), is_first, to);
-    } else if (delimiter_.size() > 1) {
-        check_plain(message.text());
-        to.append(message.text());
-        to.append(delimiter_);
-    } else {
-        const std::string_view payload = message.text();
-        char* const record = to.room(payload.size() + 1);
-        record[payload.size()] = dialect_.delimiter;
-        to.written(record + payload.size() + 1);
-        if (copy_and_find(payload, dialect_.delimiter, record)) check_plain(payload);
-    }
+    if (is_plain()) return append_plain(message.text(), is_first, to);
+    if (frame_) return append_binary(message.text(), is_first, to);
+    if (!envelope_) return append_json(message.text(), is_first, to);
+    envelope_->append(message.raw(), to);
     return {};
 }
 
-void record_writer::check_plain(std::string_view payload) {
-    if (warned_delimiter_ || !is_divided_by(payload, delimiter_)) return;
-    warned_delimiter_ = true;
-    warnings_.emplace_back(
-        "a payload contains the record delimiter, so it will be read back as several records. "
-        "Use `format: jsonl` for JSON payloads, or `format: envelope` for any payload");
+std::string_view record_writer::append_plain(std::string_view payload, bool is_first, text_buffer& to) {
+    char* const record = to.room(payload.size() + delimiter_.size());
+    const bool may_be_divided = copy_and_find(payload, dialect_.delimiter, record) || delimiter_.size() > 1;
+    if (may_be_divided || payload.size() <= 1 || is_first) [[unlikely]] {
+        if (const std::string_view why = why_not_plain(payload, is_first); !why.empty()) return why;
+        delimiter_.copy(record + payload.size(), delimiter_.size());
+    } else {
+        record[payload.size()] = dialect_.delimiter;
+    }
+    to.written(record + payload.size() + delimiter_.size());
+    return {};
+}
+
+std::string_view record_writer::why_not_plain(std::string_view payload, bool is_first) {
+    if (is_verbatim_) return {};
+    constexpr std::string_view advice = "; use another `format`, or set `verbatim: true` to write it anyway";
+    if (is_divided_by(payload, delimiter_))
+        return why_ = sdk::join("the payload contains the delimiter, so it would be read back as several records", advice);
+    if (payload.empty() || (payload == "\r" && delimiter_ == "\n"))
+        return why_ = sdk::join("the payload is an empty line, which an input skips", advice);
+    return is_first ? why_not_first(payload) : std::string_view();
+}
+
+std::string_view record_writer::append_binary(std::string_view payload, bool is_first, text_buffer& to) {
+    const std::size_t begin = to.size();
+    why_ = frame_->append(payload, to);
+    if (why_.empty() && is_first && !is_verbatim_ && !why_not_first(to.from(begin)).empty()) to.cut(begin);
+    return why_;
+}
+
+// An input interprets the first bytes of a file.
+std::string_view record_writer::why_not_first(std::string_view record) {
+    const file_start start = look_at_start(record, true, format_);
+    if (start.skip == 0 && start.problem.empty()) return {};
+    const std::string_view kind = start.skip > 0 ? "a byte order mark" : "the signature of another kind of file";
+    return why_ = sdk::join("the first record of a file starts with ", kind,
+                            ", so it would not be read back unchanged; use another `format`, or set `verbatim: true` to write it anyway");
 }
 
 // In an array, each element has its own line and the comma comes first, so that a line is complete when it is written.
@@ -105,7 +125,7 @@ bool record_writer::follow(std::string_view start, bool is_all) {
             warnings_.push_back(
                 sdk::join("it has other columns than `csv.columns`: it ", other, "; rows are written with the columns of the file"));
     }
-    csv_->follow(std::move(header.columns));
+    csv_->follow(std::move(header.columns), std::move(header.line));
     return true;
 }
 

@@ -22,8 +22,8 @@ public:
 
     // A record is the payload and the delimiter, nothing else.
     bool is_plain() const noexcept { return format_ == record_format::raw; }
-    // Warns once about a plain payload that would be read back as several records.
-    void check_plain(std::string_view payload);
+    // For a caller that writes a plain payload itself: the refusal that append() would give, or nothing.
+    [[nodiscard]] std::string_view why_not_plain(std::string_view payload, bool is_first);
 
     // Appends the record and its delimiter. is_first: of the file. Nothing: done; else why this message can never be a record, valid
     // until the next call, and nothing was appended.
@@ -44,19 +44,21 @@ public:
     escaped_formulas take_escaped_formulas() { return csv_ ? csv_->take_escaped_formulas() : escaped_formulas{}; }
 
 private:
+    std::string_view append_plain(std::string_view payload, bool is_first, text_buffer& to);
+    std::string_view append_binary(std::string_view payload, bool is_first, text_buffer& to);
+    std::string_view why_not_first(std::string_view record);
     std::string_view append_json(std::string_view original, bool is_first, text_buffer& to);
 
     record_format format_;
     std::string path_;
     csv_dialect dialect_;
-    bool strict_;
+    bool strict_, is_verbatim_;
     std::optional<record_frame> frame_;
     std::string delimiter_;
     std::optional<envelope_writer> envelope_;
     std::optional<csv_writer> csv_;
     std::vector<std::string> warnings_;
     std::string why_;
-    bool warned_delimiter_ = false;
 };
 
 }  // namespace mqb::formats

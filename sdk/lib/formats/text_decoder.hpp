@@ -48,6 +48,4 @@ private:
     std::string scratch_;
 };
 
-inline void append_windows_1252(std::string_view text, std::string& to) { text_decoder({"cp1252"}).append(text, to); }  // TEMPORARY
-
 }  // namespace mqb::formats

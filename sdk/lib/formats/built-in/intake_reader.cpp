@@ -30,26 +30,40 @@ void intake_reader::skip(time_slice& slice) {
     constexpr std::uint64_t max_messages = 4096;
     sdk::batch_pool<> pool;
     while (is_skipping() && !slice.has_expired()) {
-        const auto count = static_cast<std::uint32_t>(std::min(settings_.position - decoder_.records(), max_messages));
+        const auto count = static_cast<std::uint32_t>(std::min(settings_.position - position_, max_messages));
         const bool has_ended = fill(*pool.open(), {count, block::usual}, slice, nullptr);
         if (has_ended && is_skipping())
-            throw undecodable(sdk::join("it has ", decoder_.records(), " records, but ", settings_.position, " were read from it before"));
+            throw undecodable(sdk::join("it has ", position_, " records, but ", settings_.position, " were read from it before"));
     }
 }
 
 bool intake_reader::fill(sdk::batch& batch, const batch_limits& limits, time_slice& slice, std::vector<std::uint64_t>* positions) {
     decoder_.begin_batch(settings_.lane, nullptr, is_skipping());
-    for (std::uint64_t numbered = decoder_.records();;) {
+    decoder_.track_skipped_rows(&skipped_rows_, is_skipping());
+    for (;;) {
+        const std::uint32_t size_before = batch.size();
         const bool adds_malformed = decoder_.has_malformed();
         const bool has_room =
             adds_malformed ? decoder_.add_malformed(batch, limits) : decoder_.take(batch, limits, {is_at_end_, is_at_end_});
-        while (positions != nullptr && numbered < decoder_.records()) positions->push_back(++numbered);
+        add_positions(size_before, batch.size(), positions);
         if (!has_room) return false;
         if (adds_malformed || decoder_.has_malformed()) continue;
         if (is_at_end_) return true;
         if (!slice.allows_read()) return false;
         read_bytes();
     }
+}
+
+// For the messages with these indexes in the batch.
+void intake_reader::add_positions(std::uint32_t first, std::uint32_t end, std::vector<std::uint64_t>* positions) {
+    const std::uint64_t before = position_;
+    position_ += end - first + skipped_rows_.size();
+    std::size_t skipped = 0;
+    for (std::uint32_t index = first; positions != nullptr && index < end; ++index) {
+        while (skipped < skipped_rows_.size() && skipped_rows_[skipped] <= index) ++skipped;
+        positions->push_back(before + (index - first) + skipped + 1);
+    }
+    skipped_rows_.clear();
 }
 
 void intake_reader::read_bytes() {

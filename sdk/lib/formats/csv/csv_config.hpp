@@ -12,7 +12,8 @@ struct csv_config {
     std::optional<std::string> separator;
     std::string quote = "\"", nested = "flatten", decimal_mark = ".";
     std::string on_mismatch;  // empty if unset
-    bool header = true, trim = false, drop_empty = false, escape_formulas = true;
+    bool header = true, trim = false, drop_empty = false, escape_formulas = true, keep_all_rows = false;
+    std::optional<std::string> comment;
     std::optional<std::uint64_t> skip_rows;
     std::vector<std::string> columns, null_values;
     std::map<std::string, csv_type> types;
@@ -55,6 +56,14 @@ struct csv_config {
             sdk::option("skip_rows", &csv_config::skip_rows)
                 .consumer_only()
                 .doc("The number of lines above the header. If unset, title lines and Excel's `sep=` line are detected and skipped."),
+            sdk::option("comment", &csv_config::comment)
+                .not_empty()
+                .doc("The text that starts a comment line, such as `#`. An input skips such lines anywhere in a file, and an output quotes "
+                     "a cell that would start one."),
+            sdk::option("keep_all_rows", &csv_config::keep_all_rows)
+                .by_default(false)
+                .doc("Makes an input deliver rows that contain only separators or repeat the header, instead of skipping them. An output "
+                     "then adds no quotes to protect such rows."),
             sdk::option("trim", &csv_config::trim)
                 .by_default(false)
                 .consumer_only()
@@ -62,7 +71,7 @@ struct csv_config {
             sdk::option("drop_empty", &csv_config::drop_empty)
                 .by_default(false)
                 .consumer_only()
-                .doc("Drops rows that contain only separators, and columns that have no name."),
+                .doc("Drops columns that have no name, and rows that contain only separators and spaces."),
             sdk::option("nested", &csv_config::nested)
                 .by_default("flatten")
                 .value("flatten")
@@ -71,8 +80,8 @@ struct csv_config {
                 .doc("How a nested object is written: `flatten` makes columns named `parent.child`, and `json` puts it in one cell."),
             sdk::option("escape_formulas", &csv_config::escape_formulas)
                 .by_default(true)
-                .publisher_only()
-                .doc("Puts `'` before strings and column names that a spreadsheet would evaluate as formulas."),
+                .doc("An output puts `'` before strings and column names that a spreadsheet would evaluate as formulas, and an input "
+                     "removes it."),
             sdk::option("on_mismatch", &csv_config::on_mismatch)
                 .value("warn")
                 .value("fail")

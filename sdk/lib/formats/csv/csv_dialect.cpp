@@ -35,6 +35,9 @@ std::optional<std::string> why_ambiguous(const csv_dialect& dialect) {
     if (dialect.quote && separates(*dialect.quote)) return "`separator` and `quote` must differ";
     if (separates(dialect.delimiter) || dialect.quote == dialect.delimiter)
         return "the record `delimiter` must be neither the `separator` nor the `quote`";
+    if (dialect.comment.find_first_of(std::string{dialect.delimiter, '\r', '\n'}) != std::string::npos)
+        return "`comment` must not contain a line end";
+    if (!dialect.comment.empty() && dialect.comment.front() == dialect.quote) return "`comment` must not start with the `quote`";
     std::unordered_set<std::string_view> names;
     for (const std::string& name : dialect.columns)
         if (!names.insert(name).second) return "`columns` repeats '" + name + "'";

@@ -22,10 +22,12 @@ struct csv_dialect {
     bool trim = false;
     bool drop_empty = false;
     bool refuse_mismatch = false;  // a row with another number of fields is an error
-    bool assume_windows = false;   // a cell that is not UTF-8 is Windows-1252; otherwise invalid bytes become U+FFFD
     char decimal_mark = '.';
     std::vector<std::string> null_values;
     bool escape_formulas = false;
+    bool keep_all_rows = true;    // false: rows of separators and repeated headers are skipped, so a writer quotes such rows
+    std::string comment;          // the start of a line that is skipped; empty: none is
+    bool has_directives = false;  // lines that start with `#` are skipped too
 };
 
 // What separators may be when they are guessed, in order of preference.

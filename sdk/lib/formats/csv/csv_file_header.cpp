@@ -2,13 +2,15 @@
 
 #include <unordered_set>
 
+#include <mqb/base/byte_order_mark.hpp>
+
 #include "csv_header.hpp"
 #include "csv_row_end.hpp"
 
 namespace mqb::formats {
 
 csv_file_header read_csv_header(std::string_view start, bool is_all, const csv_dialect& dialect) {
-    if (start.starts_with("\xef\xbb\xbf")) start.remove_prefix(3);
+    start = base::without_byte_order_mark(start);
     const bool returns = dialect.delimiter == '\n';
     while (!start.empty() && (start.front() == dialect.delimiter || (returns && start.starts_with("\r\n")))) start.remove_prefix(1);
     if (start.empty() && is_all) return {};
@@ -18,7 +20,7 @@ csv_file_header read_csv_header(std::string_view start, bool is_all, const csv_d
     if (!end && row.inside_quotes()) return {{}, "its first record ends inside quotes"};
     std::string_view record = start.substr(0, end.value_or(start.size()));
     if (returns && record.ends_with('\r')) record.remove_suffix(1);
-    csv_file_header header{csv_fields(record, dialect), {}};
+    csv_file_header header{csv_fields(record, dialect), {}, std::string(record)};
     make_unique(header.columns);
     return header;
 }

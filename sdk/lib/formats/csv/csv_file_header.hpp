@@ -16,6 +16,7 @@ inline constexpr std::size_t longest_csv_header = 1 << 20;
 struct csv_file_header {
     std::vector<std::string> columns;  // none: there is no record in the file yet
     std::string why_not;               // not empty: there is one, but it cannot be read
+    std::string line = {};             // as it is written
 };
 
 // start: the first bytes of the file; is_all: and nothing follows them. `dialect` has a separator.

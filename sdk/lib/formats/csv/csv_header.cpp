@@ -1,7 +1,5 @@
 #include "csv_header.hpp"
 
-#include <mqb/base/utf8.hpp>
-
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -58,12 +56,8 @@ csv_keys::csv_keys(const csv_dialect& dialect, const std::vector<bool>& dropped)
         }
         const auto typed = dialect.types.find(column);
         const csv_type type = typed == dialect.types.end() ? csv_type::text : typed->second;
-        std::string name;
-        base::append_as_utf8(column, name);
-        const std::size_t size = name.size();
-        name.append(chunk_padding, '\0');
-        std::string inside(size * longest_escape + chunk_padding, '\0');
-        inside.resize(static_cast<std::size_t>(put_json_text(inside.data(), std::string_view(name).substr(0, size)) - inside.data()));
+        std::string inside(column.size() * longest_escape + chunk_padding, '\0');
+        inside.resize(static_cast<std::size_t>(put_json_text(inside.data(), column) - inside.data()));
 
         const std::size_t offset = text_.size();
         text_.append(std::exchange(is_first, false) ? "{\"" : before == csv_type::text ? "\",\"" : ",\"").append(inside);

@@ -6,14 +6,14 @@
 #include <type_traits>
 #include <utility>
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/utf8.hpp>
 #include <mqb/sdk/text.hpp>
 
+#include "csv_formula.hpp"
 #include "csv_stops.hpp"
 #include "formats/excerpt.hpp"
 #include "formats/json/json_string.hpp"
-#include "formats/text_decoder.hpp"
-#include "json/text.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -46,28 +46,42 @@ struct stops_with_two : stops_with_one {
 
 bool is_space_or_tab(char byte) noexcept { return byte == ' ' || byte == '\t'; }
 
-// Reads each string of a JSON text that is not UTF-8 as Windows-1252.
-void append_cells_as_utf8(std::string_view json, std::string& to) {
-    for (std::size_t quote; (quote = json.find('"')) != std::string_view::npos;) {
-        const std::string_view piece(json.data(), json::end_of_string(json.data() + quote, json.data() + json.size()));
-        if (base::is_utf8(piece))
-            to.append(piece);
-        else
-            append_windows_1252(piece, to);
-        json.remove_prefix(piece.size());
-    }
-    to.append(json);
+// Takes a cell as it is written inside a JSON string, and returns its new end.
+[[gnu::cold]] char* unescape_formula(char* cell, char* end) noexcept {
+    return has_formula_prefix_in_json({cell, end}) ? std::copy(cell + 1, end, cell) : end;
 }
 
 }  // namespace
 
 csv_reader::csv_reader(csv_dialect dialect, std::size_t longest)
     : dialect_(std::move(dialect)), longest_(longest), wants_header_(dialect_.header || !dialect_.separator), end_of_cut_row_(row_end()) {
-    if (!wants_header_) keys_ = csv_keys(dialect_);
+    if (!wants_header_) set_columns(dialect_.columns);
     for (const std::string& marker : dialect_.null_values) {
         std::string& cell = null_cells_.emplace_back(marker.size() * longest_escape + chunk_padding, '\0');
         cell.resize(static_cast<std::size_t>(put_json_text(cell.data(), marker) - cell.data()));
     }
+}
+
+void csv_reader::set_columns(std::vector<std::string> names) {
+    dialect_.columns = std::move(names);
+    keys_ = csv_keys(dialect_);
+    if (!unknown_column().empty()) oddities_ |= unknown_type;
+    classify_first_bytes();
+}
+
+void csv_reader::skip_repeats_of(const std::vector<std::string>& lines) {
+    header_lines_.insert(header_lines_.end(), lines.begin(), lines.end());
+    classify_first_bytes();
+}
+
+void csv_reader::classify_first_bytes() {
+    starts_ordinary_row_.fill(!wants_header_ && !has_invalid_header_);
+    std::fill_n(starts_ordinary_row_.begin(), ' ' + 1, false);
+    std::string unusual{separator(), dialect_.delimiter, base::utf8_mark.bytes.front()};
+    unusual += dialect_.comment.substr(0, 1);
+    if (dialect_.has_directives) unusual += '#';
+    for (const std::string& line : header_lines_) unusual += line.substr(0, 1);
+    for (const char byte : unusual) starts_ordinary_row_.at(static_cast<unsigned char>(byte)) = false;
 }
 
 csv_row_end csv_reader::row_end() const noexcept {
@@ -170,6 +184,8 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         }
         if (trim) [[unlikely]]
             for (const char* last = p; last > unquoted && is_space_or_tab(last[-1]); --last) o -= last[-1] == ' ' ? 1 : 2;
+        if (o != cell && *cell == formula_prefix && dialect_.escape_formulas) [[unlikely]]
+            o = unescape_formula(cell, o);
         if (column >= columns) [[unlikely]] {
             loses_data = loses_data || o != before;
             o = before;
@@ -188,6 +204,10 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         }
         break;
     }
+    if (seen.high() != 0 && !base::is_utf8({from, p})) {
+        note_wrong("the row is not UTF-8", 0);
+        is_wrong = true;
+    }
     if (p < end && *p == '\r' && returns) ++p;
     if (p < end) ++p;
     was_ragged_ = column != columns;
@@ -205,8 +225,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
             if (keys_.type(column) != csv_type::text) o = typed(o, o, column);
         }
     }
-    char* const begin = std::exchange(out.at, keys_.finish(o));
-    if (seen.high() != 0 && !repair(begin, out)) return {step::full, from};
+    out.at = keys_.finish(o);
     return {step::whole, p};
 }
 
@@ -252,6 +271,8 @@ const char* csv_reader::convert_regular(std::string_view row, output_room& out) 
                 p = stop + 1;
             }
         }
+        if (*cell == formula_prefix && dialect_.escape_formulas) [[unlikely]]  // a chunk was copied even for an empty cell
+            o = unescape_formula(cell, o);
         if (keys_.type(column) != csv_type::text) {
             if (keys_.type(column) == csv_type::dropped && o != cell) return nullptr;
             o = typed(cell, o, column);
@@ -261,8 +282,9 @@ const char* csv_reader::convert_regular(std::string_view row, output_room& out) 
         if (*stop == separator) continue;
         if (*stop == '\r' && delimiter == '\n' && stops.next() == p) stop = p++;
         if (*stop != delimiter || column + 1 != columns) return nullptr;
-        char* const begin = std::exchange(out.at, keys_.finish(o));
-        return seen.high() == 0 || repair(begin, out) ? p : nullptr;
+        if (seen.high() != 0 && !base::is_utf8({row.data(), stop})) return nullptr;
+        out.at = keys_.finish(o);
+        return p;
     }
     return nullptr;
 }
@@ -277,23 +299,6 @@ csv_reader::progress csv_reader::convert(std::string_view row, bool at_end, outp
     }
     return convert(row.data(), end, at_end, out, stops_with_two(separator(), dialect_.delimiter),
                    stops_with_one(dialect_.quote.value_or('"')));
-}
-
-// JSON is UTF-8: what is not is converted. A bad byte grows to three bytes, for which there is room where the slab has as much as a row can
-// need; behind other rows there may be less. False: it does not fit, and nothing is written.
-bool csv_reader::repair(char* begin, output_room& out) {
-    const std::string_view text(begin, static_cast<std::size_t>(out.at - begin));
-    if (base::is_utf8(text)) return true;
-    std::string repaired;
-    if (dialect_.assume_windows)
-        append_cells_as_utf8(text, repaired);
-    else
-        base::append_as_utf8(text, repaired);
-    if (repaired.size() > static_cast<std::size_t>(out.end - begin)) return out.at = begin, false;
-    oddities_ |= not_utf8;
-    std::memcpy(begin, repaired.data(), repaired.size());
-    out.at = begin + repaired.size();
-    return true;
 }
 
 char* csv_reader::typed(char* cell, char* end, std::size_t column) const noexcept {
@@ -356,16 +361,12 @@ void csv_reader::take_header(std::string_view row) {
     std::vector<bool> dropped;
     if (dialect_.columns.empty()) {
         dialect_.columns = csv_fields(row, dialect_);
-        // Two names that differ in bytes that are not UTF-8 would be one key otherwise.
+        has_invalid_header_ = !base::is_utf8(row) || row.contains('\0');
         for (std::string& name : dialect_.columns) {
             if (!dialect_.trim && !name.empty() && (is_space_or_tab(name.front()) || is_space_or_tab(name.back())))
                 oddities_ |= padded_name;
             dropped.push_back(name.empty());
-            if (base::is_utf8(name)) continue;
-            std::string repaired;
-            if (dialect_.assume_windows) oddities_ |= not_utf8;
-            (dialect_.assume_windows ? append_windows_1252 : base::append_as_utf8)(name, repaired);
-            name = std::move(repaired);
+            if (dialect_.escape_formulas && has_formula_prefix(name)) name.erase(0, 1);
         }
         const auto unnamed = static_cast<std::size_t>(std::count(dropped.begin(), dropped.end(), true));
         if (!dialect_.drop_empty || unnamed == dropped.size()) dropped.clear();
@@ -378,6 +379,8 @@ void csv_reader::take_header(std::string_view row) {
     if (!unknown_column().empty()) oddities_ |= unknown_type;
     keys_ = csv_keys(dialect_, dropped);
     wants_header_ = false;
+    if (dialect_.header) header_lines_.emplace_back(row);
+    classify_first_bytes();
 }
 
 std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
@@ -391,32 +394,73 @@ std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
     return dialect_.header ? all - start.size() + *end + 1 : 0;
 }
 
-// In a table of several columns, a line of white space is skipped, and so is a row of separators with `drop_empty`.
-bool csv_reader::is_skipped(std::string_view row) noexcept {
-    bool has_separator = false;
-    for (const char byte : row) {
-        if (byte == separator())
-            has_separator = true;
-        else if (!is_space_or_tab(byte) && byte != '\r' && !is_line_end(byte))
-            return false;
-    }
-    if (keys_.count() < 2) return false;
-    if (has_separator && !dialect_.drop_empty) oddities_ |= empty_parts;
-    return !has_separator || dialect_.drop_empty;
+// `row` has its line end.
+csv_reader::row_kind csv_reader::kind_of(std::string_view row) noexcept {
+    if (is_line_end(row.back())) row.remove_suffix(1);
+    if (row.ends_with('\r') && dialect_.delimiter == '\n') row.remove_suffix(1);
+    // Each of several concatenated files can start with a byte order mark.
+    if (!dialect_.keep_all_rows && std::ranges::contains(header_lines_, base::without_byte_order_mark(row))) return row_kind::repeated;
+    const auto is_blank = [this](char byte) { return byte == separator() || is_space_or_tab(byte) || byte == '\r'; };
+    if (keys_.count() < 2 || !std::ranges::all_of(row, is_blank)) return row_kind::data;
+    if (dialect_.drop_empty || !row.contains(separator())) return row_kind::blank;
+    const bool has_values = !dialect_.trim && row.find_first_not_of(std::string{separator(), '\r'}) != std::string_view::npos;
+    if (!dialect_.keep_all_rows && !has_values) return row_kind::empty;
+    oddities_ |= empty_parts;
+    return row_kind::data;
 }
 
-look csv_reader::next_not_skipped(std::string_view unread, bool at_end, output_room& out) {
-    has_extra_lines_ = has_extra_lines_ || !unread.empty();
+// None: the next line is no comment. One that is too long is an error, as any row is.
+std::optional<look> csv_reader::next_comment(std::string_view unread, bool at_end) {
+    if (skipped_ > 0 || (dialect_.comment.empty() && !dialect_.has_directives)) return std::nullopt;
+    std::size_t begin = 0;
+    while (begin < unread.size() && (is_line_end(unread[begin]) || (dialect_.delimiter == '\n' && unread.substr(begin, 2) == "\r\n")))
+        ++begin;
+    const std::string_view rest = unread.substr(begin), text = base::without_byte_order_mark(rest);
+    const bool is_comment =
+        (!dialect_.comment.empty() && text.starts_with(dialect_.comment)) || (dialect_.has_directives && text.starts_with('#'));
+    if (!is_comment) return std::nullopt;
+    const auto line_end = std::ranges::find_if(rest, [this](char byte) { return is_line_end(byte); });
+    const bool is_whole = line_end != rest.end();
+    const std::size_t size = static_cast<std::size_t>(line_end - rest.begin()) + (is_whole ? 1 : 0);
+    if (size > longest_) return std::nullopt;
+    cut_ = false;
+    return is_whole || at_end ? look{found::record, begin, size, begin + size} : look{found::more, 0, 0, begin};
+}
+
+// For a row that may be the header or be skipped.
+look csv_reader::next_unusual(std::string_view unread, bool at_end, output_room& out) {
     char* const before = out.at;
     for (std::size_t passed = 0;;) {
-        const unsigned of_this_row = (short_row | long_row | unnamed_data) & ~oddities_;
-        look row = next_row(unread.substr(passed), at_end, out);
+        const unsigned of_this_row = (short_row | long_row | unnamed_data | literal_quotes) & ~oddities_;
+        const bool wanted_header = wants_header_;
+        const std::optional<look> comment = next_comment(unread.substr(passed), at_end);
+        look row = comment ? *comment : next_row(unread.substr(passed), at_end, out);
         row.begin += passed;
         row.taken += passed;
-        if ((row.what != found::record && row.what != found::wrong_type) || !is_skipped(unread.substr(row.begin, row.size))) return row;
+        const bool is_row = !comment && (row.what == found::record || row.what == found::wrong_type);
+        if (is_row ? row.begin > 0 : row.taken > 0) has_extra_lines_ = true;
+        if (wanted_header && !wants_header_) {
+            passed = row.taken;
+            continue;
+        }
+        if (!is_row) return row;
+        const row_kind kind = kind_of(unread.substr(row.begin, row.size));
+        if (kind == row_kind::data && !has_invalid_header_) return row;
         oddities_ &= ~of_this_row;
         out.at = before;
-        passed = row.taken;
+        has_extra_lines_ = true;
+        if (kind == row_kind::blank) {
+            passed = row.taken;
+        } else if (kind == row_kind::data) {
+            note_wrong("the header is not UTF-8", 0);
+            return {found::wrong_type, row.begin, row.size, row.taken};
+        } else if (kind == row_kind::repeated && keys_.count() == 1) {
+            note_wrong("the row repeats the header of a file with one column. If it is a value, set `csv.keep_all_rows: true`", 0);
+            return {found::wrong_type, row.begin, row.size, row.taken};
+        } else {
+            oddities_ |= skipped_row;
+            return {found::record, row.begin, row.size, row.taken};
+        }
     }
 }
 
@@ -479,13 +523,8 @@ look csv_reader::next_by_its_end(std::string_view unread, std::size_t begin, boo
     if (whole.size > longest_) return instead(found::too_long);
     if (wants_header_) {
         cut_ = false;
-        const bool is_data = !dialect_.header;
         take_header(rest.substr(0, delimiter.value_or(rest.size())));
-        if (is_data) return next_row(unread, at_end, out);
-        look row = next_row(unread.substr(begin + size), at_end, out);
-        row.begin += begin + size;
-        row.taken += begin + size;
-        return row;
+        return {found::more, 0, 0, dialect_.header ? begin + size : begin};  // next_unusual() goes on with the first row
     }
     const progress row = convert(rest.substr(0, size), true, out);
     if (row.ended == step::full) return {found::no_room, begin, size, begin};

@@ -1,6 +1,7 @@
 // Csv reader: turns the rows of RFC 4180 text into JSON objects whose values are all strings, keys in the order of the columns.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,8 +25,8 @@ struct output_room {
 // Things about a row that an operator should hear of once.
 enum csv_oddity : unsigned {
     short_row = 1,
-    long_row = 2,  // with data in a surplus field
-    not_utf8 = 4,
+    long_row = 2,     // with data in a surplus field
+    skipped_row = 4,  // a row of separators or a repeated header
     repeated_column = 8,
     unknown_type = 16,
     padded_name = 32,
@@ -39,12 +40,18 @@ public:
     csv_reader(csv_dialect dialect, std::size_t longest);
 
     // Converts the next row of `unread`, which has chunk_padding readable bytes behind it. record: the JSON text is what was
-    // written at out.at; begin and size tell of the row. Anything else: nothing was written. The header is taken on the way.
+    // written at out.at; begin and size tell of the row. A line that is skipped, such as a comment or a repeated header, is a record
+    // without text. Anything else: nothing was written. The header is taken on the way.
     look next(std::string_view unread, bool at_end, output_room& out) {
-        const bool has_content = !wants_header_ && !unread.empty() && unread.front() > ' ' && unread.front() != separator() &&
-                                 unread.front() != dialect_.delimiter;
-        return has_content ? next_row(unread, at_end, out) : next_not_skipped(unread, at_end, out);
+        const bool is_ordinary = !unread.empty() && starts_ordinary_row_[static_cast<unsigned char>(unread.front())];
+        return is_ordinary ? next_row(unread, at_end, out) : next_unusual(unread, at_end, out);
     }
+
+    // Lines above the header, which are skipped like the header where they appear again.
+    void skip_repeats_of(const std::vector<std::string>& lines);
+    // For the following rows.
+    void set_columns(std::vector<std::string> names);
+    void set_longest(std::size_t longest) noexcept { longest_ = longest; }
 
     // False: each record since the last call was one line, and no other line was passed.
     bool take_extra_lines() noexcept { return std::exchange(has_extra_lines_, false); }
@@ -55,6 +62,9 @@ public:
 
     // False: the header is still to come, or the first record that tells the separator.
     bool knows_columns() const noexcept { return !wants_header_; }
+
+    // Whether a column name is not text. Every row is then wrong_type.
+    bool has_invalid_header() const noexcept { return has_invalid_header_; }
 
     // What was odd about the rows since the last call.
     unsigned take_oddities() noexcept { return std::exchange(oddities_, 0U); }
@@ -73,6 +83,7 @@ public:
 private:
     enum class step { whole, cut, full, wrong };
     enum class quoting { regular, doubtful, merged_rows };
+    enum class row_kind { data, blank, empty, repeated };
     struct progress {
         step ended;
         const char* at;  // behind the row and its line end
@@ -83,8 +94,10 @@ private:
     const char* convert_regular(std::string_view row, output_room& out);
     progress convert(std::string_view row, bool at_end, output_room& out);
     look next_row(std::string_view unread, bool at_end, output_room& out);
-    look next_not_skipped(std::string_view unread, bool at_end, output_room& out);
-    bool is_skipped(std::string_view row) noexcept;
+    look next_unusual(std::string_view unread, bool at_end, output_room& out);
+    std::optional<look> next_comment(std::string_view unread, bool at_end);
+    row_kind kind_of(std::string_view row) noexcept;
+    void classify_first_bytes();
     char* typed(char* cell, char* end, std::size_t column) const noexcept;
     [[gnu::cold]] quoting check_quoted(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at);
     [[gnu::cold]] void note_mismatch(std::size_t fields);
@@ -93,13 +106,15 @@ private:
     bool is_line_end(char byte) const noexcept { return byte == dialect_.delimiter || (dialect_.any_line_end && byte == '\n'); }
     look next_by_its_end(std::string_view unread, std::size_t begin, bool at_end, output_room& out);
     void take_header(std::string_view row);
-    bool repair(char* begin, output_room& out);
     csv_row_end row_end() const noexcept;
     char separator() const noexcept { return dialect_.separator.value_or(','); }
 
     csv_dialect dialect_;
     std::size_t longest_;
     bool wants_header_;
+    bool has_invalid_header_ = false;
+    std::array<bool, 256> starts_ordinary_row_{};  // by its first byte: the row is certainly not skipped
+    std::vector<std::string> header_lines_;        // the header and the lines above it, as they are written
     csv_keys keys_{csv_dialect{}};
     csv_row_end end_of_cut_row_;
     bool cut_ = false;         // the unread bytes begin with a row that was not whole

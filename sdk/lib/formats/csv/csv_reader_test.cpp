@@ -166,26 +166,37 @@ TEST_CASE("a column with a type holds values of it, null where it is empty; a ce
     CHECK(read(typed, "a,b\nx,2\n").oddities == unknown_type);
 }
 
-TEST_CASE("bytes that are not UTF-8 grow only where there is room for them") {
-    const std::string bad(200, '\xff');
-    std::string good;
-    for (int i = 0; i < 200; ++i) good += "\xef\xbf\xbd";
-    const rows expected{R"({"a":"1","b":"x"})", R"({"a":")" + good + R"(","b":"y"})", R"({"a":"2","b":"z"})"};
-    for (std::size_t room = 1; room < 2000; room += 7)
-        for (const std::size_t piece : {13, 1000}) CHECK(read({}, "a,b\n1,x\n" + bad + ",y\n2,z\n", piece, room).records == expected);
+TEST_CASE("a row that is not UTF-8 is an error of that row alone") {
+    for (const std::size_t piece : {1, 13, 1000}) {
+        const result all = read({}, "a,b\nraw\xc3\x28,5\nfine\xc3\xa9,6\n", piece);
+        CHECK(all.records == rows{"{\"a\":\"fine\xc3\xa9\",\"b\":\"6\"}"});
+        CHECK(all.errors == std::vector{found::wrong_type});
+    }
 }
 
-TEST_CASE("names of columns that are the same once they are UTF-8 stay apart") {
-    const result all = read({}, "\xb0,\xff,a\n1,2,3\n");
-    CHECK(all.records == rows{"{\"\xef\xbf\xbd\":\"1\",\"\xef\xbf\xbd_2\":\"2\",\"a\":\"3\"}"});
-    CHECK(all.oddities == repeated_column);
+TEST_CASE("below a header that is not UTF-8, every row is an error") {
+    const result all = read({}, "\xb0,\xff,a\n1,2,3\n4,5,6\n");
+    CHECK(all.records.empty());
+    CHECK(all.errors == std::vector<found>(2, found::wrong_type));
 }
 
-TEST_CASE("bytes that are not UTF-8 are replaced, and said once") {
-    const result all = read({}, "a,b\nraw\xc3\x28,5\nfine\xc3\xa9,6\n");
-    CHECK(all.records == rows{"{\"a\":\"raw\xef\xbf\xbd(\",\"b\":\"5\"}", "{\"a\":\"fine\xc3\xa9\",\"b\":\"6\"}"});
-    CHECK(all.oddities == not_utf8);
-    for (std::size_t room = 100; room < 200; ++room) CHECK(read({}, "a\n\xff\xff\xff\xff\xff\n", 100, room).records.size() == 1);
+TEST_CASE("comments, rows of separators and repeated headers are records without text, in pieces of every size") {
+    csv_dialect dialect;
+    dialect.keep_all_rows = false;
+    dialect.comment = "//";
+    const std::string text =
+        "a,b\n1,2\n\r\n// x,\"y\n,\n\xef\xbb\xbf"
+        "a,b\r\n/,\"\n//\"\n\"a\",b\n\"\",\n//";
+    const rows expected{R"({"a":"1","b":"2"})", "", "", "", R"({"a":"/","b":"\n//"})", R"({"a":"a","b":"b"})", R"({"a":"","b":""})", ""};
+    for (std::size_t piece = 1; piece <= text.size(); ++piece) CHECK(read(dialect, text, piece).records == expected);
+}
+
+TEST_CASE("only the prefix that the writer adds is removed") {
+    csv_dialect dialect;
+    dialect.escape_formulas = true;
+    const rows expected{R"({"=a":"-","b":"'=1"})", R"({"=a":"\tx","b":"'-5"})", R"({"=a":"'","b":"'tis"})", R"({"=a":"","b":"'\\t"})"};
+    for (const std::size_t piece : {1, 1000})
+        CHECK(read(dialect, "'=a,b\n'-,''=1\n\"'\tx\",'-5\n','tis\n,'\\t\n", piece).records == expected);
 }
 
 TEST_CASE("control characters and backslashes are escaped, in quotes and outside") {

@@ -1,11 +1,15 @@
 #include "csv_writer.hpp"
 
+#include <algorithm>
 #include <string>
 #include <unordered_set>
 
+#include <mqb/base/byte_order_mark.hpp>
 #include <mqb/base/json_scanner.hpp>
 #include <mqb/sdk/text.hpp>
 
+#include "csv_directive.hpp"
+#include "csv_formula.hpp"
 #include "formats/excerpt.hpp"
 #include "formats/json/json_check.hpp"
 #include "formats/json/json_string.hpp"
@@ -16,20 +20,12 @@ namespace {
 
 constexpr std::size_t max_named_keys = 10;
 
-bool starts_formula(char byte) noexcept { return byte == '=' || byte == '+' || byte == '-' || byte == '@' || byte == '\t' || byte == '\r'; }
-
-// Whether a spreadsheet would evaluate this cell. A signed number is harmless.
-bool is_formula(std::string_view text) noexcept {
-    if (text.empty() || !starts_formula(text.front())) return false;
-    if ((text.front() != '+' && text.front() != '-') || text.size() == 1) return true;
-    std::size_t end = text.find_first_not_of("0123456789.,", 1);
-    if (end > 1 && end < text.size() - 1 && (text[end] | 0x20) == 'e')
-        end = text.find_first_not_of("0123456789", end + (text[end + 1] == '+' || text[end + 1] == '-' ? 2 : 1));
-    return end != std::string_view::npos;
-}
-
 std::string_view nesting_advice(std::string_view key) noexcept {
     return key.find('.') == std::string_view::npos ? "" : ". `csv.nested: json` keeps a nested object whole, in one cell";
+}
+
+std::string why_no_quotes(std::string_view what, std::string_view column) {
+    return sdk::join(what, " '", column, "' cannot be written without quotes, and `quote` is none");
 }
 
 }  // namespace
@@ -38,14 +34,15 @@ csv_writer::csv_writer(csv_dialect dialect, bool flatten, bool strict)
     : dialect_(std::move(dialect)), flatten_(flatten), strict_(strict), chosen_(!dialect_.columns.empty()), columns_(dialect_.columns),
       cell_(dialect_), cells_(columns_.size()) {}
 
-void csv_writer::follow(std::vector<std::string> columns) {
+void csv_writer::follow(std::vector<std::string> columns, std::string header) {
+    header_ = std::move(header);
     columns_ = csv_columns(std::move(columns));
     cells_.assign(columns_.size(), {});
 }
 
 void csv_writer::unescape(std::vector<std::string>& header) const {
     for (std::string& name : header)
-        if (dialect_.escape_formulas && name.starts_with('\'') && is_formula(std::string_view(name).substr(1))) name.erase(0, 1);
+        if (dialect_.escape_formulas && has_formula_prefix(name)) name.erase(0, 1);
 }
 
 bool csv_writer::refuse(std::string text) {
@@ -91,8 +88,9 @@ std::string_view csv_writer::refuse_payload(std::string_view payload) {
 
 // Only a string that may start like a formula is unescaped to check it.
 bool csv_writer::put_string(std::size_t column, std::string_view inside, const char* readable, text_buffer& to) {
-    if (inside.empty() || !(starts_formula(inside.front()) || inside.front() == '\\') || !dialect_.escape_formulas)
-        return cell_.put_string(inside, readable, to);
+    const bool may_be_formula =
+        !inside.empty() && (starts_formula(inside.front()) || inside.front() == '\\' || inside.front() == formula_prefix);
+    if (!may_be_formula || !dialect_.escape_formulas) return cell_.put_string(inside, readable, to);
     std::string text(inside.size() + chunk_padding, '\0');
     text.resize(static_cast<std::size_t>(json::put_unescaped(text.data(), inside) - text.data()));
     return put_guarded(column, text, to);
@@ -107,9 +105,9 @@ void csv_writer::count_formula(std::size_t column) {
 }
 
 bool csv_writer::put_guarded(std::size_t column, std::string_view text, text_buffer& to) {
-    if (dialect_.escape_formulas && is_formula(text)) {
+    if (dialect_.escape_formulas && needs_formula_prefix(text)) {
         count_formula(column);
-        const std::string escaped = sdk::join('\'', text);
+        const std::string escaped = sdk::join(formula_prefix, text);
         return cell_.put_text(escaped, escaped.data() + escaped.size(), to);
     }
     return cell_.put_text(text, text.data() + text.size(), to);
@@ -165,6 +163,7 @@ bool csv_writer::fill(std::string_view payload) {
 
 bool csv_writer::put_row(const char* readable, text_buffer& to) {
     const std::size_t begin = to.size();
+    std::size_t first_cell_size = 0;
     for (std::size_t i = 0; i < cells_.size(); ++i) {
         if (i > 0) to.append(*dialect_.separator);
         bool fits = true;
@@ -175,9 +174,10 @@ bool csv_writer::put_row(const char* readable, text_buffer& to) {
                 case 'n': break;  // null
                 default: fits = cell_.put_text(value, readable, to); break;
             }
-        if (!fits || !end_cell(i, begin, to))
-            return refuse(sdk::join("the value of '", columns_[i], "' cannot be written without quotes, and `quote` is none"));
+        if (!fits) return refuse(why_no_quotes("the value of", columns_[i]));
+        if (i == 0) first_cell_size = to.size() - begin;
     }
+    if (!protect_row(begin, first_cell_size, to)) return false;
     to.append(dialect_.delimiter);
     return true;
 }
@@ -187,21 +187,61 @@ bool csv_writer::put_header(text_buffer& to) {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (i > 0) to.append(*dialect_.separator);
         const std::string& name = columns_[i];
-        if (!put_guarded(i, name, to) || !end_cell(i, begin, to))
-            return refuse(sdk::join("the column '", name, "' cannot be written without quotes, and `quote` is none"));
+        if (name.contains('\0')) return refuse(sdk::join("the key '", excerpt(name), "' contains NUL, which a CSV header cannot have"));
+        const std::size_t at = to.size();
+        if (!put_guarded(i, name, to)) return refuse(why_no_quotes("the column", name));
+        if (needs_quotes_as_name(to.from(at), i == 0)) add_quotes(at, to.size() - at, to);
     }
+    header_.clear();
+    if (would_be_lost(to.from(begin)) && !add_quotes(begin, std::min(to.from(begin).find(*dialect_.separator), to.size() - begin), to))
+        return refuse(why_no_quotes("the column", columns_[0]));
+    header_ = to.from(begin);
+    if (declared_separator(header_)) return refuse(sdk::join("the header `", header_, "` would be read as Excel's separator line"));
     to.append(dialect_.delimiter);
     return true;
 }
 
-// Two rows would not be read as what they are: nothing at all, and one that seems to begin with a byte order mark.
-bool csv_writer::end_cell(std::size_t column, std::size_t row_begin, text_buffer& to) {
-    if (column != 0) return true;
-    const bool is_nothing = columns_.size() == 1 && to.size() == row_begin;
-    if (!is_nothing && !to.from(row_begin).starts_with("\xef\xbb\xbf")) return true;
-    const std::string text(to.from(row_begin));
-    to.cut(row_begin);
-    return cell_.put_quoted(text, to);
+// Whether a reader could take the header for a title or a comment, or find another separator in it.
+bool csv_writer::needs_quotes_as_name(std::string_view name, bool is_first) const noexcept {
+    if (dialect_.keep_all_rows) return false;
+    return name.empty() || name.starts_with(' ') || (is_first && name.starts_with('#')) ||
+           name.find_first_of(guessed_separators) != std::string_view::npos;
+}
+
+// Whether a reader with this dialect would skip the line or its start.
+bool csv_writer::would_be_lost(std::string_view row) const noexcept {
+    if (row.empty() || base::has_byte_order_mark(row) || (!dialect_.comment.empty() && row.starts_with(dialect_.comment))) return true;
+    if (dialect_.keep_all_rows) return false;
+    const auto is_blank = [this](char byte) { return byte == *dialect_.separator || byte == ' ' || byte == '\t'; };
+    return row == header_ || (columns_.size() > 1 && std::ranges::all_of(row, is_blank));
+}
+
+// Whether the row looks like a comment, or makes a file of one column look like a table below titles.
+bool csv_writer::would_mislead(std::string_view row) const noexcept {
+    if (dialect_.keep_all_rows) return false;
+    if (row.starts_with('#')) return true;
+    return columns_.size() == 1 &&
+           (row.find_first_of(guessed_separators) != std::string_view::npos || row.find_first_not_of(' ') == std::string_view::npos);
+}
+
+// Quotes around its first cell mark a row as data.
+bool csv_writer::protect_row(std::size_t begin, std::size_t first_cell_size, text_buffer& to) {
+    if (!would_be_lost(to.from(begin)) && !would_mislead(to.from(begin))) return true;
+    add_quotes(begin, first_cell_size, to);
+    if (!would_be_lost(to.from(begin))) return true;
+    if (!dialect_.quote) return refuse(why_no_quotes("the value of", columns_[0]));
+    return refuse("the row equals the header, also in its quotes, so an input would skip it; set `csv.keep_all_rows: true` on both sides");
+}
+
+// Puts the cell at `begin` in quotes, unless it has them. False: the dialect has none, and nothing has changed.
+bool csv_writer::add_quotes(std::size_t begin, std::size_t size, text_buffer& to) {
+    if (!dialect_.quote) return false;
+    if (size > 0 && to.from(begin).starts_with(*dialect_.quote)) return true;
+    const std::string text(to.from(begin));
+    to.cut(begin);
+    cell_.put_quoted(std::string_view(text).substr(0, size), to);
+    to.append(std::string_view(text).substr(size));
+    return true;
 }
 
 }  // namespace mqb::formats

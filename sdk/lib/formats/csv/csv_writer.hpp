@@ -32,8 +32,8 @@ public:
     // left out on purpose.
     csv_writer(csv_dialect dialect, bool flatten, bool strict);
 
-    // The columns that the file has: every row is in their order, whatever was configured.
-    void follow(std::vector<std::string> columns);
+    // The columns that the file has: every row is in their order, whatever was configured. `header` is its line as written.
+    void follow(std::vector<std::string> columns, std::string header = {});
     // Removes what `escape_formulas` added to the names in an existing header.
     void unescape(std::vector<std::string>& header) const;
 
@@ -63,7 +63,11 @@ private:
     bool put_guarded(std::size_t column, std::string_view text, text_buffer& to);
     void count_formula(std::size_t column);
     std::string_view refuse_payload(std::string_view payload);
-    bool end_cell(std::size_t column, std::size_t row_begin, text_buffer& to);
+    bool would_be_lost(std::string_view row) const noexcept;
+    bool would_mislead(std::string_view row) const noexcept;
+    bool protect_row(std::size_t begin, std::size_t first_cell_size, text_buffer& to);
+    bool needs_quotes_as_name(std::string_view name, bool is_first) const noexcept;
+    bool add_quotes(std::size_t begin, std::size_t size, text_buffer& to);
     bool mismatch(bool& told, std::string text);
     bool refuse(std::string text);
 
@@ -71,6 +75,7 @@ private:
     bool flatten_, strict_;
     bool chosen_;  // the columns are configured
     csv_columns columns_;
+    std::string header_;  // as written in the file, without its line end
     csv_cell cell_;
     json_leaves leaves_;
     std::vector<cell> cells_;

@@ -2,10 +2,16 @@
 
 #include <algorithm>
 
+#include <mqb/base/byte_order_mark.hpp>
+#include <mqb/base/utf8.hpp>
+
 #include "decoded_text.hpp"
 #include "file_start.hpp"
+#include "formats/csv/csv_directive.hpp"
 #include "formats/csv/csv_layout.hpp"
 #include "formats/csv/csv_reader.hpp"
+#include "formats/reader.hpp"
+#include "line_counter.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -24,48 +30,102 @@ public:
 
     bool resume(std::string_view start) override {
         consumed_ = start;
-        detect({}, false, false);
-        return !is_settled() || knows_columns() || layout_.skip >= start.size();
+        return !find_layout({}, false) || !reader_ || knows_columns() || layout_.skip >= start.size();
     }
+    bool needs_earlier_text() const override { return earlier_directives_.has_value(); }
+    void pass_earlier_text(std::string_view text) override { earlier_directives_->append(text); }
+    std::string summary_of_earlier_text() const override {
+        if (earlier_directives_ || directive_.empty() || !problem_.empty()) return {};
+        return line_end() + directive_ + line_end();
+    }
+
     bool knows_columns() const override { return reader_ && reader_->knows_columns(); }
+    std::uint64_t invalid_header_line() const override { return reader_ && reader_->has_invalid_header() ? header_line_ : 0; }
     std::string why_wrong() const override { return reader_->why_wrong(); }
     std::size_t wrong_at() const override { return reader_->wrong_at(); }
     bool took_extra_lines() override { return !reader_ || std::exchange(is_new_reader_, false) || reader_->take_extra_lines(); }
     char line_end() const override { return layout_.cr_line_ends ? '\r' : dialect_.delimiter; }
+    void set_longest(std::size_t longest) override {
+        longest_ = longest;
+        if (reader_) reader_->set_longest(longest);
+    }
 
     look take(std::string_view unread, bool at_end, sdk::batch& to, const batch_limits& limits) override {
-        if (!is_settled() && !detect(unread, at_end, limits.drains)) return {};
+        if (!layout_.is_known && !find_layout(unread, at_end)) return wait_for_layout(unread, limits.drains);
+        if (earlier_directives_) follow_earlier_directive();
+        if (!problem_.empty()) {
+            if (unread.empty()) return {};
+            throw undecodable(problem_);
+        }
+        const std::uint32_t size_before = to.size();
         const look stopped = take_all(unread, std::exchange(to_skip_, 0), to, limits,
                                       [&](std::string_view rest) { return take_row(rest, at_end, to, limits); });
-        if (!is_settled()) consumed_.append(unread.substr(0, stopped.taken));
+        if (!problem_.empty() && to.size() == size_before) throw undecodable(problem_);
         report(reader_->take_oddities(), nullptr);
         return stopped;
     }
 
 private:
-    bool is_settled() const noexcept { return layout_.state == csv_layout::certainty::settled; }
-
-    // False: more text is needed before a row can be read. A drain can wait for a settled layout; a growing file cannot.
-    bool detect(std::string_view unread, bool at_end, bool waits) {
+    // False: more text is needed before a row can be read.
+    bool find_layout(std::string_view unread, bool at_end) {
         const std::size_t size = consumed_.size() + unread.size();
-        if (std::exchange(examined_, size) != size || at_end) {
-            const csv_layout before = layout_;
-            layout_ = detect_layout(consumed_ + std::string(unread.substr(0, layout_window + 1)), at_end, dialect_, detection_);
-            if (layout_.skip != before.skip || layout_.separator != before.separator || layout_.cr_line_ends != before.cr_line_ends)
-                reader_.reset();
-        }
-        if (layout_.state == csv_layout::certainty::pending || (waits && !is_settled())) return false;
-        if (!reader_) {
-            reader_.emplace(with_layout(dialect_, layout_), longest_);
-            is_new_reader_ = true;
-            to_skip_ = layout_.skip - std::min(layout_.skip, consumed_.size());
-            if (layout_.skip < consumed_.size()) reader_->take_header_of(std::string_view(consumed_).substr(layout_.skip));
-            if (!layout_.info.empty()) notices_.push_back({layout_.info, nullptr, false});
-        }
-        if (!layout_.warning.empty() && std::exchange(layout_warning_, layout_.warning) != layout_.warning)
-            notices_.push_back({layout_.warning});
-        if (is_settled()) consumed_ = std::string();
+        if (std::exchange(examined_, size) == size && !at_end) return false;
+        const std::string text = consumed_ + std::string(unread.substr(0, layout_window + 1));
+        layout_ = detect_layout(text, at_end, dialect_, detection_);
+        if (!layout_.is_known) return false;
+        problem_ = layout_.problem;
+        if (problem_.empty()) start_reader(text);
+        consumed_ = std::string();
         return true;
+    }
+
+    // The lines that cannot be rows are taken, so that a file with only a header has no unfinished record.
+    look wait_for_layout(std::string_view unread, bool drains) {
+        if (layout_.holds_lines && !drains && !std::exchange(has_reported_waiting_, true))
+            notices_.push_back(
+                {"its first lines may be titles, so they wait for the lines that decide this. Set `csv.skip_rows: 0` if "
+                 "line 1 is the header"});
+        const std::size_t taken = layout_.preamble - std::min(layout_.preamble, consumed_.size());
+        consumed_ += unread.substr(0, taken);
+        return {found::more, 0, 0, taken};
+    }
+
+    void start_reader(std::string_view text) {
+        reader_.emplace(with_layout(dialect_, layout_), longest_);
+        reader_->skip_repeats_of(layout_.titles);
+        is_new_reader_ = true;
+        header_line_ = 1 + count_lines(text.substr(0, text.find_first_not_of("\r\n", layout_.skip)), line_end());
+        to_skip_ = layout_.skip - std::min(layout_.skip, consumed_.size());
+        if (layout_.skip < consumed_.size()) reader_->take_header_of(std::string_view(consumed_).substr(layout_.skip));
+        if (!layout_.info.empty()) notices_.push_back({layout_.info, nullptr, false});
+        if (!layout_.warning.empty()) notices_.push_back({layout_.warning});
+        if (layout_.directive.empty()) return;
+        follow_directive(layout_.directive);
+        earlier_directives_.emplace(line_end());
+        earlier_directives_->append(consumed_);
+    }
+
+    void follow_earlier_directive() {
+        const std::string last = std::exchange(earlier_directives_, {})->last();
+        if (!last.empty()) follow_directive(last);
+    }
+
+    // Sets problem_ if the rows below the directive cannot be read.
+    void follow_directive(std::string_view line) {
+        std::vector<std::string> names = fields_of_directive(line, layout_.separator);
+        const bool is_change = !fields_.empty() && names != fields_;
+        if (names.empty())
+            problem_ = "a `#Fields` directive names no column";
+        else if (!base::is_utf8(line))
+            problem_ = "a `#Fields` directive is not valid text; set `encoding` to that of the file";
+        else if (is_change && !dialect_.columns.empty())
+            problem_ = "a `#Fields` directive changes the columns, so `csv.columns` no longer fits; remove that option";
+        else if (is_change && detection_.header_only)
+            problem_ = "a `#Fields` directive changes the columns, and `delete` would remove it from the file; use `resume: true` instead";
+        if (!problem_.empty()) return;
+        directive_ = line;
+        fields_ = std::move(names);
+        if (dialect_.columns.empty()) reader_->set_columns(fields_);
     }
 
     look take_row(std::string_view rest, bool at_end, sdk::batch& to, const batch_limits& limits) {
@@ -86,11 +146,30 @@ private:
             }
             if (seen.what != found::record) return seen;
             const auto size = static_cast<std::size_t>(out.at - start);
+            if (size == 0) [[unlikely]] {
+                if (!skip_line(rest.substr(seen.begin, seen.size), to)) return {found::no_room, 0, 0, seen.begin};
+                if (adds_skipped_rows_) return seen;
+                passed = seen.taken;
+                continue;
+            }
             if (!limits.admits(to, size)) return {found::no_room, 0, 0, seen.begin};
             to.add_part(to.keep(size), size).lane(lane_);
             if ((odd & (long_row | unnamed_data)) != 0) ++lossy_rows_;
             return seen;
         }
+    }
+
+    // False: reading stops before this line.
+    [[gnu::cold]] bool skip_line(std::string_view line, sdk::batch& to) {
+        line = base::without_byte_order_mark(line);
+        if (line.ends_with(line_end())) line.remove_suffix(1);
+        if (!directive_.empty() && is_fields_directive(line)) follow_directive(line);
+        if (!problem_.empty()) return false;
+        if (adds_skipped_rows_)
+            to.add(std::string_view()).lane(lane_);
+        else if (skipped_rows_ != nullptr)
+            skipped_rows_->push_back(to.size());
+        return true;
     }
 
     void report(unsigned odd, const char* row) {
@@ -113,22 +192,25 @@ private:
              reader_->columns().size() > 2 ? "" : ". If line 1 is a title and not the header, set `csv.skip_rows`");
         warn(unnamed_data, row,
              "`csv.drop_empty` drops data in a column that has no name. Name it with `csv.columns`, or unset the option");
-        warn(not_utf8, row,
-             dialect_.assume_windows
-                 ? "this row or the header is not UTF-8: such cells are read as Windows-1252. Set `encoding` to confirm or change that"
-                 : "a CSV row is not UTF-8: invalid bytes become U+FFFD. Check `encoding`");
+        if ((odd & skipped_row) != 0 && !std::exchange(has_reported_skipping_, true))
+            notices_.push_back(
+                {"rows without values and repeated headers are skipped (set `csv.keep_all_rows: true` to deliver them)", row, false});
     }
 
-    csv_dialect dialect_;
-    csv_detection detection_;
+    const csv_dialect dialect_;  // as configured
+    const csv_detection detection_;
     std::size_t longest_;
     csv_layout layout_;
-    std::optional<csv_reader> reader_;
-    std::string consumed_;  // the text before `unread`, until the layout is settled
-    std::string layout_warning_;
-    std::size_t examined_ = 0;
+    std::optional<csv_reader> reader_;  // once the layout is known, unless it has a problem
+    std::string problem_;               // why no further row can be read
+    std::string consumed_;              // the text before `unread`, until the layout is known
+    std::size_t examined_ = 0;          // the size of the text in which the layout was last looked for
     std::size_t to_skip_ = 0;
-    bool is_new_reader_ = false;
+    std::uint64_t header_line_ = 0;
+    std::string directive_;                               // the `#Fields` line in force
+    std::vector<std::string> fields_;                     // its names
+    std::optional<directive_finder> earlier_directives_;  // until the first row after the start or after resume()
+    bool is_new_reader_ = false, has_reported_waiting_ = false, has_reported_skipping_ = false;
 };
 
 }  // namespace

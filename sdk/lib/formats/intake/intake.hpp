@@ -29,6 +29,19 @@ public:
     // The next record is not the first of the file, which begins with these bytes. False: they are not enough to tell how to read it.
     virtual bool resume(std::string_view) { return true; }
 
+    // After resume(): whether the rest of the text before the next record must be passed too, as for a log with `#Fields` directives.
+    virtual bool needs_earlier_text() const { return false; }
+    virtual void pass_earlier_text(std::string_view) {}
+    // A short text that can be passed in place of all that was taken so far; empty if there is none.
+    virtual std::string summary_of_earlier_text() const { return {}; }
+
+    // A skipped CSV line, such as a repeated header, is a record without a message. `places` gets the size of the batch at each
+    // one. With `adds`, it becomes an empty message instead, for a caller that only counts records.
+    void track_skipped_rows(std::vector<std::uint32_t>* places, bool adds) noexcept {
+        skipped_rows_ = places;
+        adds_skipped_rows_ = adds;
+    }
+
     // While it is set, a record of several lines does not wait for the start of the next one.
     virtual void set_idle(bool) {}
 
@@ -93,6 +106,8 @@ protected:
     std::uint64_t lane_ = 0;
     std::vector<notice> notices_;
     std::int64_t lossy_rows_ = 0;
+    std::vector<std::uint32_t>* skipped_rows_ = nullptr;
+    bool adds_skipped_rows_ = false;
     bool requires_utf8_ = false;
 
 private:

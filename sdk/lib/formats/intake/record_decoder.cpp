@@ -25,6 +25,9 @@ file_start readable_start(std::string_view bytes, bool is_end_reached, const for
 }  // namespace
 
 void record_decoder::start(std::string subject, const intake_source& source, std::uint64_t origin) {
+    remember_earlier_text();
+    earlier_text_.reset();
+    missing_earlier_bytes_ = 0;
     subject_ = std::move(subject);
     intake_ = make_intake(options_, source);
     text_.start(origin);
@@ -56,9 +59,45 @@ std::uint64_t record_decoder::resume(std::uint64_t position, std::string_view fi
             position += unit - position % unit;
         }
         if (!intake_->resume(text)) throw undecodable(sdk::join("it has no CSV header in its first ", first_bytes.size(), " bytes"));
+        if (intake_->needs_earlier_text() && resumed_at_ > first_bytes.size())
+            ask_for_earlier_bytes(start, first_bytes, resumed_at_, origin);
     }
     text_.go_to(origin + position);
     return position;
+}
+
+void record_decoder::remember_earlier_text() {
+    constexpr std::size_t max_files = 256, max_summary_bytes = 16 << 10;
+    std::string text = intake_ ? intake_->summary_of_earlier_text() : "";
+    if (text.empty() || text.size() > max_summary_bytes) return;
+    if (summaries_.size() >= max_files) summaries_.clear();
+    summaries_[subject_] = {offset(), std::move(text)};
+}
+
+void record_decoder::ask_for_earlier_bytes(const file_start& start, std::string_view first_bytes, std::uint64_t position,
+                                           std::uint64_t origin) {
+    const auto known = summaries_.find(subject_);
+    if (known != summaries_.end() && known->second.offset == origin + position) {
+        intake_->pass_earlier_text(known->second.text);
+        return;
+    }
+    earlier_text_.emplace();
+    earlier_text_->append(first_bytes);
+    earlier_text_->set_encoding(start.encoding, start.skip);
+    earlier_text_->drop(earlier_text_->unread().size());
+    missing_earlier_bytes_ = position - first_bytes.size();
+}
+
+void record_decoder::pass_earlier_bytes(std::string_view bytes) {
+    bytes = bytes.substr(0, missing_earlier_bytes_);
+    if (bytes.empty()) throw undecodable("it has become shorter than its saved position");
+    earlier_text_->append(bytes);
+    intake_->pass_earlier_text(earlier_text_->unread());
+    earlier_text_->drop(earlier_text_->unread().size());
+    missing_earlier_bytes_ -= bytes.size();
+    if (missing_earlier_bytes_ > 0) return;
+    intake_->pass_earlier_text(std::string(1, intake_->line_end()));  // the position can be inside that character
+    earlier_text_.reset();
 }
 
 void record_decoder::check_size(std::uint64_t size, bool may_refuse) {
@@ -96,6 +135,7 @@ void record_decoder::begin_batch(std::uint64_t lane, std::vector<std::uint64_t>*
 }
 
 bool record_decoder::take(sdk::batch& batch, const batch_limits& limits, data_end end) {
+    if (missing_earlier_bytes_ > 0) throw std::logic_error("the text before the position was not passed to the decoder");
     if (!knows_start(end.is_reached)) return true;
     if (!std::exchange(intake_knows_batch_, true)) intake_->begin(batch, lane_, ends_);
     intake_->set_idle(end.is_idle);

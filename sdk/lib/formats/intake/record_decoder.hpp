@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 
 #include <mqb/sdk/host.hpp>
 
@@ -38,6 +39,9 @@ public:
     void start(std::string subject, const intake_source& source = {}, std::uint64_t origin = 0);
     // After start(): continues at a record inside the file. Returns the position from which the bytes must be supplied.
     std::uint64_t resume(std::uint64_t position, std::string_view first_bytes);
+    // After resume(): how many of the bytes between `first_bytes` and the position must still be passed, in order, before take().
+    std::uint64_t missing_earlier_bytes() const noexcept { return missing_earlier_bytes_; }
+    void pass_earlier_bytes(std::string_view bytes);
     // How many first bytes resume() needs at most.
     std::size_t header_limit() const noexcept { return options_.format == record_format::raw || is_binary(options_.format) ? 4 : 1 << 20; }
     // Warns or throws if a file of this size cannot consist of whole records.
@@ -54,6 +58,7 @@ public:
     // Before the first take() into a batch. `ends` gets the offset behind each message. Records that were delivered before are not
     // counted in metrics again.
     void begin_batch(std::uint64_t lane, std::vector<std::uint64_t>* ends, bool is_repeat = false) noexcept;
+    void track_skipped_rows(std::vector<std::uint32_t>* places, bool adds) noexcept { intake_->track_skipped_rows(places, adds); }
     // Returns false if the batch is full.
     bool take(sdk::batch& batch, const batch_limits& limits, data_end end);
     bool has_malformed() const noexcept { return malformed_.kind != found::more; }
@@ -79,6 +84,14 @@ private:
         std::optional<long_record> copy;  // of the supplied bytes, while the record may still be within the limit
     };
 
+    // What a file that was left at this offset needs of its earlier text.
+    struct text_summary {
+        std::uint64_t offset = 0;
+        std::string text;
+    };
+
+    void remember_earlier_text();
+    void ask_for_earlier_bytes(const file_start& start, std::string_view first_bytes, std::uint64_t position, std::uint64_t origin);
     bool knows_start(bool is_end_reached);
     void set_encoding(const file_start& start);
     look take_records(sdk::batch& batch, const batch_limits& limits, bool ends_record);
@@ -104,6 +117,10 @@ private:
     std::uint64_t resumed_at_ = 0, records_ = 0;
     std::uint64_t lines_ = 0;  // before the buffer
     bool may_use_file_ = false;
+
+    std::optional<decoded_text> earlier_text_;  // while bytes are missing
+    std::uint64_t missing_earlier_bytes_ = 0;
+    std::map<std::string, text_summary> summaries_;  // by subject, so that switching between growing files does not read them again
 
     std::uint64_t lane_ = 0;
     std::vector<std::uint64_t>* ends_ = nullptr;
