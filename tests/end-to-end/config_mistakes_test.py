@@ -16,10 +16,10 @@ routes:
           ü
 
     output:
-      file: {path: out, format: lines}
+      file: {path: out, format: lines, verbatim: true}
 """
 JSON_ROUTE = json.dumps(
-    {"routes": {"r": {"input": {"static": {"count": 1, "body": "${A}\nü"}}, "output": {"file": {"path": "out", "format": "lines"}}}}},
+    {"routes": {"r": {"input": {"static": {"count": 1, "body": "${A}\nü"}}, "output": {"file": {"path": "out", "format": "lines", "verbatim": True}}}}},
     indent="\t", ensure_ascii=False)
 DOTENV = "# Zürich\nB=y\n\nexport A=é\t# a comment\nC=z\n"
 SAVED_AS = {

@@ -2,6 +2,7 @@
 
 #include "xml/syntax.hpp"
 
+#include <mqb/base/utf8.hpp>
 #include <mqb/sdk/broker/destination.hpp>
 
 #include <utility>
@@ -112,6 +113,8 @@ void record_reader::check_root_attributes() {
 }
 
 void record_reader::check_text() {
+    if (open_elements_.empty() && !base::is_utf8(scanner_.marked_text()))
+        throw error("there is text outside the root element, and it is not UTF-8; check `encoding`");
     if (open_elements_.empty()) throw error("there is text outside the root element");
     if (!options_.record) skipped_ = "text in the root element is in no record; set format_options.record to the records' name to skip it";
 }
