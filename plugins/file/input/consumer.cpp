@@ -181,6 +181,8 @@ sdk::status consumer::receive(sdk::receive_call& call) {
         }
         if (slice.has_expired()) return call.nothing_now();
     }
+    // A failed route drops what it has not sent, so a drain first gets a provisional end and delivers the records before the fault.
+    if (postponed_ && postponed_->answer == sdk::status::bad_config && call.drains() && batches_.has_outstanding()) return sdk::status::end;
     if (postponed_) throw *std::exchange(postponed_, {});
     told_end_ = ended_;
     note_waiting(call);

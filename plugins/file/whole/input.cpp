@@ -178,6 +178,8 @@ void input::begin_file(const std::string& path, sdk::unique_fd descriptor) {
 sdk::status input::receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
     require_state_directory(settings_);
     if (has_ended_) return end_of_input(call);
+    // A failed route drops what it has not sent, so a drain first gets a provisional end and delivers the records before the fault.
+    if (file_ && file_->damage && drains_ && !is_pattern_ && batches_.has_outstanding()) return sdk::status::end;
     if (!file_ && !removable_.empty() && std::chrono::steady_clock::now() < next_file_) return wait_until(next_file_);
     if (file_ || open_next()) return read_batch(call);
     if (stream_) {

@@ -34,6 +34,7 @@ void record_decoder::start(std::string subject, const intake_source& source, std
     malformed_ = {};
     long_record_end_ = resumed_at_ = records_ = lines_ = 0;
     may_use_file_ = source.may_be_copied && !options_.encryption;
+    source_keeps_records_ = source.may_be_copied && !source.deletes_records;
     intake_knows_batch_ = false;
 }
 
@@ -222,7 +223,9 @@ void record_decoder::keep_malformed(const look& record) {
 void record_decoder::keep_long_part(const look& part) {
     const std::size_t free = options_.kept_bytes() - malformed_.bytes.size();
     malformed_.bytes.append(unread().substr(part.begin, std::min(free, part.size - part.earlier)));
-    if (part.size > options_.max_record_bytes) {
+    // A quote that is never closed makes the rest of the file one record, which is of no more use in a dead letter than in the file.
+    malformed_.is_cut = part.size > options_.max_record_bytes || (part.what == found::open_quote && source_keeps_records_);
+    if (malformed_.is_cut) {
         malformed_.copy.reset();
         return;
     }
@@ -282,7 +285,7 @@ bool record_decoder::add_malformed(sdk::batch& batch, const batch_limits& limits
     // CSV is often exported in a legacy encoding. Rejecting would divide the file by the letters that its rows happen to have.
     if (malformed_.is_invalid_text && is_table(options_.format) && !text_.encoding().is_stated() && !is_repeat_) throw undecodable(problem);
     if (!limits.admits(batch, malformed_.bytes.size())) return false;
-    if (malformed_.size > options_.max_record_bytes) problem += sdk::join("; only its first ", malformed_.bytes.size(), " bytes are kept");
+    if (malformed_.is_cut) problem += sdk::join("; only its first ", malformed_.bytes.size(), " bytes are kept");
     std::string reason;
     base::append_as_utf8(with_subject(subject_, problem), reason);
     batch.add_broken(malformed_.bytes, reason).lane(lane_);

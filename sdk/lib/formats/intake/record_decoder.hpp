@@ -80,7 +80,8 @@ private:
         std::uint64_t size = 0;
         std::uint64_t begin = 0, end = 0;
         std::uint64_t line = 0;
-        bool is_invalid_text = false;     // then `bytes` are not converted
+        bool is_invalid_text = false;  // then `bytes` are not converted
+        bool is_cut = false;
         std::optional<long_record> copy;  // of the supplied bytes, while the record may still be within the limit
     };
 
@@ -117,6 +118,7 @@ private:
     std::uint64_t resumed_at_ = 0, records_ = 0;
     std::uint64_t lines_ = 0;  // before the buffer
     bool may_use_file_ = false;
+    bool source_keeps_records_ = false;
 
     std::optional<decoded_text> earlier_text_;  // while bytes are missing
     std::uint64_t missing_earlier_bytes_ = 0;

@@ -198,6 +198,16 @@ TEST_CASE_FIXTURE(decoder_fixture, "an oversized record is not buffered, and onl
     }
 }
 
+TEST_CASE_FIXTURE(decoder_fixture, "a long record whose quote is never closed is kept whole only if the source deletes it") {
+    options.format = "csv";
+    const std::string record = '"' + std::string(5 << 20, 'y');
+    decode("a\nx\n" + record);
+    CHECK((payloads.at(1) == record.substr(0, 1 << 20)));
+    CHECK(errors.at(0).ends_with("the quote is stray, or the file is truncated; only its first 1048576 bytes are kept"));
+    decode("a\nx\n" + record, {.deletes_records = true});
+    CHECK((payloads.at(1) == record));
+}
+
 TEST_CASE_FIXTURE(decoder_fixture, "the error for an oversized record names a quote or a bracket that is not closed") {
     options.max_record_bytes = 100;
     std::string rows;
