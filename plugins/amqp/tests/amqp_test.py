@@ -98,7 +98,7 @@ class Amqp(contract.Contract, routes.Case):
         channel.queue_declare(self.name + "-first", arguments={"x-dead-letter-exchange": self.name, "x-message-ttl": 0})
         headers = {"void": None, "bool": True, "i8": Wire(b"b\xff"), "i16": Wire(b"s\xff\xfe"), "i32": -3, "i64": Wire(b"l" + struct.pack(">q", -4)),
                    "double": Wire(b"d" + struct.pack(">d", 0.1)), "time": datetime.datetime(2020, 1, 2), "bytes": b"\xff\0", "priority": "a header",
-                   "decimal": decimal.Decimal("1.25"), "table": {"a": {"b": "c"}}, "array": [None, None]}
+                   "decimal": decimal.Decimal("1.25"), "table": {"a": {"b": "c"}, b"\xff": "d"}, "array": [None, None]}
         properties = pika.BasicProperties(headers=headers, expiration="60000", priority=5, timestamp=1700000000, type="t", delivery_mode=2, message_id="m", app_id="a")
         with mock.patch("pika.data.encode_value", lambda pieces, value: pieces.append(value) or len(value) if isinstance(value, Wire) else encode(pieces, value)):
             channel.basic_publish(self.name, "", b"straight", properties)
@@ -110,7 +110,7 @@ class Amqp(contract.Contract, routes.Case):
                 self.assertEqual(vars(channel.basic_get(self.name + "-out", True)[1]), vars(channel.basic_get(self.name + "-copy", True)[1]))
         texts = json.loads(self.lines()[1])["metadata"]
         self.assertEqual([texts["amqp.header.priority" if name == "priority" else name] for name in headers],
-                         ["", "true", "-1", "-2", "-3", "-4", "0.1", "2020-01-02T00:00:00Z", "/wA=", "a header", "125e-2", '{"a":{"b":"c"}}', "[null,null]"])
+                         ["", "true", "-1", "-2", "-3", "-4", "0.1", "2020-01-02T00:00:00Z", "/wA=", "a header", "125e-2", '{"a":{"b":"c"},"/w==":"d"}', "[null,null]"])
         self.assertEqual(json.loads(texts["x-death"])[0]["reason"], "expired")
 
     def test_C033_a_message_that_always_fails_starves_nobody(self):

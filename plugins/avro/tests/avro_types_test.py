@@ -79,6 +79,8 @@ class Reading(AvroCase):
         data = data.replace(b"row 0", b"row \xff").replace(b"\x12row 15838", b"\x7erow 15838")
         self.assertEqual(self.read(data), [ROWS[1], *ROWS[3:6]])
         self.assertRegex("\n".join(self.errors()), "^.*not UTF-8.*\n.*records 3 to 3 of the block.*$")
+        shown = self.bridge("dlq", "show", self.dead_letters(self.last)[0]["id"], "--json", "--state-dir", self.last.state)
+        self.assertIn(b"row \xff", base64.b64decode(json.loads(shown.stdout)["payload_base64"]))
 
     def test_a_file_that_cannot_be_read_gives_the_cause(self):
         data = container(SIMPLE, ROWS, codec="snappy")

@@ -55,6 +55,10 @@ class Directory(Case):
             self.put({"a": members})
             self.assertEqual(self.received(source), lines)
 
+    def test_a_partition_that_is_not_utf8_stays_percent_encoded(self) -> None:
+        self.put({"d=caf%E9/a.jsonl": b"{}\n", "d=caf\udce9/b.jsonl": b"{}\n"})
+        self.assertEqual(self.drain_with_state(self.source()).stdout.split(), ['{"d":"caf%E9"}'] * 2)
+
     def test_each_name_selects_its_format(self) -> None:
         self.put({"a.csv.gz": gzip.compress(b"n\n1\n"), "b.json": b'[{"n":2}]', "d=x/c.jsonl": b'{"n":3}\n', "d=x/e.log.1": b"four\n"})
         result = self.drain_with_state(self.source())
