@@ -9,6 +9,7 @@ add_library(file_parts OBJECT
     input/followed_path.cpp input/input_file.cpp input/matched_files.cpp input/path_pattern.cpp input/rotation.cpp
     output/background_target.cpp output/output_claim.cpp output/output_file.cpp output/part_directory.cpp output/part_sender.cpp
     output/periodic_sync.cpp output/publisher.cpp output/rolled_files.cpp output/rolling.cpp output/target.cpp output/target_files.cpp
+    output/shared_sync.cpp output/sync_choice.cpp
     packed/batch_packer.cpp packed/packed_input.cpp packed/sealed_blocks.cpp small_file.cpp
     whole/destination.cpp whole/file_bytes.cpp whole/file_series.cpp whole/growing_file.cpp whole/input.cpp whole/journal.cpp
     whole/output.cpp whole/part_series.cpp whole/progress_command.cpp whole/progress_table.cpp whole/single_file.cpp

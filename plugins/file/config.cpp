@@ -223,7 +223,7 @@ std::string config::position_file(bool of_pattern) const {
 
 std::vector<std::string> config::warnings() const {
     std::vector<std::string> all = format_by_name ? std::vector<std::string>{} : format_warnings();
-    if (format.is_plugin() && (max_open_files != config{}.max_open_files || fsync_interval_ms != config{}.fsync_interval_ms))
+    if (format.is_plugin() && (max_open_files || fsync_interval_ms != config{}.fsync_interval_ms))
         all.push_back(sdk::join("`max_open_files` and `fsync_interval` are ignored with `format: ", format.name(), '`'));
     return all;
 }

@@ -8,7 +8,8 @@
 
 namespace mqb::file {
 
-enum class fsync_mode { by_input, off, batch, periodic };
+// An output replaces `by_input` by one of the others. Only that selects `at_end`.
+enum class fsync_mode { by_input, off, batch, periodic, at_end };
 
 // The block `rolling`.
 struct rolling_config {
@@ -56,7 +57,8 @@ struct config : format_options {
     std::string checkpoint_directory;    // not an option: the consumer sets it
     bool lacks_state_directory = false;  // likewise
     bool detects_compression = true;     // likewise
-    std::uint64_t fsync_interval_ms = 1000, max_open_files = 64;
+    std::uint64_t fsync_interval_ms = 1000;
+    std::optional<std::uint64_t> max_open_files;
 
     static constexpr auto own_options() {
         return sdk::options(
@@ -146,7 +148,8 @@ struct config : format_options {
                 .uri_query()
                 .doc("When written data is flushed to disk, which protects it from a power failure. `batch` flushes before messages are "
                      "acknowledged, `periodic` flushes within `fsync_interval`, and `off` leaves it to the kernel. `auto` means "
-                     "`periodic` if the route's input keeps its position and `path` is not a template, and otherwise `off`."),
+                     "`batch`, except that it flushes only at the end of a run that saves no position, and periodically behind an input "
+                     "that acknowledges nothing."),
             sdk::option("fsync_interval", &config::fsync_interval_ms)
                 .duration()
                 .by_default("1s")
@@ -155,12 +158,12 @@ struct config : format_options {
                 .uri_query()
                 .doc("The longest time that written data stays unflushed with `fsync: periodic`."),
             sdk::option("max_open_files", &config::max_open_files)
-                .by_default(64)
                 .at_least(1)
                 .at_most(100000)
                 .publisher_only()
                 .uri_query()
-                .doc("The maximum number of open files for a templated `path`. The least recently written one is closed first."),
+                .doc("The maximum number of open files for a templated `path`. The least recently written one is closed first. If "
+                     "unset, it is up to 4,096, as the descriptor limit of the process allows, or 256 with compression."),
             sdk::option("rolling", &config::rolling)
                 .publisher_only()
                 .doc("Starts a new file by size or time, and renames the previous one with a timestamp."),
@@ -271,7 +274,7 @@ struct config : format_options {
     packing packed() const { return packing_of(path); }
     intake_source source() const { return {is_group(), remove}; }
     bool is_parts() const { return name_by == "source_position" || idempotency.value_or(false); }
-    bool syncs() const noexcept { return fsync == fsync_mode::batch || fsync == fsync_mode::periodic; }
+    bool syncs() const noexcept { return fsync != fsync_mode::off && fsync != fsync_mode::by_input; }
     bool is_array() const noexcept { return format == record_format::json_array; }
     bool removes_files() const noexcept;
     bool is_excluded(const std::string& file) const;

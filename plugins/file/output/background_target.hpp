@@ -1,17 +1,19 @@
-// Writes large batches on a thread of its own, so that the route can read the next ones meanwhile.
+// Writes on a thread of its own, so that the route can read the next batches meanwhile, and so that those share a sync.
 #pragma once
 
 #include <condition_variable>
-#include <deque>
 #include <mutex>
+#include <span>
 #include <thread>
+#include <vector>
 
 #include "target.hpp"
 
 namespace mqb::file {
 
-// A small batch is written at once, unless others are waiting: handing it over would cost more than writing it.
-// The same holds for every batch if the process is limited to one CPU.
+// The thread works in rounds: it writes all waiting sends, commits them together, and completes them in order.
+// A small batch that needs no commit is written at once, unless others are waiting: handing it over would cost more than writing it.
+// The same holds for a large one if the process is limited to one CPU.
 class background_target : public target {
 public:
     background_target(const sdk::context& made, config chosen);
@@ -27,17 +29,27 @@ private:
         sdk::operation<sdk::send_call> call;
         bool is_cancelled = false;
         bool follows_failure = false;
+        sdk::status answer = sdk::status::cancelled;
     };
 
+    bool has_many_files() const noexcept;
     void write_queued();
+    std::vector<queued_send> take_round(std::unique_lock<std::mutex>& lock);
     // False: a message has to be sent again.
-    bool write(queued_send& one) noexcept;
+    bool run_round(std::span<queued_send> round);
+    void write_each(std::span<queued_send> round);
+    void write_merged(std::span<queued_send> round);
+    sdk::status try_send(sdk::send_call& call) noexcept;
+    void fail_round(std::span<queued_send> round, const shared_sync::failure& failed);
 
+    const bool takes_several_sends_;
     const bool can_overlap_;
+    const std::size_t send_window_;
     std::mutex mutex_;
     std::condition_variable changed_;
-    std::deque<queued_send> queue_;
+    std::vector<queued_send> queue_;
     bool is_writing_ = false, is_stopping_ = false;
+    bool has_failed_round_ = false;  // the last one; only the thread uses it
     std::thread writer_;
 };
 

@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include <fcntl.h>
@@ -26,6 +27,7 @@ std::string reason(int error) { return std::generic_category().message(error); }
 output_file::opened output_file::open(std::string_view delimiter, bool durable, const std::optional<csv_row_end>& row) {
     close();
     durable_ = durable;
+    unsynced_ = 0;
     if (path_ == standard_output) {
         if ((::fcntl(STDOUT_FILENO, F_GETFL) & O_ACCMODE) == O_RDONLY)
             throw sdk::bad_config("standard output is closed, or not for writing");
@@ -219,6 +221,7 @@ int output_file::write(std::string_view text) {
             ::fallocate(descriptor_, FALLOC_FL_KEEP_SIZE, static_cast<off_t>(begin_ + written_), static_cast<off_t>(text.size()));
         if (full != 0 && (errno == ENOSPC || errno == EDQUOT)) return errno;
     }
+    if (unsynced_ == 0) unsynced_from_ = position();
     while (!text.empty()) {
         const ssize_t size = ::write(descriptor_, text.data(), text.size());
         if (size < 0 && errno == EINTR) continue;
@@ -228,6 +231,7 @@ int output_file::write(std::string_view text) {
         }
         written_ += static_cast<std::uint64_t>(size);
         all_written_ += static_cast<std::uint64_t>(size);
+        unsynced_ += static_cast<std::uint64_t>(size);
         text.remove_prefix(static_cast<std::size_t>(size));
     }
     was_full_ = false;
@@ -245,10 +249,19 @@ bool output_file::take_back() {
     struct stat is {};
     // Somebody else's records behind ours are not ours to cut.
     const bool is_last = regular_ && ::fstat(descriptor_, &is) == 0 && static_cast<std::uint64_t>(is.st_size) == begin_ + written_;
-    if (is_last && ::ftruncate(descriptor_, static_cast<off_t>(begin_)) == 0) written_ = 0;
+    if (is_last && ::ftruncate(descriptor_, static_cast<off_t>(begin_)) == 0) unsynced_ -= std::min(unsynced_, std::exchange(written_, 0));
     has_part_ = has_part_ || (written_ > 0 && !how_.is_plain());
     return written_ == 0;
 }
+
+bool output_file::take_back_unsynced() {
+    if (unsynced_ == 0) return true;
+    begin_ = unsynced_from_;
+    written_ = unsynced_;
+    return take_back();
+}
+
+void output_file::start_writeback() const noexcept { ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE); }
 
 int output_file::sync() { return !is_synced() || ::fdatasync(descriptor_) == 0 ? 0 : errno; }
 

@@ -61,6 +61,11 @@ public:
     bool take_back();
     // 0, or errno. Standard output is never synchronised.
     int sync();
+    // Begins to write to the disk, and reports nothing.
+    void start_writeback() const noexcept;
+    void mark_synced() noexcept { unsynced_ = 0; }
+    // Like take_back, for all that was written since the file was opened or marked as synchronised.
+    bool take_back_unsynced();
     bool is_synced() const noexcept { return path_ != standard_output; }
     // While it is open.
     int descriptor() const noexcept { return descriptor_; }
@@ -92,6 +97,8 @@ private:
     std::uint64_t written_ = 0;  // bytes of the batch in the file
     std::uint64_t claimed_ = 0;  // from where on they are ours
     std::uint64_t all_written_ = 0;
+    std::uint64_t unsynced_from_ = 0;  // has a meaning while `unsynced_` is not 0
+    std::uint64_t unsynced_ = 0;       // bytes
 };
 
 }  // namespace mqb::file

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <utility>
 
 #include <unistd.h>
 
@@ -26,53 +27,60 @@ void periodic_sync::wrote(int descriptor) {
     bool is_first;
     {
         std::lock_guard lock(mutex_);
-        is_first = !dirty_;
-        descriptor_ = descriptor;
+        is_first = dirty_.empty();
         if (is_first) since_ = clock::now();
-        dirty_ = true;
+        dirty_.insert(descriptor);
     }
     if (is_first) changed_.notify_all();
 }
 
-int periodic_sync::error() {
+int periodic_sync::error(int descriptor) {
     std::lock_guard lock(mutex_);
-    return error_;
+    const auto found = errors_.find(descriptor);
+    return found != errors_.end() ? found->second : 0;
 }
 
-int periodic_sync::finish() {
+bool periodic_sync::has_errors() {
+    std::lock_guard lock(mutex_);
+    return !errors_.empty();
+}
+
+int periodic_sync::finish(int descriptor) {
     std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return !syncing_; });
-    if (dirty_ && error_ == 0 && ::fdatasync(descriptor_) != 0) error_ = errno;
-    dirty_ = false;
-    descriptor_ = -1;
-    return std::exchange(error_, 0);
+    changed_.wait(lock, [this, descriptor] { return syncing_ != descriptor; });
+    const bool is_dirty = dirty_.erase(descriptor) + round_.erase(descriptor) != 0;
+    if (const auto failed = errors_.extract(descriptor)) return failed.mapped();
+    return is_dirty && ::fdatasync(descriptor) != 0 ? errno : 0;
 }
 
 void periodic_sync::run() {
     std::unique_lock lock(mutex_);
     while (!stopping_) {
-        if (!dirty_ || error_ != 0) {
+        if (dirty_.empty())
             changed_.wait(lock);
-            continue;
-        }
-        if (const auto at = due(); clock::now() < at) {
+        else if (const auto at = due(); clock::now() < at)
             changed_.wait_until(lock, at);
-            continue;
-        }
-        dirty_ = false;
-        syncing_ = true;
-        const int descriptor = descriptor_;
+        else
+            sync_round(lock);
+    }
+}
+
+void periodic_sync::sync_round(std::unique_lock<std::mutex>& lock) {
+    const auto begin = clock::now();
+    round_ = std::exchange(dirty_, {});
+    while (!round_.empty()) {
+        const int descriptor = round_.extract(round_.begin()).value();
+        if (errors_.contains(descriptor)) continue;
+        syncing_ = descriptor;
         lock.unlock();
-        const auto begin = clock::now();
         const int error = ::fdatasync(descriptor) == 0 ? 0 : errno;
-        const auto took = clock::now() - begin;
         lock.lock();
-        // A disk that was slow once is forgotten in time.
-        longest_ = std::max<clock::duration>(took, longest_ - longest_ / 8);
-        syncing_ = false;
-        if (error != 0) error_ = error;
+        syncing_ = -1;
+        if (error != 0) errors_.emplace(descriptor, error);
         changed_.notify_all();
     }
+    // A disk that was slow once is forgotten in time.
+    longest_ = std::max<clock::duration>(clock::now() - begin, longest_ - longest_ / 8);
 }
 
 }  // namespace mqb::file

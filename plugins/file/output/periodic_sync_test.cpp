@@ -19,7 +19,7 @@ TEST_CASE("what was written is synchronised within the interval, once for all th
     syncs.wait_for(1);
     CHECK(std::chrono::steady_clock::now() - written >= 100ms);  // half of it is for the sync itself
     CHECK(syncs.descriptors() == std::vector<int>{7});
-    CHECK(sync.finish() == 0);
+    CHECK(sync.finish(7) == 0);
     CHECK(syncs.descriptors() == std::vector<int>{7});  // nothing is left to do
 }
 
@@ -31,10 +31,10 @@ TEST_CASE("what is written while a sync is going on is synchronised by the next 
     sync.wrote(7);
     syncs.wait_for(1);
     sync.wrote(7);
-    CHECK(sync.error() == 0);  // not blocked
+    CHECK(sync.error(7) == 0);  // not blocked
     syncs.let_go();
     syncs.wait_for(2);
-    CHECK(sync.finish() == 0);
+    CHECK(sync.finish(7) == 0);
     CHECK(syncs.descriptors() == std::vector<int>{7, 7});
 }
 
@@ -43,10 +43,10 @@ TEST_CASE("the end brings the rest to the disk, long before the interval is over
     periodic_sync sync(1h);
     sync.start();
     sync.wrote(7);
-    CHECK(sync.finish() == 0);
+    CHECK(sync.finish(7) == 0);
     CHECK(syncs.descriptors() == std::vector<int>{7});
     sync.wrote(8);
-    CHECK(sync.finish() == 0);
+    CHECK(sync.finish(8) == 0);
     CHECK(syncs.descriptors() == std::vector<int>{7, 8});
 }
 
@@ -57,8 +57,8 @@ TEST_CASE("a sync that failed is never tried again, and told until the file is g
     syncs.fail_next(EIO);
     sync.wrote(7);
     syncs.wait_for(1);
-    while (sync.error() == 0) std::this_thread::yield();
-    CHECK(sync.error() == EIO);
+    while (sync.error(7) == 0) std::this_thread::yield();
+    CHECK(sync.error(7) == EIO);
     sync.wrote(7);
     periodic_sync other(1ms);  // long enough for another try
     other.start();
@@ -67,17 +67,31 @@ TEST_CASE("a sync that failed is never tried again, and told until the file is g
         syncs.wait_for(i);
     }
     CHECK(syncs.descriptors()[1] == 9);
-    CHECK(sync.finish() == EIO);
+    CHECK(sync.finish(7) == EIO);
     const std::vector<int> all = syncs.descriptors();
     CHECK(std::count(all.begin(), all.end(), 7) == 1);
     sync.wrote(8);  // the file was opened again
-    CHECK(sync.finish() == 0);
+    CHECK(sync.finish(8) == 0);
 }
 
 TEST_CASE("one that was never started, or never written to, ends") {
     sync_under_test syncs;
     periodic_sync sync(1ms), other(1ms);
     other.start();
-    CHECK(sync.finish() == 0);
+    CHECK(sync.finish(7) == 0);
     CHECK(syncs.descriptors().empty());
+}
+
+TEST_CASE("one thread synchronises several files, and an error stays with its file") {
+    sync_under_test syncs;
+    periodic_sync sync(1ms);
+    syncs.fail_next(EIO);
+    sync.wrote(7);
+    sync.wrote(8);
+    sync.start();
+    syncs.wait_for(2);
+    CHECK(sync.finish(8) == 0);
+    CHECK(sync.has_errors());
+    CHECK(sync.finish(7) == EIO);
+    CHECK_FALSE(sync.has_errors());
 }

@@ -60,12 +60,11 @@ bool starts_with_envelope(std::string_view text) {
 
 }  // namespace
 
-publisher::publisher(const sdk::context& made, config chosen)
+publisher::publisher(const sdk::context& made, config chosen, output_syncs& syncs)
     : sdk::publisher(made), config_(normalized(std::move(chosen), MQB_SIDE_PUBLISHER)),
-      output_(config_.path, config_.packed(), config_.frame()), delimiter_(config_.delimiter_text()), records_(config_, config_.path) {
+      output_(config_.path, config_.packed(), config_.frame()), syncs_(syncs), delimiter_(config_.delimiter_text()),
+      records_(config_, config_.path) {
     if (config_.is_parts()) parts_.emplace(host(), config_, records_);
-    if (config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_)
-        periodic_.emplace(std::chrono::milliseconds(config_.fsync_interval_ms));
     if (config_.rolls()) rolling_.emplace(config_.rolling, config_.path);
     if (!config_.packed().is_plain()) packer_ = std::make_unique<batch_packer>(config_);
 }
@@ -89,8 +88,9 @@ void publisher::connect() {
 
 // What was written of it goes to the disk first.
 void publisher::close() {
-    if (std::exchange(array_is_open_, false)) close_array();
-    const int error = periodic_ ? periodic_->finish() : 0;
+    if (std::exchange(array_is_open_, false) && output_.is_open()) close_array();
+    syncs_.shared.release(output_);
+    const int error = is_periodic() && output_.is_open() ? syncs_.periodic.finish(output_.descriptor()) : 0;
     if (error != 0 && !told_unsynced_) host().error(unsynced_text(error));
     told_unsynced_ = false;
     output_.close();
@@ -99,7 +99,7 @@ void publisher::close() {
 // What is not open as it should be is not written.
 void publisher::open() {
     close();
-    if (periodic_) periodic_->start();
+    if (is_periodic()) syncs_.periodic.start();
     try {
         open_file();
     } catch (...) {
@@ -107,10 +107,22 @@ void publisher::open() {
         throw;
     }
     was_open_ = true;
+    if (shares_sync() && !syncs_when_opened()) syncs_.shared.add_name(config_.path);
+}
+
+bool publisher::shares_sync() const noexcept {
+    return (config_.fsync == fsync_mode::batch || config_.fsync == fsync_mode::at_end) && output_.is_synced();
+}
+
+// Whether the file's name and its claim go to the disk before anything is written. That is two syncs for each file of a template, so
+// those do without, unless a partial record that no claim covers would make the file unreadable.
+bool publisher::syncs_when_opened() const {
+    if (config_.fsync == fsync_mode::batch) return !has_siblings_ || packer_ || is_binary(config_.format) || config_.is_array();
+    return config_.fsync == fsync_mode::periodic;
 }
 
 void publisher::open_file() {
-    const output_file::opened is = output_.open(delimiter_, config_.syncs(), records_.row_end());
+    const output_file::opened is = output_.open(delimiter_, syncs_when_opened(), records_.row_end());
     if (packer_) check_packed(is);
     mend_ = is.unended;
     starts_ = false;
@@ -253,11 +265,12 @@ sdk::status publisher::send(sdk::send_call& call) {
         ++runs_;
         mend_before_ = mend_;
         starts_before_ = starts_;
+        if (shares_sync()) syncs_.shared.add(output_);
         const int error = write_run(call, first, end);
         tell_warnings();
         if (error != 0) return fail(call, first, error);
-        if (const int unsynced = sync(); unsynced != 0) return fail_sync(call, first, unsynced);
         if (output_.written() > 0) {
+            schedule_sync();
             mend_ = starts_ = false;
             if (rolling_) rolling_->wrote(now_ms());
         }
@@ -269,7 +282,7 @@ sdk::status publisher::send(sdk::send_call& call) {
 }
 
 std::string publisher::unsynced() {
-    const int error = periodic_ ? periodic_->error() : 0;
+    const int error = is_periodic() && output_.is_open() ? syncs_.periodic.error(output_.descriptor()) : 0;
     if (error != 0) told_unsynced_ = true;
     return error != 0 ? unsynced_text(error) : std::string{};
 }
@@ -417,24 +430,20 @@ int publisher::flush(bool last) {
     return error;
 }
 
-int publisher::sync() {
-    if (periodic_ && output_.written() > 0) periodic_->wrote(output_.descriptor());
-    return config_.fsync == fsync_mode::batch ? output_.sync() : 0;
+// The sync at the end of a run has to fit into the shutdown timeout, so most of the data is on its way by then.
+void publisher::schedule_sync() {
+    constexpr std::uint64_t writeback_bytes = 32 << 20;
+    if (is_periodic()) syncs_.periodic.wrote(output_.descriptor());
+    if (config_.fsync != fsync_mode::at_end || !output_.is_synced()) return;
+    bytes_since_writeback_ += output_.written();
+    if (bytes_since_writeback_ < writeback_bytes) return;
+    bytes_since_writeback_ = 0;
+    output_.start_writeback();
 }
 
 std::string publisher::unsynced_text(int error) const {
     return sdk::join("file target '", config_.path, "': acknowledged data from the last ", config_.fsync_interval_ms,
                      " ms may not be on the disk: it cannot be synchronised: ", std::generic_category().message(error));
-}
-
-// The batch is written again, into a file that is opened again: that it was there does not say that it ever reaches the disk.
-sdk::status publisher::fail_sync(const sdk::send_call& call, std::uint32_t first, int error) {
-    const std::string why = sdk::join("cannot synchronise file target '", config_.path, "': ", std::generic_category().message(error));
-    if (output_.take_back())
-        mark_unwritten(call, first, error, why + "; the batch was rolled back");
-    else
-        call.uncertain(first, why + "; the batch is in the file");
-    return call.fail(sdk::status::disconnected, why);
 }
 
 // Of a file everything is taken back, so that all was not sent. Where that cannot be done, what is whole in there is done, when it is
@@ -446,11 +455,11 @@ sdk::status publisher::fail(const sdk::send_call& call, std::uint32_t first, int
         sdk::join("cannot write to file target '", config_.path,
                   "': ", has_no_reader ? "standard output was closed by its reader" : std::generic_category().message(error));
     const bool taken_back = output_.take_back();
-    const int unsynced = taken_back ? 0 : sync();
     if (!taken_back) {
+        schedule_sync();
         const auto whole = std::ranges::find_if(ends_, [this](std::uint64_t end) { return end > output_.written(); }) - ends_.begin();
         // Of a packed batch that is not whole nothing can be read.
-        const std::uint32_t next = packer_ || unsynced != 0 ? first : first + static_cast<std::uint32_t>(whole);
+        const std::uint32_t next = packer_ ? first : first + static_cast<std::uint32_t>(whole);
         answer(call, first, next);
         if (next < call.size()) call.uncertain(next, why + "; a part of the record may be in the file");
         mend_ = !packer_ && !is_binary(config_.format);
@@ -464,7 +473,7 @@ sdk::status publisher::fail(const sdk::send_call& call, std::uint32_t first, int
     if (has_no_reader) return call.fail(sdk::status::bad_config, why);
     const bool is_wait = files::needs_wait(error);
     // A packed file that keeps a part of a batch is opened again, which cuts it.
-    return call.fail(is_wait && (taken_back || !packer_) && unsynced == 0 ? sdk::status::retry : sdk::status::disconnected, why);
+    return call.fail(is_wait && (taken_back || !packer_) ? sdk::status::retry : sdk::status::disconnected, why);
 }
 
 }  // namespace mqb::file

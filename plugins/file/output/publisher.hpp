@@ -13,17 +13,17 @@
 #include "formats/record_writer.hpp"
 #include "formats/text_buffer.hpp"
 #include "output_file.hpp"
+#include "output_syncs.hpp"
 #include "packed/batch_packer.hpp"
 #include "part_sender.hpp"
-#include "periodic_sync.hpp"
 #include "rolling.hpp"
 
 namespace mqb::file {
 
-// Everything answers at once; nothing is held between sends.
+// Everything answers at once; nothing is held between sends. With a shared sync, what it calls done is on the disk only after the commit.
 class publisher : public sdk::publisher {
 public:
-    publisher(const sdk::context& made, config chosen);
+    publisher(const sdk::context& made, config chosen, output_syncs& syncs);
     ~publisher();
     static sdk::promises promise(const config& chosen);
 
@@ -85,10 +85,12 @@ private:
     void tell_warnings();
     int write_out(std::string_view text, bool last);
     int flush(bool last = false);
-    int sync();
+    bool shares_sync() const noexcept;
+    bool is_periodic() const noexcept { return config_.fsync == fsync_mode::periodic && output_.is_synced() && !parts_; }
+    bool syncs_when_opened() const;
+    void schedule_sync();
     std::string unsynced_text(int error) const;
     sdk::status fail(const sdk::send_call& call, std::uint32_t first, int error);
-    sdk::status fail_sync(const sdk::send_call& call, std::uint32_t first, int error);
     std::int64_t now_ms() const { return static_cast<std::int64_t>(host().wall() / 1000000); }
 
     static constexpr int not_written = -1;  // no errno
@@ -96,7 +98,8 @@ private:
     config config_;
     output_file output_;
     std::unique_ptr<batch_packer> packer_;  // none: the text is written as it is
-    std::optional<periodic_sync> periodic_;
+    output_syncs& syncs_;
+    std::uint64_t bytes_since_writeback_ = 0;
     bool told_unsynced_ = false;
     std::optional<rolling> rolling_;
     bool has_siblings_ = false;

@@ -102,7 +102,7 @@ TEST_CASE("parts: large records and parts are written in pieces") {
     std::vector<positioned> batch;
     std::string expected = "0-59:";
     for (int i = 0; i < 60; ++i) {
-        batch.push_back({i, std::string(static_cast<std::size_t>(i * i * 100), static_cast<char>('a' + i % 26))});
+        batch.push_back({i, std::string(static_cast<std::size_t>(i * i * 100 + 1), static_cast<char>('a' + i % 26))});
         expected += batch.back().payload;
     }
     CHECK(p.send(batch) == MQB_OK);

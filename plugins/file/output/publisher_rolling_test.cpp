@@ -42,7 +42,7 @@ std::vector<std::string> contents(const scratch& dir) {
 
 TEST_CASE("rolling: the record that has no room begins the next file, also inside a batch") {
     scratch dir;
-    rolling_publisher p(config(dir / "out.txt", R"("max_bytes":10)"));
+    rolling_publisher p(config(dir / "out.txt", R"("max_bytes":10)", "raw", R"(,"verbatim":true)"));
     p.connect();
     CHECK(p.send({"aaaa", "bbbb", "c", "dddddddddddddddd", "", "e"}) == MQB_OK);
     CHECK(p.outcomes == results(6, MQB_DONE));
@@ -64,7 +64,7 @@ TEST_CASE("rolling: large records and large batches are in one file each, whole"
         payloads.emplace_back(static_cast<std::size_t>(i * i * 11 % 400000), static_cast<char>('a' + i % 26));
         expected += payloads.back() + "\n";
     }
-    rolling_publisher p(config(dir / "out", R"("max_bytes":"600k")"));
+    rolling_publisher p(config(dir / "out", R"("max_bytes":"600k")", "raw", R"(,"verbatim":true)"));
     p.connect();
     CHECK(p.send(payloads) == MQB_OK);
     std::string all;

@@ -27,18 +27,33 @@ TEST_CASE("fsync batch: a batch is on the disk before it is done") {
     CHECK(syncs.descriptors().size() == before + 2);
 }
 
-TEST_CASE("fsync auto: what an input will not give again is synchronised") {
-    for (const bool keeps : {false, true}) {
+TEST_CASE("fsync auto: a batch is on the disk before it is done, wherever that makes somebody forget it") {
+    const std::uint32_t inputs[] = {0, MQB_ACKNOWLEDGES, MQB_KEEPS_POSITION | MQB_FINITE, MQB_EMPTIED_AT_STOP | MQB_FINITE};
+    for (const std::uint32_t input : inputs) {
         scratch dir;
         sync_under_test syncs;
-        std::size_t before = 0;
-        {
-            publisher_under_test p(config(dir / "out", R"("auto")"), keeps ? MQB_KEEPS_POSITION : MQB_ACKNOWLEDGES);
-            p.connect();
-            before = syncs.descriptors().size();
-            CHECK(p.send({"a"}) == MQB_OK);
-        }
-        CHECK((syncs.descriptors().size() > before) == keeps);
+        publisher_under_test p(config(dir / "out", R"("auto")"), input);
+        p.connect();
+        const std::size_t before = syncs.descriptors().size();
+        CHECK(p.send({"a"}) == MQB_OK);
+        CHECK(syncs.descriptors().size() == before + 1);
+    }
+}
+
+TEST_CASE("fsync auto: a run that saves no position has one sync at its end, and fails with it") {
+    for (const int error : {0, EIO}) {
+        scratch dir;
+        sync_under_test syncs;
+        publisher_under_test p(config(dir / "out", R"("auto")"), MQB_ACKNOWLEDGES | MQB_FINITE);
+        p.connect();
+        CHECK(p.send({"a"}) == MQB_OK);
+        CHECK(p.send({"b"}) == MQB_OK);
+        CHECK(syncs.descriptors().empty());
+        syncs.fail_next(error);
+        CHECK(p.send({}) == (error == 0 ? MQB_OK : MQB_BAD_CONFIG));
+        CHECK(syncs.descriptors().size() == 1);
+        CHECK(syncs.last_folder() == (error == 0 ? dir.path : ""));
+        CHECK(content_of(dir / "out") == "a\nb\n");
     }
 }
 

@@ -22,7 +22,7 @@ std::string refused(const std::string& configuration) {
 
 TEST_CASE("batches are appended in order, in every format") {
     scratch dir;
-    publisher_under_test raw(config(dir / "raw"));
+    publisher_under_test raw(config(dir / "raw", R"("format":"lines","verbatim":true)"));
     CHECK(raw.connect() == "");
     CHECK(raw.send({"a", "", "b\r"}) == MQB_OK);
     CHECK(raw.outcomes == results{MQB_DONE, MQB_DONE, MQB_DONE});
@@ -50,7 +50,7 @@ TEST_CASE("large payloads and large batches are written whole") {
         payloads.emplace_back(static_cast<std::size_t>(i * i * 11 % 400000), static_cast<char>('a' + i % 26));
         expected += payloads.back() + "\n";
     }
-    publisher_under_test p(config(dir / "out"));
+    publisher_under_test p(config(dir / "out", R"("format":"lines","verbatim":true)"));
     p.connect();
     CHECK(p.send(payloads) == MQB_OK);
     CHECK(content_of(dir / "out") == expected);
@@ -58,7 +58,7 @@ TEST_CASE("large payloads and large batches are written whole") {
 
 TEST_CASE("what is longer than max_message_bytes is refused, and the rest of its batch is written") {
     scratch dir;
-    publisher_under_test p(config(dir / "out", R"("format":"lines","max_message_bytes":3)"));
+    publisher_under_test p(config(dir / "out", R"("format":"lines","verbatim":true,"max_message_bytes":3)"));
     p.connect();
     CHECK(p.send({"long1", "abc", "long2", "", "long3"}) == MQB_OK);
     CHECK(p.outcomes == results{MQB_REFUSED, MQB_DONE, MQB_REFUSED, MQB_DONE, MQB_REFUSED});

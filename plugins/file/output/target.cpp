@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <exception>
 
+#include "own_send.hpp"
+#include "sync_choice.hpp"
 #include "write_failure.hpp"
 
 namespace mqb::file {
@@ -32,41 +34,30 @@ std::string_view why_no_path(std::string_view path, std::size_t suffix_bytes) {
 
 namespace {
 
-// What the publisher of one file is asked, and what it says.
-struct part_call : mqb_send {
-    part_call(std::vector<mqb_message>& sent, std::vector<mqb_outcome>& results,
-              std::vector<std::pair<std::uint32_t, std::string>>& explained)
-        : mqb_send{}, texts(explained) {
-        call.struct_size = sizeof(mqb_send);
-        call.explain = [](mqb_call* self, std::uint32_t index, mqb_text text) {
-            part_call& mine = *reinterpret_cast<part_call*>(self);
-            if (index == MQB_WHOLE_CALL)
-                mine.why = sdk::view(text);
-            else
-                mine.texts.emplace_back(index, sdk::view(text));
-        };
-        messages = mqb_list_of(sent.data(), static_cast<std::uint32_t>(sent.size()), sizeof(mqb_message));
-        outcomes = mqb_list_of(results.data(), static_cast<std::uint32_t>(results.size()), sizeof(mqb_outcome));
-    }
-    std::vector<std::pair<std::uint32_t, std::string>>& texts;
-    std::string why;
-};
-
-// What a power cut takes of the output cannot be read again from an input that has gone on. Of a template each file that is
-// closed for another one would be synchronised, many times for a batch: that has to be asked for.
 config with_fsync(config chosen, const sdk::context& made) {
-    if (chosen.fsync == fsync_mode::by_input)
-        chosen.fsync = made.input_promises(MQB_KEEPS_POSITION) && !chosen.path.has_tokens() ? fsync_mode::periodic : fsync_mode::off;
+    chosen.fsync = choose_sync(chosen.fsync, made);
     return chosen;
 }
 
 }  // namespace
 
 target::target(const sdk::context& made, config chosen)
-    : sdk::publisher(made), config_(with_fsync(std::move(chosen), made)), files_(made.raw().host, config_) {
+    : sdk::publisher(made), config_(with_fsync(std::move(chosen), made)), syncs_(config_), files_(made.raw().host, config_, syncs_) {
     for (const std::string& text : config_.warnings()) host().warning("file target '", config_.path, "': ", text);
-    if (!config_.path.has_tokens()) one_.emplace(made, config_);
+    if (!config_.path.has_tokens()) one_.emplace(made, config_, syncs_);
 }
+
+target::~target() {
+    if (const auto failed = syncs_.shared.commit(false)) host().error(failed->text, "; the written data may not be on the disk");
+}
+
+// Parts are synchronised one by one, as they get their names.
+bool target::needs_commit(const sdk::send_call& call) const {
+    if (config_.is_parts() || config_.path == "-" || config_.path == standard_output) return false;
+    return config_.fsync == (call.flushes() ? fsync_mode::at_end : fsync_mode::batch);
+}
+
+std::optional<shared_sync::failure> target::commit() { return syncs_.shared.commit(config_.fsync == fsync_mode::batch); }
 
 // Where a file is rolled in the middle of a send, what is behind that in other files is not taken back.
 sdk::promises target::promise(const config& chosen) {
@@ -115,6 +106,7 @@ std::uint32_t target::gather(const sdk::send_call& call, std::uint32_t first) {
     place_of_.clear();
     refused_.clear();
     lock_error_.clear();
+    const std::size_t max_files = files_.update_limit();
     for (std::uint32_t i = first; i < call.size(); ++i) {
         mqb_message message;
         mqb_message_copy(&call.raw().messages, i, &message);
@@ -123,7 +115,7 @@ std::uint32_t target::gather(const sdk::send_call& call, std::uint32_t first) {
             continue;
         }
         const auto known = place_of_.find(path_);
-        if (known == place_of_.end() && (count_ == config_.max_open_files || is_still_locked(path_))) return i;
+        if (known == place_of_.end() && (count_ == max_files || is_still_locked(path_))) return i;
         group& g = known == place_of_.end() ? group_of(path_) : groups_[known->second];
         g.messages.push_back(message);
         g.indexes.push_back(i);
@@ -163,7 +155,7 @@ std::string_view target::fault_of(const mqb_message& message) {
 
 target::write_result target::write(group& g) {
     g.outcomes.assign(g.messages.size(), mqb_outcome{});
-    part_call part(g.messages, g.outcomes, g.texts);
+    own_send part(g.messages, g.outcomes, g.texts);
     try {
         file::publisher& file = files_.open(g.path);
         sdk::send_call call(part, file);

@@ -26,10 +26,20 @@ std::string_view why_no_path(std::string_view path, std::size_t suffix_bytes);
 class target : public sdk::publisher {
 public:
     target(const sdk::context& made, config chosen);
+    ~target();
+    target(const target&) = delete;
+    target& operator=(const target&) = delete;
     static sdk::promises promise(const config& chosen);
 
     void connect();
     sdk::status send(sdk::send_call& call);
+
+protected:
+    // Whether the call may be completed only after commit().
+    bool needs_commit(const sdk::send_call& call) const;
+    std::optional<shared_sync::failure> commit();
+    // How many files the last send has written together; 0 without a template.
+    std::size_t files_of_last_send() const noexcept { return count_; }
 
 private:
     // Of one file in the messages that are written together, in order.
@@ -61,6 +71,7 @@ private:
     static void tell(const sdk::send_call& call, const group& g);
 
     const config config_;
+    output_syncs syncs_;
     std::optional<file::publisher> one_;  // where the path has no tokens
     target_files files_;
     std::vector<group> groups_;  // the first count_ are in use

@@ -18,10 +18,13 @@ namespace mqb::file {
 // One thread at a time.
 class target_files {
 public:
-    target_files(mqb_host* host, const config& of) : host_(host), config_(of) {}
+    target_files(mqb_host* host, const config& of, output_syncs& syncs) : host_(host), config_(of), syncs_(syncs) {}
+    ~target_files();
     target_files(const target_files&) = delete;
     target_files& operator=(const target_files&) = delete;
 
+    // How many files may be open from now until the next call.
+    std::size_t update_limit();
     // The file of that path, open; the folders that it lacks are made. Where too many would be open, the one that was asked for least
     // recently is closed, which brings it to the disk as the end of the route does. Throws sdk::failure.
     publisher& open(const std::string& path);
@@ -38,9 +41,12 @@ private:
         std::unique_ptr<publisher> by;
     };
     void make_folders(const std::string& path) const;
+    void close(std::list<open_file>::iterator file);
 
     mqb_host* host_;
     const config& config_;
+    output_syncs& syncs_;
+    std::size_t limit_ = 1;
     std::list<open_file> all_;  // the one that was asked for last is the first
     std::unordered_map<std::string_view, std::list<open_file>::iterator> by_path_;
 };

@@ -169,6 +169,23 @@ TEST_CASE("no more files are open than may be; one that was closed is gone on wi
     CHECK(files_of(dir) == std::vector<std::string>{"a", "a.writing", "b", "c", "d", "d.writing"});
 }
 
+TEST_CASE("hundreds of files stay open by default, as far as the descriptor limit allows") {
+    rlimit original{};
+    REQUIRE(::getrlimit(RLIMIT_NOFILE, &original) == 0);
+    std::vector<std::string> payloads;
+    for (int n = 0; n < 300; ++n) payloads.push_back(std::to_string(n) + ":x");
+    for (const rlim_t descriptors : {rlim_t{256}, std::min<rlim_t>(original.rlim_max, 4096)}) {
+        const rlimit lowered{descriptors, original.rlim_max};
+        REQUIRE(::setrlimit(RLIMIT_NOFILE, &lowered) == 0);
+        scratch dir;
+        const std::size_t before = open_files();
+        files_under_test p(dir, R"("fsync":"off")");
+        CHECK(p.send(payloads) == MQB_OK);
+        CHECK(open_files() - before == 2 * std::min<std::size_t>(payloads.size(), descriptors / 8));
+    }
+    ::setrlimit(RLIMIT_NOFILE, &original);
+}
+
 TEST_CASE("fsync periodic: a file that is closed for want of room is on the disk before") {
     scratch dir;
     sync_under_test syncs;

@@ -1,12 +1,14 @@
 #include "destination.hpp"
 
+#include "output/sync_choice.hpp"
+
 namespace mqb::file::whole {
 
 output_context::output_context(const sdk::context& context, config options)
     : settings(normalized(std::move(options), MQB_SIDE_PUBLISHER)), host(context.host()),
       file_format(make_format(context, settings, MQB_SIDE_PUBLISHER)), has_end(context.drains() || context.input_promises(MQB_FINITE)),
-      is_one_shot(has_end && !context.input_promises(MQB_KEEPS_POSITION)),
-      syncs(settings.syncs() || (settings.fsync == fsync_mode::by_input && !is_one_shot)) {}
+      is_one_shot(has_end && !context.input_promises(MQB_KEEPS_POSITION)), syncs(settings.fsync != fsync_mode::off),
+      syncs_batches(syncs && choose_sync(settings.fsync, context) != fsync_mode::at_end) {}
 
 bool output_context::refuse_oversized(const sdk::send_call& call, std::uint32_t index) const {
     const std::size_t size = call[index].payload().size();

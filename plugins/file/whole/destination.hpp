@@ -22,9 +22,10 @@ struct output_context {
     const config settings;
     const sdk::host_ref host;
     const std::unique_ptr<format> file_format;
-    const bool has_end;      // the route ends with its input
-    const bool is_one_shot;  // it also keeps no position, so another run starts again
-    const bool syncs;
+    const bool has_end;        // the route ends with its input
+    const bool is_one_shot;    // it also keeps no position, so another run starts again
+    const bool syncs;          // a finished file
+    const bool syncs_batches;  // also what an unfinished one gets
     bool has_input_ended = false;
     std::atomic<bool> is_cancelled = false;  // of the running call
 };

@@ -29,6 +29,12 @@ void growing_file::add(const sdk::send_call& call) {
     confirm_accepted(call);
 }
 
+void growing_file::finish() {
+    if (!context_.syncs || context_.syncs_batches || !claim_.held()) return;
+    if (::fdatasync(open_repaired().get()) != 0) check_write(errno, path_);
+    check_write(base::sync_directory_of(path_), path_);
+}
+
 std::string growing_file::encode(const sdk::send_call& call) const {
     std::string bytes;
     const auto collect = [&bytes](std::string_view piece) {
@@ -63,7 +69,7 @@ sdk::unique_fd growing_file::open_repaired() {
         context_.host.warning("file target '", path_, "': ", look.size - batch->from,
                               " bytes of a partial batch were removed from its end");
     }
-    check_write(claim_.write(std::nullopt, context_.syncs), claim_.path());
+    check_write(claim_.write(std::nullopt, context_.syncs_batches), claim_.path());
     return file;
 }
 
@@ -72,11 +78,11 @@ void growing_file::append(std::string_view bytes) {
     const off_t size = ::lseek(file.get(), 0, SEEK_END);
     if (size < 0) check_write(errno, path_);
     const output_claim::place batch{static_cast<std::uint64_t>(size), output_claim::id_of(file.get())};
-    check_write(claim_.write(batch, context_.syncs), claim_.path());
+    check_write(claim_.write(batch, context_.syncs_batches), claim_.path());
     check_write(base::write_all(file.get(), bytes), path_);
-    if (context_.syncs && ::fdatasync(file.get()) != 0) check_write(errno, path_);
-    if (context_.syncs && size == 0) check_write(base::sync_directory_of(path_), path_);
-    check_write(claim_.write(std::nullopt, context_.syncs), claim_.path());
+    if (context_.syncs_batches && ::fdatasync(file.get()) != 0) check_write(errno, path_);
+    if (context_.syncs_batches && size == 0) check_write(base::sync_directory_of(path_), path_);
+    check_write(claim_.write(std::nullopt, context_.syncs_batches), claim_.path());
 }
 
 }  // namespace mqb::file::whole

@@ -16,6 +16,7 @@ public:
 
     void open() override;
     void add(const sdk::send_call& call) override;
+    void finish() override;
 
 private:
     std::string encode(const sdk::send_call& call) const;

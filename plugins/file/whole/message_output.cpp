@@ -27,7 +27,26 @@ void message_output::connect() {
     if (!context_.settings.path.has_tokens()) check_write(create_parents(path_, context_.syncs), path_);
 }
 
+// The files of a batch share the sync of their directory. That of a file which is already gone is synchronised all the same, because it
+// may have been removed just before a crash. Writing a file again only replaces it.
 sdk::status message_output::send(sdk::send_call& call) {
+    changed_directories_.clear();
+    const sdk::status answer = write_messages(call);
+    if (!context_.syncs) return answer;
+    for (const std::string& directory : changed_directories_) {
+        const int error = base::sync_directory_of(directory);
+        if (error == 0 || error == ENOENT || (error == EACCES && !context_.syncs_batches)) continue;
+        for (std::uint32_t index = 0; index < call.size(); ++index) call.unsent(index);
+        std::string reason;
+        sdk::append_as_utf8(sdk::join("cannot synchronise the directory '", directory.empty() ? "." : directory,
+                                      "': ", std::generic_category().message(error)),
+                            reason);
+        return call.fail(files::may_pass(error) ? sdk::status::retry : sdk::status::bad_config, reason);
+    }
+    return answer;
+}
+
+sdk::status message_output::write_messages(const sdk::send_call& call) {
     const bool is_templated = context_.settings.path.has_tokens();
     for (std::uint32_t index = 0; index < call.size(); ++index) {
         if (should_stop()) return sdk::status::cancelled;
@@ -48,6 +67,7 @@ sdk::status message_output::send(sdk::send_call& call) {
         const bool removes = action == files::file_action::remove;
         const int error = removes ? remove_file() : write_payload(call[index].text());
         if (error == 0) {
+            changed_directories_.insert(path_.substr(0, path_.rfind('/') + 1));
             call.done(index);
             ++written_;
             if (written_ == 2 && !is_templated)
@@ -94,15 +114,12 @@ int message_output::write_payload(std::string_view payload) const {
     if (context_.syncs && ::fdatasync(staged.descriptor()) != 0) return errno;
     if (std::rename(staged.path().c_str(), path_.c_str()) != 0) return errno;
     staged.leave();
-    return context_.syncs ? base::sync_directory_of(path_) : 0;
+    return 0;
 }
 
-// A file that is already gone may have been removed just before a crash, so its directory is flushed all the same.
 int message_output::remove_file() const {
     if (const auto existing = look_at_path(path_); existing && !existing->is_regular) return EEXIST;
-    if (::unlink(path_.c_str()) != 0 && errno != ENOENT) return errno;
-    const int error = context_.syncs ? base::sync_directory_of(path_) : 0;
-    return error == ENOENT ? 0 : error;
+    return ::unlink(path_.c_str()) == 0 || errno == ENOENT ? 0 : errno;
 }
 
 }  // namespace mqb::file::whole

@@ -1,6 +1,8 @@
 // The output endpoint for `format: whole`. Each message replaces one file.
 #pragma once
 
+#include <set>
+
 #include <mqb/sdk/blocking_publisher_edge.hpp>
 #include <mqb/sdk/promises.hpp>
 
@@ -18,6 +20,7 @@ public:
     sdk::status send(sdk::send_call& call);
 
 private:
+    sdk::status write_messages(const sdk::send_call& call);
     // Sets `path_`. Returns why the message has no valid path, or an empty text.
     std::string choose_path(sdk::message_view message);
     // Returns 0 or errno.
@@ -26,6 +29,7 @@ private:
 
     output_context context_;
     std::string path_;
+    std::set<std::string> changed_directories_;  // of this send, each with its final slash
     std::uint64_t written_ = 0;
 };
 

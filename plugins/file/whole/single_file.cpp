@@ -104,7 +104,7 @@ void single_file::add(const sdk::send_call& call) {
     if (!encoder_) rebuild();
     for (const sdk::message_view message : call) add_message(call, message);
     if (is_trial_ && replayed_count_ <= max_replays_per_record * record_count_) rebuild();
-    journal_->commit(context_.syncs && !is_stream_);
+    journal_->commit(context_.syncs_batches && !is_stream_);
     confirm_accepted(call);
     message_count_ += call.size();
     has_failed_ = false;

@@ -1,0 +1,104 @@
+"""Cuts the power under a file output. All that no sync has covered is dropped, but the input keeps its saved position."""
+
+import gzip
+import json
+import os
+import shutil
+import signal
+from unittest import mock
+
+import bridge
+import routes
+
+COUNT = 120
+RECORDS = {json.dumps({"n": n, "k": n % 5}) for n in range(COUNT)}
+ROLLING = {"rolling": {"max_bytes": 500}}
+
+
+class PowerFailure(routes.Case):
+    def prepare_folder(self):
+        self.setUp()
+        for name in ("disk", "image"):
+            (self.folder / name).mkdir()
+        self.write("in.jsonl", "".join(record + "\n" for record in sorted(RECORDS)))
+        (self.folder / "power.so").symlink_to(bridge.BUILD / "tests/libpower_failure.so")  # LD_PRELOAD cannot name a path with a space
+
+    def run_until_power_fails(self, failing_sync, *arguments):
+        """Returns whether the run has ended before that sync. The power then fails after it."""
+        disk = self.folder.resolve() / "disk"
+        shim = {"LD_PRELOAD": str(self.folder / "power.so"), "MQB_DISK": str(disk), "MQB_DISK_IMAGE": str(self.folder / "image")}
+        with mock.patch.dict(os.environ, shim, MQB_FAILING_SYNC=str(failing_sync)):
+            done = self.bridge(*arguments)
+        self.assertIn(done.returncode, (0, -signal.SIGKILL), done.stderr)
+        root = disk.stat().st_ino
+        shutil.rmtree(disk)
+        self.restore(disk, root, is_directory=True)
+        return done.returncode == 0
+
+    def restore(self, path, inode, is_directory):
+        image = self.folder / "image" / str(inode)
+        content = image.read_bytes() if image.exists() else b""
+        if not is_directory:
+            path.write_bytes(content)
+            return
+        path.mkdir()
+        for child, kind, name in (line.split(" ", 2) for line in content.decode().splitlines()):
+            self.restore(path / name, child, kind == "d")
+
+    def stored(self):
+        files = [path for path in (self.folder / "disk").rglob("*") if path.is_file() and path.suffix not in (".writing", ".tmp")]
+        contents = [gzip.decompress(path.read_bytes()) if path.suffix == ".gz" else path.read_bytes() for path in files]
+        return {line for content in contents for line in content.decode().splitlines()}
+
+    def missing_after(self, failing_sync, output):
+        """The records that have neither survived nor been read again, and whether the first run has ended by itself."""
+        self.prepare_folder()
+        plan = routes.route({"file": {"path": "in.jsonl", "resume": True}}, {"file": output}, batch_size=5)
+        self.write("routes.json", json.dumps({"routes": {"r": plan}}))
+        run = ("run", "routes.json", "--drain", "--state-dir", "state")
+        has_ended = self.run_until_power_fails(failing_sync, *run)
+        again = self.bridge(*run)
+        self.assertEqual(again.returncode, 0, again.stderr)
+        self.assertLessEqual(self.stored(), RECORDS)
+        return RECORDS - self.stored(), has_ended
+
+    def assert_loses_nothing(self, **output):
+        for failing_sync in range(100) if os.environ.get("MQB_LONG") else (0, 3, 4, 9):
+            with self.subTest(failing_sync=failing_sync):
+                self.assertEqual(len(self.missing_after(failing_sync, output)[0]), 0)
+
+    def test_one_file(self):
+        self.assert_loses_nothing(path="disk/out.jsonl")
+
+    def test_a_compressed_file(self):
+        self.assert_loses_nothing(path="disk/out.jsonl.gz")
+
+    def test_rolled_files(self):
+        self.assert_loses_nothing(path="disk/out.jsonl", **ROLLING)
+
+    def test_a_template_with_new_directories(self):
+        self.assert_loses_nothing(path="disk/a/${payload:k}/out.jsonl")
+
+    def test_a_template_with_more_files_than_may_be_open(self):
+        self.assert_loses_nothing(path="disk/${payload:k}.jsonl", max_open_files=3, **ROLLING)
+
+    def test_parts(self):
+        self.assert_loses_nothing(path="disk/parts", format="jsonl", name_by="source_position")
+
+    def test_a_file_for_each_message(self):
+        self.assert_loses_nothing(path="disk/${payload:k}/${payload:n}", format="whole")
+
+    def test_a_periodic_sync_loses_what_it_has_not_covered(self):
+        missing, has_ended = self.missing_after(3, {"path": "disk/out.jsonl", "fsync": "periodic", "fsync_interval": "1h"})
+        self.assertEqual((len(missing), has_ended), (COUNT, False))
+
+    def test_a_transfer_is_on_the_disk_when_it_ends(self):
+        for target, syncs in (("disk/out.jsonl", 2), ("disk/${payload:k}.jsonl", 6)):
+            with self.subTest(target):
+                self.prepare_folder()
+                self.assertTrue(self.run_until_power_fails(syncs + 1, "transfer", "in.jsonl", target, "--batch-size", "10"))
+                self.assertEqual(self.stored(), RECORDS)
+
+
+if __name__ == "__main__":
+    bridge.main()
