@@ -87,7 +87,7 @@ void consumer::on_batch(void* batch, const mqb_list& messages) {
 
 void consumer::add_record(sdk::message_view message, const part& source, std::int64_t time) try {
     const record next = reader_.read(message.text());
-    if (next.ends_line && !joiner_.deadline()) return joiner_.add(next, {}, source, time);  // its file does not matter
+    if (next.ends_line && !joiner_.awaits_parts()) return joiner_.add(next, {}, source, time);
     const auto path = message.metadata().get("mqb.src.file_path");
     const auto number = message.metadata().get("mqb.src.file_record");
     const std::string lane = path ? std::string() : std::to_string(message.lane());

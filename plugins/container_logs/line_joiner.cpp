@@ -9,6 +9,8 @@ namespace mqb::container_logs {
 
 namespace {
 
+constexpr std::size_t max_given_up = 10'000;  // the entry of a container that has exited is never taken
+
 // Docker rotates NAME.log to NAME.log.1, the kubelet to NAME.log.20260131-100000, and both may add .gz.
 std::string_view log_of(std::string_view file) noexcept {
     constexpr std::string_view rotated = ".log.";
@@ -41,7 +43,7 @@ void line_joiner::add(const record& next, const origin& from, part source, std::
     }
     if (is_cut || current == open_.end()) {
         line begun = line_from(next);
-        begun.is_partial = is_cut;
+        begun.is_partial = is_cut || (!given_up_.empty() && given_up_.erase({std::string(from.file), next.stream}) != 0);
         if (next.ends_line) {
             append(begun, next, std::move(source));
             return finish(std::move(begun));
@@ -111,7 +113,10 @@ void line_joiner::finish(line content) {
 std::optional<std::int64_t> line_joiner::deadline() const { return open_.empty() ? std::nullopt : std::optional(open_.front().deadline); }
 
 void line_joiner::give_up_oldest() {
-    open_.front().content.is_partial = true;
+    open_line& oldest = open_.front();
+    oldest.content.is_partial = true;
+    if (given_up_.size() == max_given_up) given_up_.clear();
+    given_up_.emplace(oldest.file, oldest.content.stream);
     finished.push_back(close(open_.begin()));
 }
 

@@ -8,6 +8,7 @@
 #include <list>
 #include <map>
 #include <optional>
+#include <set>
 
 namespace mqb::container_logs {
 
@@ -25,9 +26,11 @@ public:
 
     void add(const record& next, const origin& from, part source, std::int64_t now);
 
+    // Whether a record can be the rest of an earlier line. If not, its origin does not matter for a record that ends its line.
+    bool awaits_parts() const noexcept { return !open_.empty() || !given_up_.empty(); }
     // When the oldest open line times out; nothing if no line is open.
     std::optional<std::int64_t> deadline() const;
-    // Finishes that line without its end.
+    // Finishes that line without its end. If the rest comes later, it is a partial line too.
     void give_up_oldest();
     // Removes the open lines that match.
     void remove_open(const std::function<bool(const line&)>& matches);
@@ -55,6 +58,7 @@ private:
     const std::int64_t timeout_;
     std::list<open_line> open_;  // the oldest first
     std::multimap<std::string_view, position> by_log_;
+    std::set<std::pair<std::string, stream_kind>> given_up_;  // the files and streams whose next record continues a finished line
 };
 
 }  // namespace mqb::container_logs

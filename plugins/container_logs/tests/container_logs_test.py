@@ -100,6 +100,16 @@ class ContainerLogs(web.Case):
         self.drained()
         self.assertEqual(self.marked(), [("last words", True)])
 
+    def test_the_rest_of_a_line_that_has_timed_out_is_marked_too(self):
+        self.log(cri("early", False))
+        running = self.host_with_files(self.plan(options={"timeout": "100ms"}))
+        self.until_delivered(running, "early")
+        self.log(cri("other file", True), name="b.log")
+        self.until_delivered(running, "other file")
+        self.log(cri("other stream", True, "stderr"), cri("late", True), cri("next", True))
+        self.until_delivered(running, "next")
+        self.assertEqual([payload for payload, is_marked in self.marked() if is_marked], ["early", "late"])
+
     def test_a_drain_delivers_the_open_lines_without_waiting(self):
         self.log(cri("a", False), cri("b", False), cri("c", True, "stderr"))
         self.drained(options=PATIENT)
