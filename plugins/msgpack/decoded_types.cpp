@@ -135,7 +135,7 @@ std::optional<types::field> field_of(const place& at, std::string_view name, int
     if (at.elements != nullptr) element = field_of(*at.elements, name, depth + 1);
     if (!at.values.needs_type && !at.keys.needs_type && members.empty() && !element) return std::nullopt;
 
-    const std::string subject = name.empty() ? std::string("the payload") : sdk::join("\"", name, "\"");
+    const std::string subject = name.empty() ? std::string("its outermost array or map") : sdk::join("the field \"", name, "\"");
     if (at.values.is_mixed) refuse_types(sdk::join(subject, " has values of different types"));
     if (at.keys.is_mixed) refuse_types(sdk::join(subject, " has keys of different types"));
     if (depth >= types::max_depth) refuse_types(sdk::join(subject, " is nested ", types::max_depth, " or more levels deep"));

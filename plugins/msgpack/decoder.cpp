@@ -100,7 +100,7 @@ public:
     }
 
     [[noreturn]] static void parse_error(std::size_t /*parsed*/, std::size_t offset) {
-        throw sdk::rejected("the payload is not MessagePack: it has an invalid type at byte ", offset + 1);
+        throw sdk::rejected("the payload is not MessagePack: it has an invalid type at byte ", offset);
     }
 
     [[noreturn]] static void insufficient_bytes(std::size_t /*parsed*/, std::size_t /*offset*/) {
@@ -204,7 +204,7 @@ public:
         std::size_t end = 0;
         msgpack::parse(payload.data(), payload.size(), end, visitor);
         if (end < payload.size())
-            throw sdk::rejected("the payload is not one MessagePack value: more bytes follow its value at byte ", end + 1,
+            throw sdk::rejected("the payload is not one MessagePack value: more bytes follow its value at byte ", end,
                                 payload.starts_with('{') ? "; if it is JSON, set `to: msgpack`" : "");
         notation_ = gives_types_ && visitor.has_lost_types() ? decoded_types(payload) : std::string();
     }

@@ -118,7 +118,7 @@ set_tests_properties(e2e.channels PROPERTIES LABELS e2e TIMEOUT 60 ENVIRONMENT "
 mqb_add_python_test(e2e.step_keys end-to-end/step_keys_test.py BuiltIn PLUGINS memory)
 mqb_add_python_test(e2e.step_keys_plugins end-to-end/step_keys_test.py Plugins PLUGINS json_schema pack split)
 mqb_add_python_test(e2e.step_keys_lookup end-to-end/step_keys_test.py Lookup PLUGINS http)
-foreach(plugin IN ITEMS avro compression copybook encryption json_schema protobuf xml)
+foreach(plugin IN ITEMS avro compression copybook encryption json_schema msgpack protobuf xml)
     mqb_add_python_test(e2e.stateless_${plugin} end-to-end/stateless_steps_test.py StatelessSteps.test_${plugin} PLUGINS ${plugin})
 endforeach()
 mqb_add_python_test(e2e.stateless_transform end-to-end/stateless_steps_test.py StatelessSteps.test_transform PLUGINS file)

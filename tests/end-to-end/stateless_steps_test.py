@@ -109,6 +109,10 @@ class StatelessSteps(bridge.Case):
     def test_copybook(self) -> None:
         self.assert_converts("copybook", "layout_file", "s.cpy", "01 row.\n 05 id PIC 9(6).\n 05 text PIC X(80).\n")
 
+    def test_msgpack(self) -> None:
+        steps = [{"types": {"id": "int64"}}, {"msgpack": {"to": "msgpack"}}, {"msgpack": {"to": "json"}}]
+        self.assert_as_on_one_core(steps, {})
+
     def test_compression(self) -> None:
         larger_than_a_helpers_limit = "x" * (9 << 20)
         self.assert_reversible({"compression": {"algorithm": "gzip"}}, [*ROWS[:3000], larger_than_a_helpers_limit, *ROWS[3000:]])

@@ -81,7 +81,8 @@ class MessagePack(conversion.Case):
         result = self.through(packb(value), *steps)
         del value["drop"]
         self.assertEqual(result, packb(value))
-        self.assertIn('"a" has values of different types', self.through(packb({"a": ["AP8=", b"\0\xff"]}), *steps))
+        self.assertIn("its outermost array or map has values of different types", self.through(packb(["tag", Timestamp(0)]), *steps))
+        self.assertIn('the field "a" has values of different types', self.through(packb({"a": ["AP8=", b"\0\xff"]}), *steps))
         self.assertIn('"a" has keys of different types', self.through(packb({"a": {1: 0, "b": 0}}), *steps))
 
     def test_declared_types_select_the_encoding(self):
@@ -113,8 +114,8 @@ class MessagePack(conversion.Case):
             (packb(Timestamp(2**40)), "outside the years 1 to 9999"),
             (b"\xd4\xff\0", "a malformed timestamp"),
             (b"\xd7\xff" + b"\xff" * 8, "a malformed timestamp"),
-            (b"\x92\x01\xc1", "an invalid type at byte 3"),
-            (b"\x01\x02", "more bytes follow its value at byte 2"),
+            (b"\x92\x01\xc1", "an invalid type at byte 2"),
+            (b"\x01\x02", "more bytes follow its value at byte 1"),
             (b'{"a":1}', "if it is JSON, set `to: msgpack`"),
             (b"", "ends before its value is complete"),
         ]
