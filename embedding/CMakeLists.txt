@@ -21,6 +21,7 @@ add_library(mqb_embedding STATIC
     publisher.cpp
     route.cpp
     detail/running_route.cpp
+    detail/self_wait.cpp
     simple_endpoint.cpp)
 add_library(mqb::embedding ALIAS mqb_embedding)
 target_compile_features(mqb_embedding PUBLIC cxx_std_23)

@@ -48,12 +48,13 @@ texts take(consumer& from, std::size_t count) {
 texts pass_through(route handling, const std::vector<message>& messages, std::size_t results) {
     bridge hub = own::opened(own::with_plugins());
     const deployment running = hub.deploy(handling.input(topic("handled_in")).output(topic("handled_out"))).value();
-    publisher to = hub.open_publisher(topic("handled_in").set("ack", false)).value();
+    publisher to = hub.open_publisher(topic("handled_in")).value();
     consumer from = hub.open_consumer(topic("handled_out")).value();
     for (const sent& outcome : to.send_batch(messages)) REQUIRE_MESSAGE(outcome.is_done(), outcome.text);
     return take(from, results);
 }
 
+constexpr auto beyond_grace = 1500ms;
 constexpr std::string_view unsettled =
     "timed out waiting for memory to confirm the message: no reader has settled it; to send without waiting for one, set ack: false";
 
@@ -76,23 +77,23 @@ boost::asio::awaitable<message> echo_later(const message& received) {
 
 }  // namespace
 
-TEST_CASE("a send is not done before it is received, even if only its own thread can receive it") {
+TEST_CASE("one thread sends to a channel and then receives from it") {
     for (const endpoint& channel : {topic("memory://direct"), endpoint{topic("subscribed").set("subscribe_mode", true)}}) {
-        bridge hub = own::opened(own::with_plugins());
+        std::atomic<int> warnings = 0;
+        bridge_options options = own::with_plugins();
+        options.log = [&](log_level, std::string_view, std::string_view, std::string_view text) {
+            if (text.find("only the sending thread receives") != std::string_view::npos) ++warnings;
+        };
+        bridge hub = own::opened(options);
         publisher to = hub.open_publisher(channel).value();
-        const consumer from = hub.open_consumer(channel).value();
-        CHECK(timeout_of(to, 1500ms) == unsettled);
+        consumer from = hub.open_consumer(channel).value();
+        REQUIRE(to.send(message{"a"}).is_done());
+        REQUIRE(to.send(message{"b"}).is_done());
+        CHECK(from.receive(own::long_enough).value().commit({verdict::nack()}).has_value());
+        CHECK(take(from, 2) == texts{":a", ":b"});
+        to.close();
+        CHECK(warnings == 1);
     }
-}
-
-TEST_CASE("with ack: false, one thread sends to a channel and then receives from it") {
-    bridge hub = own::opened(own::with_plugins());
-    publisher to = hub.open_publisher(topic("direct").set("ack", false)).value();
-    consumer from = hub.open_consumer(topic("direct")).value();
-    REQUIRE(to.send(message{"a"}).is_done());
-    REQUIRE(to.send(message{"b"}).is_done());
-    CHECK(from.receive(own::long_enough).value().commit({verdict::nack()}).has_value());
-    CHECK(take(from, 2) == texts{":a", ":b"});
 }
 
 TEST_CASE("a publisher gets the responses of its output") {
@@ -120,19 +121,40 @@ TEST_CASE("a send waits for a consumer on another thread") {
     bridge hub = own::opened(own::with_plugins());
     consumer from = hub.open_consumer(topic("shared")).value();
     publisher to = hub.open_publisher(topic("shared")).value();
-    CHECK(timeout_of(to) == unsettled);
+    CHECK(timeout_of(to) == unsettled);  // the consumer may be on its way to a new thread
+    std::thread{[&] { CHECK(from.receive(0ms).value().empty()); }}.join();
+    CHECK(timeout_of(to, beyond_grace) == unsettled);
     auto taken = std::async(std::launch::async, [&] { return take(from, 1); });
     CHECK(to.send(message{"a"}).is_done());
     CHECK(taken.get() == texts{":a"});
 }
 
-TEST_CASE("an asynchronous send waits for its own thread's consumer") {
+TEST_CASE("a send waits for the route if its message does not reach the sender's consumer") {
+    std::atomic<int> total = 0;
+    bridge hub = own::opened(own::with_plugins());
+    const route sorting =
+        route{"sort"}.on<int>("keep", [&](int number) { total += number; }).handler([](const message& other) { return other; });
+    const deployment running = hub.deploy(route{sorting}.input(topic("mixed")).output(topic("others"))).value();
+    publisher to = hub.open_publisher(topic("mixed")).value();
+    consumer from = hub.open_consumer(topic("others")).value();
+    REQUIRE(to.send(message{"a"}).is_done());
+    CHECK(take(from, 1) == texts{":a"});
+    for (int count = 1; count <= 100; ++count) {
+        REQUIRE(to.send(message::of(1, "keep")).is_done());
+        REQUIRE(total == count);
+    }
+}
+
+TEST_CASE("a send waits for its own thread's consumer if it is asynchronous or sets ack") {
     bridge hub = own::opened(own::with_plugins());
     consumer from = hub.open_consumer(topic("own")).value();
+    publisher insisting = hub.open_publisher(topic("own").set("ack", true)).value();
+    CHECK(timeout_of(insisting, beyond_grace) == unsettled);
+
     publisher to = hub.open_publisher(topic("own")).value();
     boost::asio::io_context executor;
     auto outcomes = boost::asio::co_spawn(executor, to.async_send_batch({message{"a"}}), boost::asio::use_future);
-    executor.run_for(100ms);
+    executor.run_for(beyond_grace);
     CHECK(outcomes.wait_for(0s) == std::future_status::timeout);
     CHECK(take(from, 1) == texts{":a"});
     executor.run();
@@ -142,7 +164,7 @@ TEST_CASE("an asynchronous send waits for its own thread's consumer") {
 TEST_CASE("a send that times out says what it waited for") {
     bridge hub = own::opened(own::with_plugins());
     publisher waiting = hub.open_publisher(topic("unread")).value();
-    CHECK(timeout_of(waiting) == unsettled);
+    CHECK(timeout_of(waiting, beyond_grace) == unsettled);
 
     const endpoint small = topic("full").set("capacity", 1);
     publisher filling = hub.open_publisher(endpoint{small}.set("ack", false)).value();
@@ -150,7 +172,7 @@ TEST_CASE("a send that times out says what it waited for") {
     const consumer from = hub.open_consumer(small).value();
     REQUIRE(filling.send(message{"first"}).is_done());
     CHECK(timeout_of(filling) == "timed out waiting for memory to confirm the message: the channel is full");
-    CHECK(timeout_of(confirming) == "timed out waiting for memory to confirm the message: the channel is full");
+    CHECK(timeout_of(confirming, beyond_grace) == "timed out waiting for memory to confirm the message: the channel is full");
 }
 
 TEST_CASE("a handler takes and returns the type of message that is sent and received") {

@@ -146,8 +146,9 @@ core::result<publisher> bridge::open_publisher(const endpoint& to, const open_op
     auto checked = engine_->check_publisher(around(to, options).input(endpoint{"static", "\"\""}).output(to));
     if (!checked) return checked.error();
     if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
-    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked)](const std::shared_ptr<engine>& owner) {
-        return std::make_shared<embedding::open_publisher>(plan.routes.front().definition, plan.types, owner);
+    const bool has_own_ack = sets_ack(to.json());
+    const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), has_own_ack](const std::shared_ptr<engine>& owner) {
+        return std::make_shared<embedding::open_publisher>(plan.routes.front().definition, plan.types, owner, has_own_ack);
     });
     if (!slot) return slot.error();
     return publisher{*slot, options.timeout};

@@ -118,6 +118,7 @@ consumer::~consumer() {
 core::result<received_batch> consumer::receive_batch(std::size_t most, std::chrono::milliseconds timeout) {
     const auto what = std::make_shared<receive_request>(most);
     const auto target = what_->submit(what);
+    static_cast<open_consumer&>(*target).note_receiver(current_caller());
     if (!what->wait_for(timeout)) {
         target->cancel(*what);
         // One that does not come back from its input even then; a batch that it still brings is given back.
@@ -129,6 +130,7 @@ core::result<received_batch> consumer::receive_batch(std::size_t most, std::chro
 boost::asio::awaitable<core::result<received_batch>> consumer::async_receive_batch(std::size_t most) {
     const auto what = std::make_shared<receive_request>(most);
     const auto target = what_->submit(what);
+    static_cast<open_consumer&>(*target).note_receiver(any_caller);
     auto waiting = until_done(target, what);
     co_await std::move(waiting);
     co_return taken(*what);

@@ -35,7 +35,7 @@ running_route& deployment::held() const {
 }
 
 const std::string& deployment::name() const { return held().name(); }
-const std::string& deployment::awaited_channel() const { return held().awaited_channel(); }
+const std::string& deployment::awaited_channel() const { return held().channels().awaited; }
 void deployment::stop() { held().stop(); }
 void deployment::pause() { held().pause(); }
 void deployment::resume() { held().resume(); }

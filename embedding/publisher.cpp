@@ -3,6 +3,7 @@
 #include "embedding/detail/awaiting.hpp"
 #include "embedding/detail/endpoint_slot.hpp"
 #include "embedding/detail/open_publisher.hpp"
+#include "embedding/detail/self_wait.hpp"
 
 #include <utility>
 
@@ -30,7 +31,7 @@ std::vector<sent> publisher::send_batch(std::vector<message> messages) { return 
 std::vector<sent> publisher::send_batch(std::vector<message> messages, std::chrono::milliseconds timeout) {
     const auto what = std::make_shared<send_request>(std::move(messages));
     const auto target = what_->submit(what);
-    if (!what->wait_for(timeout)) {
+    if (!wait_for_send(static_cast<open_publisher&>(*target), what, timeout)) {
         what->has_timed_out = true;
         target->cancel(*what);
         // One that does not come back from its output even then.

@@ -90,7 +90,7 @@ TEST_CASE("a message has an id, a payload that may be missing, and metadata") {
 
 TEST_CASE("what is sent to a channel is received from it in its order, and committed") {
     bridge b = opened(with_plugins());
-    publisher to = got(b.open_publisher(channel("publisher_order").set("ack", false)));
+    publisher to = got(b.open_publisher(channel("publisher_order")));
     consumer from = got(b.open_consumer(channel("publisher_order")));
     for (int i = 0; i < 1000; i += 100)
         for (const sent& s : to.send_batch(numbered(i, i + 100))) REQUIRE_MESSAGE(s.is_done(), s.text);

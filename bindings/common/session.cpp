@@ -4,6 +4,7 @@
 #include "bindings/common/foreign_types.hpp"
 #include "bindings/common/package.hpp"
 #include "core/route/losses.hpp"
+#include "embedding/detail/caller.hpp"
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
@@ -73,7 +74,10 @@ public:
     ~handle() { worker_.join(); }
 
     void post(packet request) {
-        boost::asio::post(worker_, [this, request = std::move(request), at = clock::now()]() mutable {
+        const bool is_asynchronous_send = request.text("op") == "publish" && !request.is_set("blocks");
+        const embedding::caller_id caller = is_asynchronous_send ? embedding::any_caller : embedding::current_caller();
+        boost::asio::post(worker_, [this, caller, request = std::move(request), at = clock::now()]() mutable {
+            embedding::current_caller() = caller;
             requested_at_ = at;
             packet result;
             try {
@@ -132,7 +136,7 @@ private:
             publisher_ = checked(session_.bridge_.value().open_publisher(endpoint, options));
         else
             consumer_ = checked(session_.bridge_.value().open_consumer(endpoint, options));
-        return {};
+        return {{{"is_channel", endpoint.type() == "memory"}}};
     }
 
     packet publish(packet& request) {

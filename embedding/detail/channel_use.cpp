@@ -5,7 +5,9 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>
 
+#include <algorithm>
 #include <string_view>
+#include <utility>
 
 namespace mqb::embedding {
 
@@ -35,10 +37,27 @@ std::string channel_name(const core::endpoint_definition& endpoint) {
     return base::has_scheme(name) ? std::string{} : std::string{name};
 }
 
+void add_channels(const core::endpoint_definition& input, std::set<std::string>& names) {
+    for (const core::nested_definition& branch : input.nested) add_channels(branch.endpoint, names);
+    if (std::string name = channel_name(input); !name.empty()) names.insert(std::move(name));
+}
+
+bool contains_ack(const boost::json::value& written) {
+    if (!written.is_object()) return false;
+    return std::ranges::any_of(written.get_object(), [](const boost::json::key_value_pair& member) {
+        return (member.key() == "ack" && !member.value().is_null()) || contains_ack(member.value());
+    });
+}
+
 }  // namespace
 
-std::string awaited_channel_of(const core::endpoint_definition& output) {
-    return is_option_true(parsed_options(output.config), "ack") ? channel_name(output) : std::string{};
+channel_use channels_of(const core::route_definition& definition) {
+    channel_use use;
+    add_channels(definition.input, use.read);
+    if (is_option_true(parsed_options(definition.output.config), "ack")) use.awaited = channel_name(definition.output);
+    return use;
 }
+
+bool sets_ack(const std::string& written) { return contains_ack(parsed_options(written)); }
 
 }  // namespace mqb::embedding

@@ -51,8 +51,9 @@ core::instance_directories directories_of(const std::shared_ptr<engine>& owner, 
 
 direct_endpoint::direct_endpoint(core::route_definition definition, std::shared_ptr<const config::known_types> types,
                                  const std::shared_ptr<engine>& in, const std::string& state_name)
-    : occupant(definition.name, definition.shutdown_timeout, in), definition_(std::move(definition)), types_(std::move(types)),
-      directory_of_(directories_of(in, definition_, state_name)), log_(in->log()), executor_(in->executor()), clock_(executor_, box_) {
+    : occupant(definition.name, definition.shutdown_timeout, channels_of(definition), in), definition_(std::move(definition)),
+      types_(std::move(types)), directory_of_(directories_of(in, definition_, state_name)), log_(in->log()), executor_(in->executor()),
+      clock_(executor_, box_) {
     wake_.deliver = [](core::mail& m) noexcept { static_cast<wake_up&>(m).posted = false; };
     pause_.deliver = [](core::mail& m) noexcept { static_cast<own_timer&>(m).pending = false; };
     deadline_.self = this;

@@ -1,7 +1,7 @@
 // occupant: something that runs on an engine's threads under a name: when it has to be over, and who waits for that. Private.
 #pragma once
 
-#include "core/route.hpp"
+#include "embedding/detail/channel_use.hpp"
 
 #include <chrono>
 #include <condition_variable>
@@ -21,13 +21,16 @@ public:
     // What it may need itself to notice that its time is over.
     static constexpr std::chrono::seconds grace{1};
 
-    occupant(std::string name, std::chrono::milliseconds shutdown_timeout, std::weak_ptr<engine> in)
-        : engine_(std::move(in)), name_(std::move(name)), shutdown_timeout_(shutdown_timeout) {}
+    occupant(std::string name, std::chrono::milliseconds shutdown_timeout, channel_use channels, std::weak_ptr<engine> in)
+        : engine_(std::move(in)), name_(std::move(name)), shutdown_timeout_(shutdown_timeout), channels_(std::move(channels)) {}
     virtual ~occupant() = default;
     occupant(const occupant&) = delete;
     occupant& operator=(const occupant&) = delete;
 
     [[nodiscard]] const std::string& name() const noexcept { return name_; }
+    [[nodiscard]] const channel_use& channels() const noexcept { return channels_; }
+    // Null once the bridge is gone.
+    [[nodiscard]] std::shared_ptr<engine> owner() const noexcept { return engine_.lock(); }
     [[nodiscard]] virtual bool has_own_handler() const noexcept { return false; }
     // Asks for its end, once; from then on there is a limit.
     void stop();
@@ -59,6 +62,7 @@ protected:
 private:
     const std::string name_;
     const std::chrono::milliseconds shutdown_timeout_;
+    const channel_use channels_;
     mutable std::condition_variable changed_;
     std::string blocked_;  // "blocked in PLUGIN.FUNCTION"
     clock::time_point limit_ = clock::time_point::max();

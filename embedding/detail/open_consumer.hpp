@@ -2,6 +2,7 @@
 #pragma once
 
 #include "embedding/consumer.hpp"
+#include "embedding/detail/caller.hpp"
 #include "embedding/detail/direct_endpoint.hpp"
 
 #include <deque>
@@ -93,6 +94,14 @@ public:
         return direct_endpoint::may_reopen() && has_reported_end_ && (input_resumes_ || !has_delivered_);
     }
 
+    // For wait_for_send, on any thread.
+    void note_receiver(caller_id receiver) {
+        if (receiver != sole_user_) sole_user_ = any_caller;
+    }
+    [[nodiscard]] bool is_only_used_by(caller_id caller) const { return caller == sole_user_; }
+    void end_grace() { has_had_grace_ = true; }
+    [[nodiscard]] bool has_had_grace() const { return has_had_grace_; }
+
 private:
     struct receiving : core::receive_call {
         open_consumer* self = nullptr;
@@ -127,6 +136,8 @@ private:
     const std::chrono::milliseconds timeout_;
     const bool input_resumes_;
     std::atomic<bool> has_delivered_{false};
+    std::atomic<caller_id> sole_user_{current_caller()};  // the opener, until another thread or a coroutine receives
+    std::atomic<bool> has_had_grace_{false};
     std::optional<core::input_chain> chain_;
     std::deque<std::shared_ptr<receive_request>> receives_;
     receiving receive_;

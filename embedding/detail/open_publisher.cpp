@@ -1,6 +1,7 @@
 #include "embedding/detail/open_publisher.hpp"
 
 #include "core/text/quotations.hpp"
+#include "embedding/detail/json_text.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -39,7 +40,12 @@ boost::asio::awaitable<std::optional<core::failure>> open_publisher::make() {
     co_return made.why;
 }
 
-void open_publisher::take(std::shared_ptr<request> what) { waiting_.push_back(std::static_pointer_cast<send_request>(std::move(what))); }
+void open_publisher::take(std::shared_ptr<request> what) {
+    const auto notice = std::dynamic_pointer_cast<blocked_notice>(what);
+    if (!notice) return waiting_.push_back(std::static_pointer_cast<send_request>(std::move(what)));
+    notice->send_->blocked_channel_ = notice->channel_;
+    done_with(what, [] {});
+}
 
 void open_publisher::go_on() {
     std::erase_if(waiting_, [this](const std::shared_ptr<send_request>& each) {
@@ -55,6 +61,18 @@ void open_publisher::go_on() {
         waiting_.pop_front();
         start_one(next);
     }
+    pass_on_blocked_notice();
+}
+
+// The control ends every send that waits in the output, so no other may be in flight. Its sender repeats a notice that has no effect.
+void open_publisher::pass_on_blocked_notice() {
+    if (in_flight_.size() != 1 || blocked_.is_pending) return;
+    const std::string channel = std::exchange(in_flight_.front()->blocked_channel_, {});
+    if (channel.empty()) return;
+    blocked_.id = "sender.blocked";
+    blocked_.request = R"({"topic":)" + in_quotes(channel) + '}';
+    blocked_.done = [](core::call& control, status /*answer*/) noexcept { static_cast<blocked_control&>(control).is_pending = false; };
+    blocked_.is_pending = chain_->link->control(blocked_) == status::pending;
 }
 
 void open_publisher::unsent(const std::shared_ptr<send_request>& what) {

@@ -35,14 +35,36 @@ private:
     part call_;
     std::atomic<bool> is_in_flight_{false};
     bool is_cancel_passed_on_ = false;
+    std::string blocked_channel_;  // from a blocked_notice that the output has yet to get
+};
+
+// Says that a send's thread is the only reader of a channel to which the send leads. Nobody waits for this request.
+class blocked_notice final : public request {
+public:
+    blocked_notice(std::shared_ptr<send_request> send, std::string channel) : send_(std::move(send)), channel_(std::move(channel)) {}
+
+private:
+    friend class open_publisher;
+    void on_failed(const std::string& /*why*/) override {}
+
+    const std::shared_ptr<send_request> send_;
+    const std::string channel_;
 };
 
 class open_publisher final : public direct_endpoint {
 public:
-    open_publisher(core::route_definition definition, std::shared_ptr<const config::known_types> types, const std::shared_ptr<engine>& in)
-        : direct_endpoint(std::move(definition), std::move(types), in) {}
+    open_publisher(core::route_definition definition, std::shared_ptr<const config::known_types> types, const std::shared_ptr<engine>& in,
+                   bool has_own_ack)
+        : direct_endpoint(std::move(definition), std::move(types), in), has_own_ack_(has_own_ack) {}
+
+    // Whether the output is a channel that waits for its reader although the application has not asked for that. Any thread.
+    [[nodiscard]] bool waits_by_default() const noexcept { return !has_own_ack_ && !channels().awaited.empty(); }
 
 private:
+    struct blocked_control : core::control_call {
+        bool is_pending = false;
+    };
+
     boost::asio::awaitable<std::optional<core::failure>> make() override;
     void take(std::shared_ptr<request> what) override;
     void go_on() override;
@@ -55,10 +77,13 @@ private:
     void drop() override { chain_.reset(); }
 
     void start_one(const std::shared_ptr<send_request>& what);
+    void pass_on_blocked_notice();
     void ended(send_request& what, core::status answer);
     void unsent(const std::shared_ptr<send_request>& what);
     [[nodiscard]] std::string failure_text(const send_request& what, std::uint32_t index, core::status answer) const;
 
+    const bool has_own_ack_;
+    blocked_control blocked_;
     std::optional<core::output_chain> chain_;
     std::deque<std::shared_ptr<send_request>> waiting_;
     std::vector<std::shared_ptr<send_request>> in_flight_;

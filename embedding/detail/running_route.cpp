@@ -1,6 +1,5 @@
 #include "embedding/detail/running_route.hpp"
 
-#include "embedding/detail/channel_use.hpp"
 #include "embedding/detail/engine.hpp"
 #include "host/state/step_directories.hpp"
 
@@ -10,7 +9,7 @@ namespace mqb::embedding {
 
 running_route::running_route(core::route_definition definition, std::shared_ptr<const config::known_types> types,
                              const std::shared_ptr<engine>& in)
-    : occupant(definition.name, definition.shutdown_timeout, in), awaited_channel_(awaited_channel_of(definition.output)),
+    : occupant(definition.name, definition.shutdown_timeout, channels_of(definition), in),
       has_own_handler_(types->handlers.find(route::own_handler_name) != nullptr) {
     core::route_environment around{types->endpoints, types->middlewares, in->log(), in->executor(),
                                    in->dead_letters(definition.requires_exactly_once)};

@@ -21,7 +21,6 @@ public:
     void pause();
     void resume();
     [[nodiscard]] core::route_snapshot snapshot() const;
-    [[nodiscard]] const std::string& awaited_channel() const noexcept { return awaited_channel_; }
     [[nodiscard]] bool has_own_handler() const noexcept override { return has_own_handler_; }
 
 private:
@@ -32,7 +31,6 @@ private:
     // Null when it has ended.
     [[nodiscard]] std::shared_ptr<core::route> living() const;
 
-    const std::string awaited_channel_;
     const bool has_own_handler_;
     std::shared_ptr<core::route> route_;
     core::route_snapshot last_;  // when it has ended

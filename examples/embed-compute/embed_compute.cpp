@@ -15,7 +15,7 @@ int main() {
     };
     const auto running = hub.deploy(route{"compute"}.input(in).handler(process).output(out)).value();
 
-    auto requests = hub.open_publisher(endpoint{in}.set("ack", false)).value();  // else the send would wait for the receive after it
+    auto requests = hub.open_publisher(in).value();
     auto results = hub.open_consumer(out).value();
     if (!requests.send(message{"hello"}).is_done()) return 1;
     auto batch = results.receive(std::chrono::seconds{10}).value();

@@ -8,7 +8,7 @@ using namespace mqbridge;
 int main() {
     auto hub = bridge::open().value();
     const auto topic = endpoint{"memory"}.set("topic", "my_topic");
-    auto to = hub.open_publisher(endpoint{topic}.set("ack", false)).value();  // else the send would wait for the receive after it
+    auto to = hub.open_publisher(topic).value();
     auto from = hub.open_consumer(topic).value();
 
     if (!to.send(message{"hello world"}).is_done()) return 1;

@@ -23,11 +23,15 @@ sdk::promises publisher::promise(const config& with) {
 }
 
 sdk::status publisher::control(sdk::control_call& call) {
-    if (call.name() != "sender.gone") return sdk::status::unsupported;
+    const bool is_gone = call.name() == "sender.gone";
+    if (!is_gone && call.name() != "sender.blocked") return sdk::status::unsupported;
     const sdk::json_value notice = sdk::parse_json(call.request());
-    const sdk::json_value* const id = notice.find("id");
-    if (id == nullptr) return sdk::status::rejected;
-    sink_->sender_gone(id->text);
+    const sdk::json_value* const subject = notice.find(is_gone ? "id" : "topic");
+    if (subject == nullptr) return sdk::status::rejected;
+    if (is_gone)
+        sink_->sender_gone(subject->text);
+    else
+        sink_->sender_blocked(subject->text);
     return sdk::status::done;
 }
 

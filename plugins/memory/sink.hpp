@@ -16,6 +16,8 @@ public:
     virtual void cancel(std::uint64_t operation) = 0;
     // The caller behind a message of a pending send, or of the next one, no longer waits for the response.
     virtual void sender_gone(const std::string& /*message_uuid*/) {}
+    // The thread that waits for the pending sends is the only reader of the channel `topic`, to which they lead.
+    virtual void sender_blocked(const std::string& /*topic*/) {}
 };
 
 }  // namespace mqb::memory

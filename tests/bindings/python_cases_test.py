@@ -296,8 +296,7 @@ class Extensions(Case):
             mqbridge.register_endpoint("file", Sink)
 
     def test_the_steps_of_an_endpoint_run_from_top_to_bottom(self):
-        channel = {"memory": {"topic": "steps", "ack": False}}
-        channel["steps"] = [{"transform": {"expression": f"$root * 10 + {digit}"}} for digit in (1, 2)]
+        channel = {"memory": {"topic": "steps"}, "steps": [{"transform": {"expression": f"$root * 10 + {digit}"}} for digit in (1, 2)]}
         with Consumer.from_config(channel) as consumer, Publisher.from_config(channel) as publisher:
             publisher.send_json(9)
             self.assertEqual([message.json() for message in consumer.poll(timeout_ms=PATIENCE * 1000)], [91212])
@@ -483,8 +482,8 @@ with Consumer.from_config(document, "last") as consumer:
 
 
 class Channels(unittest.TestCase):
-    def test_without_ack_one_thread_sends_to_a_channel_and_then_polls_it(self):
-        queue = {"memory": {"topic": "own", "ack": False}}
+    def test_one_thread_sends_to_a_channel_and_then_polls_it(self):
+        queue = {"memory": {"topic": "own"}}
         with Publisher.from_config(queue) as publisher, Consumer.from_config(queue) as consumer:
             publisher.send_json(1)
             self.assertEqual([message.json() for message in consumer.poll(timeout_ms=PATIENCE * 1000)], [1])
@@ -499,25 +498,30 @@ class Channels(unittest.TestCase):
                 publisher.send("a")
                 self.assertEqual(len(handled), count)
 
-    def test_a_send_waits_even_if_only_its_own_thread_polls(self):
+    def test_a_send_waits_for_a_consumer_on_another_thread(self):
         queue = {"memory": {"topic": "threads"}}
         with Consumer.from_config(queue) as consumer, Publisher.from_config(queue, timeout_ms=1500) as publisher:
-            self.assertEqual(consumer.poll(timeout_ms=0), [])
+            reader = threading.Thread(target=consumer.poll, kwargs={"timeout_ms": 0})
+            reader.start()
+            reader.join()
             with self.assertRaisesRegex(mqbridge.RetryableError, "no reader has settled it.*ack: false"):
                 publisher.send("a")
 
-    def test_an_asynchronous_send_waits_too(self):
+    def test_an_asynchronous_send_waits_while_another_task_could_poll(self):
+        async def main():
+            await asyncio.create_task(publisher.send_async("a"))
+
         queue = {"memory": {"topic": "tasks"}}
         with (
             Consumer.from_config(queue),
             Publisher.from_config(queue, timeout_ms=1500) as publisher,
             self.assertRaisesRegex(mqbridge.RetryableError, "no reader has settled it"),
         ):
-            asyncio.run(publisher.send_async("a"))
+            asyncio.run(main())
 
     def test_the_only_task_sends_through_a_route_and_then_polls(self):
         async def main():
-            first, last = {"memory": {"topic": "first", "ack": False}}, {"memory": {"topic": "last"}}
+            first, last = {"memory": {"topic": "first"}}, {"memory": {"topic": "last"}}
             route = Route.from_config({"input": first, "output": last}, "double").with_handler(lambda one: asyncio.sleep(0, 2 * one.json()))
             async with route, Publisher.from_config(first) as publisher, Consumer.from_config(last) as consumer:
                 await publisher.send_json_async(21)

@@ -32,7 +32,7 @@ class _Endpoint:
         _extensions.watch_route(self._label, lambda cause: setattr(self, "_failure", cause))
         request = {"op": f"open_{self._role}", "label": self._label, "timeout_ms": timeout_ms, "until_empty": until_empty}
         try:
-            self._call(request | source)
+            self._is_channel: bool = self._call(request | source)[0]["is_channel"]
         except BridgeError as error:
             self.close()
             raise ConfigError(str(error)) from None
@@ -165,12 +165,14 @@ class Publisher(_Endpoint):
         return await self.request_async(Message.from_json(data, metadata, id))
 
     def _publish(self, messages: list[Message]) -> list[Message]:
-        result, parts = self._call({"op": "publish"}, pack(messages))
+        result, parts = self._call({"op": "publish", "blocks": True}, pack(messages))
         _raise_failures(result["failures"], len(messages))
         return unpack(parts)
 
     async def _publish_async(self, messages: list[Message]) -> list[Message]:
-        result, parts = await self._call_async({"op": "publish"}, pack(messages))
+        # While the only task of a loop waits, no other can poll a consumer, so the channel treats the send as a blocking one.
+        blocks = self._is_channel and len(asyncio.all_tasks()) == 1
+        result, parts = await self._call_async({"op": "publish", "blocks": blocks}, pack(messages))
         _raise_failures(result["failures"], len(messages))
         return unpack(parts)
 

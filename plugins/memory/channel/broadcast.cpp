@@ -105,6 +105,11 @@ std::vector<bool> broadcast::withdraw(const waiting_send& told) {
     return unread;
 }
 
+bool broadcast::has_unread() const {
+    std::lock_guard lock(mutex_);
+    return std::ranges::any_of(channels(), [](const auto& one) { return !one->is_empty(); });
+}
+
 // ---- subscribers ----
 
 bool broadcast::has_begun() const {

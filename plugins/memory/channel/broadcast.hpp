@@ -36,6 +36,8 @@ public:
     // Takes back what nobody has read of a send: the messages of which no subscriber has anything. Where that is all of it, it is not
     // kept for those who come later either.
     std::vector<bool> withdraw(const waiting_send& told);
+    // Whether a message waits in the channel of any subscriber.
+    bool has_unread() const;
 
     // ---- subscribers ----
     // Routes of one process start in any order: nothing is read, and nothing dropped of what is kept, before `begin`, which a subscriber

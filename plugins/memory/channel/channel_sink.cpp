@@ -5,6 +5,18 @@
 
 namespace mqb::memory {
 
+namespace {
+
+bool has_unread_messages(const std::string& topic) {
+    names& all = names::of_this_process();
+    const std::lock_guard lock(all.mutex);
+    if (const auto queue = all.queues.find(topic); queue != all.queues.end()) return !queue->second->is_empty();
+    const auto subscribed = all.broadcasts.find(topic);
+    return subscribed != all.broadcasts.end() && subscribed->second->has_unread();
+}
+
+}  // namespace
+
 channel_sink::~channel_sink() {
     link_.reset();
     if (channel_) channel_->detach_sender();
@@ -97,6 +109,18 @@ void channel_sink::sender_gone(const std::string& message_uuid) {
     for (const auto& pending : waiting_)
         if (pending->note_departure(message_uuid)) return;
     departed_.push_back(message_uuid);
+}
+
+// While that channel is empty, the routes before it may still settle the messages.
+void channel_sink::sender_blocked(const std::string& topic) {
+    if (!has_unread_messages(topic)) return;
+    std::unique_lock lock(mutex_);
+    const std::vector<std::shared_ptr<waiting_send>> sends = waiting_;
+    lock.unlock();
+    for (const auto& one : sends)
+        if (one->release() && !std::exchange(has_warned_of_release_, true))
+            host_.warning("sends no longer wait for their reader, because only the sending thread receives from \"", topic,
+                          "\"; unread messages are lost when the process ends. Set ack: false to accept that, or ack: true to wait");
 }
 
 void channel_sink::cancel(std::uint64_t operation) {

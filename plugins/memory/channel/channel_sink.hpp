@@ -19,6 +19,7 @@ public:
     sdk::status send(sdk::send_call& call) override;
     void cancel(std::uint64_t operation) override;
     void sender_gone(const std::string& message_uuid) override;
+    void sender_blocked(const std::string& topic) override;
 
 private:
     sdk::status send_and_wait(sdk::send_call& call);
@@ -36,6 +37,7 @@ private:
     std::shared_ptr<broadcast> broadcast_;      // instead, with subscribers
     std::atomic<channel*> connected_{nullptr};  // channel_, for cancel, which may come before it is there
     std::vector<std::string> departed_;         // message ids for the next send
+    bool has_warned_of_release_ = false;
     std::mutex mutex_;
     std::vector<std::shared_ptr<waiting_send>> waiting_;  // sends that wait for readers, and some that are over
 };

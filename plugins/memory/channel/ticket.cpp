@@ -36,6 +36,23 @@ bool ticket::is_over() const {
     return is_over_;
 }
 
+bool ticket::claim_end() {
+    std::lock_guard lock(mutex_);
+    is_ending_ = true;
+    return !is_over_;
+}
+
+bool ticket::release() {
+    {
+        std::lock_guard lock(mutex_);
+        if (asks_ || is_over_ || is_ending_ || full_channels_ != 0) return false;
+        is_over_ = true;
+        call_->all_done();
+    }
+    finish(sdk::status::done);
+    return true;
+}
+
 void ticket::end_after(std::uint64_t ns, std::function<void(ticket&)> what) {
     rang_ = std::move(what);
     until_rang_ = shared_from_this();

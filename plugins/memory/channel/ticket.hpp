@@ -15,7 +15,8 @@
 
 namespace mqb::memory {
 
-// States: open -> over. Threads: [any]; whoever makes it over completes the call, with no lock held.
+// States: open -> over, or open -> ending -> over. One that is ending is not released, because its messages are being withdrawn.
+// Threads: [any]; whoever makes it over completes the call, with no lock held.
 class ticket final : public waiting_send, public std::enable_shared_from_this<ticket> {
 public:
     // Takes the end of the call. A message is done when it is settled `copies` times; `asks`: its sender wants answers.
@@ -24,6 +25,8 @@ public:
     std::uint64_t id() const noexcept override { return id_; }
     std::uint32_t size() const noexcept override { return static_cast<std::uint32_t>(left_.size()); }
     bool is_over() const override;
+    bool claim_end() override;
+    bool release() override;
     // Calls `rang(self)` after `ns`, unless it is over by then.
     void end_after(std::uint64_t ns, std::function<void(ticket&)> rang);
 
@@ -57,6 +60,7 @@ private:
     std::map<std::uint32_t, std::string> departed_;     // by index, the ids of the requests whose responses have no recipient
     std::uint32_t open_;
     std::atomic<std::uint32_t> full_channels_;  // that have not taken their copy yet
+    bool is_ending_ = false;
     bool is_over_ = false;
     bool has_timer_ = false;
     sdk::timer timer_;

@@ -21,6 +21,8 @@ public:
     virtual bool claim_end() { return !is_over(); }
     // The caller behind this request has gone. Returns whether the send is open and contains the request.
     virtual bool note_departure(std::string_view /*message_uuid*/) { return false; }
+    // Ends the call as done without waiting for readers, if its channels have the messages. Returns whether it has.
+    virtual bool release() { return false; }
     // Ends the call now. What is in `unread` never reached a reader; the rest, as far as it is not done, may have.
     // Without a text it is a cancel.
     virtual void end(const std::vector<bool>& unread, std::string_view text) = 0;
