@@ -17,7 +17,7 @@ class Broken(Letters):
     def route_of(self, more=""):
         self.write_routes(f"orders:\n  exit_on_empty: true\n{more}"
                           "  input: {file: {path: in.csv, format: csv, group: g, position_in_state_dir: false, max_message_bytes: 40}}\n"
-                          "  output: {file: {path: out.txt, format: lines}}\n")
+                          "  output: {file: {path: out.txt, format: lines, verbatim: true}}\n")
 
     def output(self):
         return (self.folder / "out.txt").read_bytes() if (self.folder / "out.txt").exists() else b""
