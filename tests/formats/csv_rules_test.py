@@ -213,6 +213,22 @@ class Directives(Files):
                 self.assertEqual(self.read(log.encode(codec), **options), [FIRST, SECOND])
                 self.assertEqual(self.read((log + SECOND_ROW).encode(codec), **options), [SECOND])
 
+    def test_growing_logs_of_a_pattern_each_keep_their_columns(self):
+        padding = ("#Remark: " + "x" * 1000 + "\r\n") * 1100
+        self.write("a.log", SECOND_BLOCK + padding + FIRST_BLOCK)
+        self.write("b.log", FIRST_BLOCK + padding + SECOND_BLOCK)
+        self.start("run", self.routes({"path": "*.log", "format": "csv"}))
+        added = (("a.log", FIRST_ROW), ("b.log", SECOND_ROW)) * 2 + (
+            ("a.log", SECOND_BLOCK + SECOND_ROW),
+            ("b.log", SECOND_ROW),
+            ("a.log", SECOND_ROW),
+        )
+        for count, (name, text) in enumerate(added, 1):
+            with open(self.folder / name, "a") as file:
+                file.write(text)
+            self.until(lambda count=count: len(self.rows()) == count)
+        self.assertEqual(self.rows(), [FIRST, SECOND] * 2 + [SECOND] * 3)
+
     def test_a_compressed_file_continues_with_the_columns_of_its_position(self):
         log = gzip.compress((FIRST_BLOCK + ("#Remark: " + "x" * 1000 + "\n") * 900 + FIRST_ROW * 9000 + SECOND_BLOCK + SECOND_ROW).encode())
         options = GROUP | {"path": "i?", "compression": "gzip"}

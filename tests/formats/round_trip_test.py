@@ -180,6 +180,18 @@ class Lines(Sending):
             self.assert_ended(self.run_route({"path": "in.log", "resume": False} | options, {"file": {"path": f"{number}.log"}}))
             self.assertEqual((self.folder / f"{number}.log").read_text(), text)
 
+    def test_a_route_in_the_dialect_of_mq_bridge_reads_and_writes_as_mq_bridge_does(self):
+        def copy(source, target):
+            route = {"input": {"file": {"path": "in", "format": source}}, "output": {"file": {"path": target, "format": target}}}
+            self.assert_ended(self.bridge("run", "--drain", "--dialect", "mq-bridge", self.write("r.json", json.dumps({"r": route}))))
+            return (self.folder / target).read_text()
+
+        self.write("in", json.dumps({"message_id": "1", "payload": "a\nb"}) + "\n")
+        self.assertEqual(copy("text", "raw"), "a\nb\n")
+        table = "a,b\n,\na,b\n'=1,=2\n#1,x\n"
+        self.write("in", table)
+        self.assertEqual(copy("csv", "csv"), table)
+
 
 class Objects(Sending):
     def test_an_object_refuses_what_would_be_divided_or_dropped(self):
@@ -194,7 +206,12 @@ class Xml(RoundTrip):
         def record():
             return {"@id": self.text(), "name": self.text(), "nested": {"@kind": self.text(), "item": [self.text(), self.text()]}}
 
-        self.check([[self.encoded(record()) for _ in range(200 * SCALE)]], {"format": "xml"}, ("control character",), json.loads)
+        self.check(
+            [[self.encoded(record()) for _ in range(200 * SCALE)]],
+            {"format": "xml"},
+            ("a character that XML 1.0 does not allow",),
+            json.loads,
+        )
 
 
 class Avro(RoundTrip):

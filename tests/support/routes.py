@@ -42,8 +42,15 @@ def payloads_of(source, target):
     return target | {"steps": [*target.get("steps", []), WITHOUT_OPERATION]}
 
 
+def accepting_any_payload(target):
+    """A test that collects payloads in a file of lines also wants the empty ones, and those with a line break."""
+    if not target or target.get("file", {}).get("format") != "lines":
+        return target
+    return target | {"file": {"verbatim": True} | target["file"]}
+
+
 def route(source, target, **more):
-    target = payloads_of(source, target)
+    target = accepting_any_payload(payloads_of(source, target))
     return {"input": source, "output": {"null": {}} if target is None else target, "reconnect_interval": "1s"} | more
 
 

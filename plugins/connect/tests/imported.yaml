@@ -920,6 +920,7 @@ routes:
         format: lines
         # Without this, the extension selects a compression.
         compression: none
+        verbatim: true
       steps:
         - transform: {expression: '$tombstone ? "null" : $bytes', format: bytes}
 

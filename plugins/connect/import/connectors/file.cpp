@@ -32,6 +32,7 @@ void translate_file_sink(connector& sink) {
     const auto path = sink.config.take("file", "");
     target.output["file"] = node::map({{"path", path.empty() ? "-" : literal(path)}, {"format", "lines"}});
     keep_uncompressed(target.output["file"], target.output["file"]["path"].text());
+    if (!path.empty()) target.output["file"]["verbatim"] = true;
     target.output["steps"].append(node())["transform"] =
         node::map({{"expression", R"($tombstone ? "null" : $bytes)"}, {"format", "bytes"}});
     target.value = record_form::string;
