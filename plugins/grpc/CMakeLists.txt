@@ -9,9 +9,12 @@ mqb_plugin_needs(grpc mqb_protobuf_library "Protocol Buffers 3.21 or later (Debi
 mqb_add_room(sdk/lib/conversion)
 mqb_add_room(sdk/lib/net)
 mqb_add_room(sdk/lib/protobuf_json)
+if(NOT TARGET mqb::support)
+    mqb_add_room(sdk/lib/support)
+endif()
 add_subdirectory(transport)
 
-mqb_add_plugin(grpc SURFACE surface.json LIBS grpc_transport mqb::conversion mqb::protobuf_json
+mqb_add_plugin(grpc SURFACE surface.json LIBS grpc_transport mqb::conversion mqb::protobuf_json mqb::support
     SOURCES channel.cpp config.cpp plugin.cpp
     bridge/client_input.cpp bridge/client_output.cpp bridge/listener.cpp bridge/mapping.cpp bridge/publish_stream.cpp
     bridge/server_input.cpp bridge/server_output.cpp bridge/subscriber_set.cpp bridge/topic.cpp bridge/wire.cpp

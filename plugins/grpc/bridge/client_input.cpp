@@ -2,6 +2,7 @@
 #include "bridge/endpoints.hpp"
 #include "bridge/receive_queue.hpp"
 #include "channel.hpp"
+#include "support/connect_check.hpp"
 
 #include <mqb/sdk/broker/guarantee.hpp>
 
@@ -17,8 +18,8 @@ class client_input final : public input {
 public:
     client_input(const sdk::context& context, const config& settings)
         : host_(context.host()), settings_(settings), consumer_(settings.group.value_or(sdk::broker::unique_name())),
-          max_queued_bytes_(queue_limit(context, settings)), guarantee_(context), queue_(host_),
-          channel_(host_, settings, [this](net::clock::time_point now) { tick(now); }) {}
+          max_queued_bytes_(queue_limit(context, settings)), is_check_(support::is_connect_check(context)), guarantee_(context),
+          queue_(host_), channel_(host_, settings, [this](net::clock::time_point now) { tick(now); }) {}
     ~client_input() override { channel_.stop(); }
 
     sdk::status connect(sdk::connect_call& request) override {
@@ -90,7 +91,7 @@ private:
     void on_query_closed(const call_status& status, const ack_response& response) try {
         if (status.is_ok() || is_query_unsupported(status)) {
             report_losses(response);
-            subscribe();
+            if (!is_check_) subscribe();
         } else {
             queue_.set_failure("cannot subscribe: " + status.text());
         }
@@ -191,6 +192,7 @@ private:
     const config settings_;
     const std::string consumer_;
     const std::uint64_t max_queued_bytes_;
+    const bool is_check_;  // its subscription would replace that of a running route
     sdk::broker::guarantee guarantee_;
     queue queue_;
     channel channel_;

@@ -307,6 +307,14 @@ class ClientInput(Case):
         self.assertIn("only if the server is durable", self.check(source, file("copies")).stdout)
         self.assert_weakened(source, file("copies"), "durable")
 
+    def test_a_check_leaves_the_subscriber_of_its_group_alone(self):
+        client = self.caller()
+        stream = self.subscribe(self.listen(file("out")), client, "c")
+        done = self.check(self.remote(group="c"), file("copies"), "--connect")
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        client.publish("x")
+        self.assertEqual(next(stream).payload, b"x")
+
     def test_an_output_is_at_least_once(self):
         self.until_state(self.host(r=route(self.append(["a"]), self.listener(subscribers=["c"]))))
         running = self.host(r=route(self.remote(consumer_id="c"), file("out"), require=["at_least_once"]))
