@@ -184,7 +184,7 @@ class Proxies(DialectCase):
     def assert_refused(self, parts, *ends):
         text = json.dumps({f"r{number}": {"input": source, "output": target} for number, (source, target) in enumerate(ends)})
         for command in ("check", "import"):
-            done = self.on_text(text, command, code=2 if parts else 0)
+            done = self.on_text(text, command, code=2 if parts and command == "check" else 0)
             self.assertEqual(f"the {parts} {self.REFUSAL} r0.input" in done.stderr, bool(parts), done.stderr)
 
     def test_an_anonymous_caller_cannot_use_the_credentials_of_an_output(self):
@@ -221,11 +221,14 @@ class Proxies(DialectCase):
             with self.subTest(source=source, target=target):
                 self.assert_refused("", (source, target))
 
-    def test_the_file_can_choose(self):
-        for choice in (True, False):
-            text = json.dumps({"r": {"input": self.LISTENER, "output": self.backend(forward_method=choice, **self.LOGIN)}})
-            self.on_text(text, "check")
-            self.assertEqual(self.imported(text)["routes"]["r"]["output"]["http"]["forward_method"], choice)
+    def test_a_route_that_reads_something_else_stays(self):
+        for written, read in (({"memory": {"topic": "requests"}}, {"memory": {"topic": "jobs"}}), ({"static": "ok"}, {"static": "ping"})):
+            with self.subTest(read):
+                self.assert_refused("", (self.LISTENER, written), (read, self.backend(**self.LOGIN)))
+
+    def test_import_states_the_proxy(self):
+        text = json.dumps({"r": {"input": self.LISTENER, "output": self.backend(**self.LOGIN)}})
+        self.assertIs(self.imported(text)["routes"]["r"]["output"]["http"]["forward_method"], True)
 
 
 class Import(DialectCase):

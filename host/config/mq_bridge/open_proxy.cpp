@@ -69,8 +69,23 @@ bool has_credentials(const written_component& output) {
 
 // A lookup removes the caller's method and path from its request.
 bool is_implicit_proxy(const written_component& output) {
-    return output.written.key == "http" && output.side == core::publisher_side && !option_of(output, "forward_method") &&
-           !output.is_in_lookup;
+    return output.written.key == "http" && output.side == core::publisher_side && !output.is_in_lookup;
+}
+
+// Empty for an endpoint that keeps no messages under a name, such as `static`.
+std::string_view channel_of(const written_component& endpoint) {
+    for (const std::string_view name : {"topic", "subject", "queue", "queue_url", "stream", "collection", "table", "path"})
+        if (option_of(endpoint, name)) return text_of_option(endpoint, name);
+    return endpoint.written.key == "memory" ? text_of_option(endpoint, "url") : std::string_view{};
+}
+
+bool may_read(const written_component& input, const written_component& output) {
+    if (!input.is_endpoint || input.side != core::consumer_side || input.written.key != output.written.key) return false;
+    const std::string_view read = channel_of(input);
+    const std::string_view written = channel_of(output);
+    if (read.empty() || written.empty()) return false;
+    const auto is_pattern = [](std::string_view name) { return name.find_first_of("*>#+^$") != std::string_view::npos; };
+    return read == written || is_pattern(read) || is_pattern(written);
 }
 
 // For each route, the first listener from which it gets requests with that part.
@@ -78,23 +93,21 @@ std::map<std::string, const written_component*> reached_routes(std::span<const w
     std::map<std::string, const written_component*> routes;
     for (const written_component& input : all)
         if (is_anonymous_listener(input) && parts_of_caller(input).*part) routes.emplace(input.route, &input);
-    std::map<std::string, const written_component*> channels;  // by type
     for (std::size_t known = 0; known != routes.size();) {
         known = routes.size();
-        for (const written_component& output : all)
-            if (const auto route = routes.find(output.route);
-                route != routes.end() && output.is_endpoint && output.side == core::publisher_side && output.written.key != "http")
-                channels.emplace(output.written.key, route->second);
-        for (const written_component& input : all)
-            if (const auto channel = channels.find(input.written.key); channel != channels.end() && input.side == core::consumer_side)
-                routes.emplace(input.route, channel->second);
+        for (const written_component& output : all) {
+            const auto route = routes.find(output.route);
+            if (route == routes.end() || output.side != core::publisher_side || output.written.key == "http") continue;
+            for (const written_component& input : all)
+                if (may_read(input, output)) routes.emplace(input.route, route->second);
+        }
     }
     return routes;
 }
 
 }  // namespace
 
-void refuse_open_proxies(std::span<const written_component> all, findings& to) {
+void report_open_proxies(std::span<const written_component> all, bool is_warning, findings& to) {
     const auto by_method = reached_routes(all, &request_parts::method);
     const auto by_path = reached_routes(all, &request_parts::path);
     std::set<std::string> routes_with_cookies;
@@ -107,10 +120,14 @@ void refuse_open_proxies(std::span<const written_component> all, findings& to) {
         const bool has_path = open.path && by_path.contains(output.route);
         if (!has_method && !has_path) continue;
         const std::string_view parts = !has_path ? "method" : has_method ? "method and path" : "path";
-        to.error(output.written.at, output.path,
-                 std::format("would send its credentials with the {0} that an anonymous caller of {1} chooses; set the {0} here, or give "
-                             "that listener credentials. To accept any caller's choice, add forward_method: true",
-                             parts, (has_method ? by_method : by_path).at(output.route)->path));
+        const std::string text = std::format(
+            "would send its credentials with the {0} that an anonymous caller of {1} chooses; set the {0} here, or give that listener "
+            "credentials",
+            parts, (has_method ? by_method : by_path).at(output.route)->path);
+        if (is_warning)
+            to.warning(output.written.at, output.path, text);
+        else
+            to.error(output.written.at, output.path, text + ". To accept any caller's choice, convert the file: mqbridge import FILE");
     }
 }
 

@@ -1,4 +1,4 @@
-// Refuses a translated `http` output whose credentials an anonymous caller could use for a request of its own choice.
+// Finds a translated `http` output whose credentials an anonymous caller could use for a request of its own choice.
 #pragma once
 
 #include "core/nested.hpp"
@@ -17,7 +17,7 @@ struct written_component {
     bool is_endpoint = false, is_in_lookup = false;
 };
 
-// Requests reach an output within their route, and through any later route whose input has the type of an output that they reach.
-void refuse_open_proxies(std::span<const written_component> all, findings& to);
+// Requests reach an output within their route, and through any other route that may read an output that they reach.
+void report_open_proxies(std::span<const written_component> all, bool is_warning, findings& to);
 
 }  // namespace mqb::config::mq_bridge

@@ -171,7 +171,7 @@ public:
     }
 
     // After all routes or endpoints that belong together.
-    void finish() { refuse_open_proxies(components_, to_); }
+    void finish() { report_open_proxies(components_, options_.warns_of_open_proxies, to_); }
 
 private:
     using component_finder = const component* (*)(std::string_view);

@@ -17,7 +17,8 @@ struct translation_options {
     // Set if the tree's variables are not expanded yet. Expands a scalar on which the result depends, or reports why not and returns null.
     std::function<node_ptr(const node_ptr& scalar, const std::string& path)> expand = {};
     std::string advice = "to use an option of mqbridge, first convert the file without it: mqbridge import FILE";
-    std::string lone_route = "route";  // the name of a route that has none in the file
+    std::string lone_route = "route";    // the name of a route that has none in the file
+    bool warns_of_open_proxies = false;  // instead of refusing them, for a result that the user reads and can edit
 };
 
 // After an error, the result lacks what could not be translated.

@@ -36,7 +36,8 @@ public:
         }
         warn_of_overrides();
         const auto expand = [this](const node_ptr& scalar, const std::string& path) { return expanded(scalar, path); };
-        const node_ptr result = config::mq_bridge::translate(root_, {.path = root_path_, .expand = expand}, found_);
+        const node_ptr result =
+            config::mq_bridge::translate(root_, {.path = root_path_, .expand = expand, .warns_of_open_proxies = true}, found_);
         return found_.has_errors() ? nullptr : result;
     }
 
