@@ -222,6 +222,11 @@ class Plugins(Case):
     def test_split_gives_the_types_of_the_elements(self):
         self.assert_types("split", [({"path": "lines"}, LINE), ({"format": "lines"}, None), ({"format": "jsonl"}, None)])
 
+    def test_a_mixed_encoding_stays_marked_through_split(self):
+        for types in (MIXED, {"a": MIXED}, {"a": [MIXED]}):
+            with self.subTest(types):
+                self.assertEqual(self.through([{"split": {"path": "a"}}], ('{"a":[1]}', types)), [("1", MIXED)])
+
     def test_a_cached_value_is_unknown(self):
         def get(**target):
             return {"store": "memory://", "key": "k", "get": {"default": "x"} | target}
