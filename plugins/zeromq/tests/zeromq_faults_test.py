@@ -15,6 +15,10 @@ class Rotation(broker_faults.Case):
         self.secret = self.write("secret", "old")
         self.reference = f"${{file:{self.secret}}}"
 
+    def replace_secret(self, text):
+        """At once, because a host that is still starting refuses an empty file."""
+        self.write("secret.new", text).replace(self.secret)
+
     def push(self, running, payload, **options):
         with zmq.Context() as context, context.socket(zmq.PUSH) as peer:
             for name, value in (options | {"linger": 0, "immediate": 1, "sndtimeo": 1000 * bridge.PATIENCE}).items():
@@ -26,7 +30,7 @@ class Rotation(broker_faults.Case):
     def test_a_server_accepts_a_replaced_password(self):
         running = self.resume(self.server.input(self.name, username="ada", password=self.reference))
         for password in ("old", "new"):
-            self.secret.write_text(password)
+            self.replace_secret(password)
             self.push(running, password, plain_username=b"ada", plain_password=password.encode())
 
     def test_a_server_uses_a_replaced_key(self):
@@ -34,7 +38,7 @@ class Rotation(broker_faults.Case):
         self.secret.write_bytes(old[1])
         running = self.resume(self.server.input(self.name, curve={"secret_key": self.reference}))
         for payload, (public, secret) in (("old", old), ("new", new)):
-            self.secret.write_bytes(secret)
+            self.replace_secret(secret.decode())
             self.push(running, payload, curve_publickey=client[0], curve_secretkey=client[1], curve_serverkey=public)
 
     def test_a_client_outlasts_a_refusal_and_uses_the_replaced_password(self):
@@ -47,7 +51,7 @@ class Rotation(broker_faults.Case):
             self.append([password])
             if password == "new":
                 self.assertTrue(reader.wait_for("the login is refused"))
-                self.secret.write_text(password)
+                self.replace_secret(password)
             self.until_delivered(writer, password)
             self.stop(reader)
 
