@@ -6,6 +6,9 @@
 #include "core/route/losses.hpp"
 #include "embedding/detail/caller.hpp"
 
+#include <mqb/base/base64.hpp>
+#include <mqb/base/text_decoding.hpp>
+
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/json/parse.hpp>
@@ -36,6 +39,17 @@ std::vector<std::filesystem::path> paths_at(const packet& options, const char* k
     std::vector<std::filesystem::path> out;
     for (const json::value& one : options.header.at(key).as_array()) out.emplace_back(one.as_string().c_str());
     return out;
+}
+
+// A file comes as its bytes, so that it is decoded as the program decodes it.
+std::string configuration_in(const packet& request) {
+    if (!request.header.contains("base64")) return request.text("text");
+    const std::string encoded = request.text("base64");
+    std::string bytes(encoded.size(), '\0');
+    bytes.resize(base::read_base64(bytes.data(), encoded).value());
+    auto text = base::decode_text(bytes);
+    if (!text) throw std::runtime_error(request.text("file") + ':' + std::to_string(text.error().line) + ": " + text.error().problem);
+    return std::move(*text);
 }
 
 embedding::option_spellings spellings_in(const packet& given) {
@@ -104,9 +118,10 @@ private:
         const std::string operation = request.text("op");
         if (operation == "deploy") {
             const auto handler = request.is_set("has_handler") ? foreign_handler(exchange_, number_) : nullptr;
+            const std::string text = configuration_in(request);
             const std::shared_lock lock{session_.opening_};
             const auto start = request.is_set("replay") ? &embedding::bridge::replay_one : &embedding::bridge::deploy_one;
-            route_ = checked((session_.bridge_.value().*start)(request.text("text"), request.text("file"), request.text("name"), handler));
+            route_ = checked((session_.bridge_.value().*start)(text, request.text("file"), request.text("name"), handler));
             return {{{"name", route_->name()}, {"awaited_channel", route_->awaited_channel()}}};
         }
         if (operation.starts_with("open_")) return open(request, operation == "open_publisher");
@@ -120,8 +135,8 @@ private:
 
     packet open(const packet& request, bool publishes) {
         const core::side side = publishes ? core::publisher_side : core::consumer_side;
-        const written_endpoint written =
-            checked(read_endpoint({request.text("text"), request.text("file"), request.text("name"), side, session_.requests_dialect_}));
+        const written_endpoint written = checked(
+            read_endpoint({configuration_in(request), request.text("file"), request.text("name"), side, session_.requests_dialect_}));
         const embedding::endpoint& endpoint = written.endpoint;
         embedding::open_options options;
         options.name = request.text("label");

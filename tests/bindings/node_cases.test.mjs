@@ -174,6 +174,16 @@ test("nothing is acknowledged while the output fails", async () => {
   assert.deepEqual(source.commits, ["nack", "nack", "nack"]);
 });
 
+test("a file is read by its byte order mark, or else as UTF-8", async () => {
+  const text = "exit_on_empty: true\ninput: {file: {path: marked.txt}}\noutput: {file: {path: grüße.txt}}\n";
+  fs.writeFileSync("marked.txt", "a\n");
+  fs.writeFileSync("marked.yaml", `\ufeff${text}`, "utf16le");
+  await Route.fromFile("marked.yaml").run();
+  assert.equal(fs.readFileSync("grüße.txt", "utf8"), "a\n");
+  fs.writeFileSync("legacy.yaml", text, "latin1");
+  await assert.rejects(Route.fromFile("legacy.yaml").start(), { name: "ConfigError", message: /legacy.yaml:3: .* not valid UTF-8/ });
+});
+
 test("mistakes are clear errors", async () => {
   fs.writeFileSync("routes.yaml", "routes:\n  one: {input: {static: x}, output: {null: {}}}\n  two: {input: {file: {pth: x}}}\n");
   await assert.rejects(Route.fromFile("routes.yaml").start(), /name one of the routes: one, two/);

@@ -337,6 +337,16 @@ class Configuration(Case):
             with self.assertRaisesRegex(mqbridge.ConfigError, text):
                 Route.from_file("routes.yaml", name).start()
 
+    def test_a_file_is_read_by_its_byte_order_mark_or_else_as_utf8(self):
+        for encoding in ("utf-8", "utf-8-sig", "utf-16", "utf-32"):
+            pathlib.Path("endpoint.yaml").write_text(f"file: {{path: вых-{encoding}.txt}}\n", encoding=encoding)
+            with Publisher.from_file("endpoint.yaml") as publisher:
+                publisher.send("a")
+            self.assertEqual(pathlib.Path(f"вых-{encoding}.txt").read_text(), "a\n")
+        pathlib.Path("legacy.yaml").write_text("input: {static: x}\noutput: {file: {path: вых.txt}}\n", encoding="cp1251")
+        with self.assertRaisesRegex(mqbridge.ConfigError, "legacy.yaml:2: the text is not valid UTF-8"):
+            Route.from_file("legacy.yaml").start()
+
     def test_a_request_is_answered_by_a_handler(self):
         answering = Route.from_str("input: {memory: {topic: ask}}\noutput: {response: {}}").with_handler(lambda one: one.json() * 2)
         with answering, Publisher.from_config({"memory": {"topic": "ask", "request_reply": True}}) as publisher:

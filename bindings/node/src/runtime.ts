@@ -56,7 +56,9 @@ export interface Header extends Omit<LogEntry, "level"> {
 export type Receiver = (header: Header, messages: Buffer) => void;
 /** @internal */
 export interface Source {
-  text: string;
+  text?: string;
+  /** The bytes of a file, in place of `text`. */
+  base64?: string;
   file: string;
   name: string | undefined;
 }
@@ -121,7 +123,8 @@ export function parseJson(text: string, mode = options.largeIntegers): unknown {
 let hasWarnedOfSqlite = false;
 
 // File locks belong to a process, so two copies of SQLite in it do not see each other's locks.
-function warnOfSecondSqlite({ text: configuration }: Partial<Source>): void {
+function warnOfSecondSqlite(source: Partial<Source>): void {
+  const configuration = source.base64 ? atob(source.base64).replaceAll("\0", "") : source.text; // UTF-16 has a NUL in each letter
   if (hasWarnedOfSqlite || !configuration?.includes("sqlite")) return;
   const addon = Object.keys(require.cache).find((file) => /sqlite[^/]*\.node$/.test(file));
   if (!addon) return;
@@ -207,7 +210,7 @@ export function finish(job: Header, result: object, messages: Buffer[] = []): vo
 
 /** @internal */
 export async function fileSource(file: string, name?: string): Promise<Source> {
-  return { text: new TextDecoder("utf-8", { fatal: true }).decode(await fs.promises.readFile(file)), file, name };
+  return { base64: await fs.promises.readFile(file, "base64"), file, name };
 }
 
 /** @internal */

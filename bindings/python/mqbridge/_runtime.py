@@ -1,6 +1,7 @@
 """The one bridge of the process, and the thread that dispatches its packets. That thread runs no code of the application."""
 
 import atexit
+import base64
 import contextlib
 import itertools
 import json
@@ -195,7 +196,9 @@ def source_of(text: str, file: str, name: str | None) -> Header:
 
 
 def file_source(path: StrPath, name: str | None) -> Header:
-    return source_of(pathlib.Path(path).read_text(encoding="utf-8-sig"), os.fspath(path), name)
+    content = pathlib.Path(path).read_bytes()
+    _sqlite.warn_of_second_copy(content.replace(b"\0", b"").decode("latin-1"))  # it looks for an ASCII word, also in UTF-16
+    return {"base64": base64.b64encode(content).decode(), "file": os.fspath(path), "name": name}
 
 
 def config_source(config: Mapping[str, Any], name: str | None) -> Header:
