@@ -3,7 +3,10 @@
 #include "xml/syntax.hpp"
 
 #include <mqb/base/byte_order_mark.hpp>
+#include <mqb/base/text.hpp>
 #include <mqb/base/utf8.hpp>
+
+#include <algorithm>
 
 namespace mqb::ibmmq::rpc {
 
@@ -28,8 +31,9 @@ std::optional<int> declared_ccsid(std::string_view document) {
 
 // A program that sets no format often leaves the queue manager's CCSID on UTF-8.
 void refuse_two_readings(const encoded_text& body) {
-    if (body.bytes.empty() || body.ccsid == ccsid_utf8 || is_utf16_ccsid(body.ccsid) || !base::is_utf8(body.bytes)) return;
-    if (base::is_ascii(body.bytes) && !is_ebcdic_ccsid(body.ccsid)) return;
+    if (body.ccsid == ccsid_utf8 || is_utf16_ccsid(body.ccsid) || !base::is_utf8(body.bytes)) return;
+    // Blanks and short words in EBCDIC, such as "Ok", are valid UTF-8 too, but without an ASCII letter or digit.
+    if (is_ebcdic_ccsid(body.ccsid) ? std::ranges::none_of(body.bytes, base::is_alphanumeric) : base::is_ascii(body.bytes)) return;
     throw sdk::rejected("the message has no format and names the code page ", body.ccsid,
                         ", but is also valid UTF-8; set unformatted_ccsid to ", ccsid_utf8, " for UTF-8, or to ", body.ccsid);
 }

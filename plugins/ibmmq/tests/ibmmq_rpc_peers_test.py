@@ -107,6 +107,9 @@ class Records(Case):
         self.serve()
         for text, codec, ccsid in (
             ("Grüße", "cp500", 500),
+            ("Ok", "cp500", 500),
+            ("No  ", "cp500", 500),
+            ("   ", "cp500", 500),
             ("Grüße", "latin-1", 819),
             ("plain", "utf-16-le", 1200),
             ("plain", "utf-8", 819),
@@ -119,7 +122,7 @@ class Records(Case):
         self.assert_error(self.rpc("receive"), 502, "unreadable_message", "code page 9")
 
     def test_text_without_a_format_that_has_two_readings_needs_unformatted_ccsid(self):
-        messages = (("Grüße", "utf-8", 819), ("plain", "utf-8", 500), ("Ok", "cp500", 500))
+        messages = (("Grüße", "utf-8", 819), ("plain", "utf-8", 500), ("Ok.", "cp500", 500))
         self.serve()
         for text, codec, ccsid in messages:
             self.program.put("IN", text.encode(codec), ccsid=ccsid)
