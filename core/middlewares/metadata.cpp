@@ -49,7 +49,7 @@ public:
             const templates::rendering rendered =
                 i == 0 ? renderer_.append(values[i], source, m) : renderer_.append_further(values[i], source, m);
             if (!rendered.is_whole() && is_table_marker(m)) continue;
-            if (rendered.of == templates::lack::evaluation) {
+            if (rendered.of == templates::lack::evaluation || rendered.of == templates::lack::text) {
                 why = '"' + key + "\": " + templates::why_not(source, rendered);
                 return staged::refused;
             }

@@ -149,7 +149,7 @@ std::string to_json(const letter& head, const letter_content& content, const tex
     json::array entries;
     metadata_walk walk{content.metadata};
     while (const auto entry = walk.next()) {
-        // A key is UTF-8 in every block that the host lets pass.
+        // The ABI requires keys to be UTF-8, but the host does not check that.
         const std::string key = storable_text(entry->key, entry->key.size() * 3);
         entries.push_back(json::object{{"key", key}, {"type", type_name(*entry)}, {"value", value_json(*entry)}});
     }

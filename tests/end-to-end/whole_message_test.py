@@ -165,6 +165,10 @@ class Templates(Case):
         got = self.drain([json.dumps({"a": value}) for value in values], output=output)
         self.assertEqual([json.loads(text) for text, _ in got], [[value, json.dumps([value]), value == "5"] for value in values])
 
+    def test_a_payload_that_is_not_utf8_fails_in_metadata(self):
+        self.assertEqual(self.drain([list(b"caf\xe9")], {"metadata": {"set": {"k": "${message:payload}"}}}), [])
+        self.assertIn("the payload is not UTF-8; add | base64", self.errors[0])
+
     def test_a_failed_evaluation_is_always_reported(self):
         template, reason = "${payload:none}${expr:lower(a)}", "${expr:lower(a)} cannot be evaluated"
         for step in (
