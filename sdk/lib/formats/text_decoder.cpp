@@ -62,10 +62,24 @@ void text_decoder::probe_single_bytes(const std::string& name) {
     if (has_shifts) refuse_encoding(name, "shift states");
 }
 
+// glibc's JIS X 0213 repeats an accent forever if a buffer ends between a letter and that accent. The pieces are so small that they fill
+// neither glibc's internal buffer of 8,160 characters nor ours.
 base::conversion_status text_decoder::convert(std::string_view& bytes, std::string& text) {
-    const base::conversion_status status = converter_.append(bytes, text);
-    converter_.finish(text);
-    return status;
+    constexpr std::size_t max_piece = 4096;
+    std::array<char, 4 * max_piece> buffer;
+    for (;;) {
+        const std::size_t size = std::min(bytes.size(), max_piece);
+        const bool is_last_piece = size == bytes.size();
+        std::string_view rest = bytes.substr(0, size);
+        std::span<char> room(buffer);
+        const base::conversion_status status = converter_.convert(rest, room);
+        bytes.remove_prefix(size - rest.size());
+        text.append(buffer.data(), buffer.size() - room.size());
+        if (status == base::conversion_status::invalid || (is_last_piece && status != base::conversion_status::output_full)) {
+            converter_.finish(text);
+            return status;
+        }
+    }
 }
 
 std::size_t text_decoder::append(std::string_view bytes, std::string& text, bool is_last) {
@@ -112,12 +126,13 @@ std::size_t text_decoder::source_size(std::string_view text, std::string_view by
     }
 }
 
-// Converts these valid characters again. Each takes at least one byte, so a block of one byte for each that remains never has too many.
+// Converts these valid characters again, in blocks that cannot yield too many. Each byte yields at most one character, except that the
+// first can complete a code for a letter with its accent, which yields two.
 std::size_t text_decoder::multibyte_size(std::size_t characters, std::string_view bytes) {
     constexpr std::size_t max_block = 64 << 10;
     std::size_t size = 0, supplied = 0;
     while (characters > 0 && supplied < bytes.size()) {
-        supplied = std::min(supplied + std::min(characters, max_block), bytes.size());
+        supplied = std::min(supplied + std::clamp(characters - 1, 1UZ, max_block), bytes.size());
         std::string_view rest = bytes.substr(size, supplied - size);
         scratch_.clear();
         convert(rest, scratch_);

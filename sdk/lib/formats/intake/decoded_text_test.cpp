@@ -65,6 +65,29 @@ TEST_CASE("each character of converted text maps to its bytes, however they arri
     }
 }
 
+TEST_CASE("a code that stands for two characters does not shift the end of its line") {
+    const std::string line = "\xa4\xa4\xa4\xa4\xa4\xa4\xa4\xa4\x88\x62\n";
+    for (std::size_t begin = 0; line[begin] != '\n'; begin += 2) {
+        decoded_text text(64);
+        text.set_encoding({"big5-hkscs"}, 0);
+        text.append(line.substr(begin) + "next\n");
+        CHECK(text.offset_of(text.unread().find('\n') + 1) == line.size() - begin);
+    }
+}
+
+TEST_CASE("a long run of letters with accents is converted once") {
+    std::string bytes = "a", expected = "a";
+    for (int count = 0; count < 20'000; ++count) {
+        bytes += "\x82\xf5";
+        expected += "\u304b\u309a";
+    }
+    decoded_text text(64);
+    text.set_encoding({"shift_jisx0213"}, 0);
+    text.append(bytes + "\nnext");
+    CHECK((text.unread() == expected + "\nnext"));
+    CHECK(text.offset_of(expected.size()) == bytes.size());
+}
+
 TEST_CASE("a stream waits only for bytes that could complete a mark") {
     decoded_text text(64);
     text.append("\xff\xfe");
