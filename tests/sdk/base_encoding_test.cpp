@@ -56,3 +56,13 @@ TEST_CASE("an invalid text is reported with its line and column") {
     CHECK(error.message() == "line 2: the text is not valid UTF-8; save the file as UTF-8");
     CHECK(error.column == 3);
 }
+
+TEST_CASE("a long run of codes for a letter with its accent is converted once") {
+    std::string bytes = "a";
+    std::string expected = "a";
+    for (int count = 0; count < 300'000; ++count) {
+        bytes += "\x82\xf5";
+        expected += "\u304b\u309a";
+    }
+    CHECK((decode_text(bytes, "shift_jisx0213").value() == expected));
+}

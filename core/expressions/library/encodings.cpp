@@ -102,15 +102,14 @@ value convert_charset(const call& c, std::string_view input, bool is_decoding) {
     if (!converter) reject(c, 1, "cannot be loaded");
     text_builder out{c, input.size()};
     std::string_view rest = input;
-    for (bool is_finished = false; !is_finished;) {
-        is_finished = rest.empty();
-        char block[16384];
-        std::span<char> room{block};
-        const base::conversion_status status = converter->convert(rest, room);
+    std::string piece;
+    for (auto status = base::conversion_status::output_full; status != base::conversion_status::complete;) {
+        piece.clear();
+        status = converter->append_piece(rest, piece);
         if (status == base::conversion_status::invalid || status == base::conversion_status::incomplete)
             reject_syntax(c, name, "unconvertible character", input.size() - rest.size());
-        if (is_finished) converter->finish(room);
-        out.append({block, room.data()});
+        if (status == base::conversion_status::complete) converter->finish(piece);
+        out.append(piece);
     }
     if (!is_decoding) return value::of(out.view(), kind::bytes);
     if (!base::is_utf8(out.view())) reject(c, 0, "has a character outside Unicode");

@@ -62,24 +62,10 @@ void text_decoder::probe_single_bytes(const std::string& name) {
     if (has_shifts) refuse_encoding(name, "shift states");
 }
 
-// glibc's JIS X 0213 repeats an accent forever if a buffer ends between a letter and that accent. The pieces are so small that they fill
-// neither glibc's internal buffer of 8,160 characters nor ours.
 base::conversion_status text_decoder::convert(std::string_view& bytes, std::string& text) {
-    constexpr std::size_t max_piece = 4096;
-    std::array<char, 4 * max_piece> buffer;
-    for (;;) {
-        const std::size_t size = std::min(bytes.size(), max_piece);
-        const bool is_last_piece = size == bytes.size();
-        std::string_view rest = bytes.substr(0, size);
-        std::span<char> room(buffer);
-        const base::conversion_status status = converter_.convert(rest, room);
-        bytes.remove_prefix(size - rest.size());
-        text.append(buffer.data(), buffer.size() - room.size());
-        if (status == base::conversion_status::invalid || (is_last_piece && status != base::conversion_status::output_full)) {
-            converter_.finish(text);
-            return status;
-        }
-    }
+    const base::conversion_status status = converter_.append(bytes, text);
+    converter_.finish(text);
+    return status;
 }
 
 std::size_t text_decoder::append(std::string_view bytes, std::string& text, bool is_last) {

@@ -75,11 +75,19 @@ public:
     // Appends to `output`, so it never returns output_full.
     conversion_status append(std::string_view& input, std::string& output) {
         conversion_status status = conversion_status::output_full;
-        while (status == conversion_status::output_full) {
-            const std::size_t room = std::min(2 * input.size(), max_growth) + max_held_size;
-            extend(output, room, [&](std::span<char>& unused) { status = convert(input, unused); });
-        }
+        while (status == conversion_status::output_full) status = append_piece(input, output);
         return status;
+    }
+
+    // The same for at most max_piece bytes. It returns output_full while more input remains.
+    conversion_status append_piece(std::string_view& input, std::string& output) {
+        const std::size_t size = std::min(input.size(), max_piece);
+        const bool is_last = size == input.size();
+        std::string_view rest = input.substr(0, size);
+        conversion_status status = conversion_status::complete;
+        extend(output, (4 * size) + max_held_size, [&](std::span<char>& unused) { status = convert(rest, unused); });
+        input.remove_prefix(size - rest.size());
+        return is_last || status == conversion_status::invalid ? status : conversion_status::output_full;
     }
 
     // Ends a text, and writes what iconv holds back: a letter that an accent could follow, or the shift back to single bytes.
@@ -95,7 +103,9 @@ public:
     static constexpr std::size_t max_held_size = 32;
 
 private:
-    static constexpr std::size_t max_growth = std::size_t{1} << 20;
+    // glibc's JIS X 0213 repeats an accent forever if a buffer ends between a letter and that accent. A piece is so small that it fills
+    // neither glibc's internal buffer of 8,160 characters nor ours.
+    static constexpr std::size_t max_piece = 4096;
 
     struct closer {
         void operator()(iconv_t handle) const noexcept { ::iconv_close(handle); }
