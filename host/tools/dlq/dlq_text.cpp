@@ -2,6 +2,9 @@
 
 #include "host/state/metadata_entry.hpp"
 
+#include <fmt/format.h>
+#include <boost/json/parse.hpp>
+
 #include <mqb/base/utf8.hpp>
 
 namespace mqb::host {
@@ -23,6 +26,20 @@ std::string_view colour_of(core::death why) {
     return {};
 }
 
+// The error of a step does not say where its record came from.
+std::string error_with_place(const state::letter& letter) {
+    if (!letter.source.contains("mqb.src.file_line")) return letter.error;
+    boost::system::error_code error;
+    const boost::json::value source = boost::json::parse(letter.source, error);
+    const auto text_of = [&source](std::string_view key) -> std::string_view {
+        const boost::json::value* const field = source.is_object() ? source.get_object().if_contains(key) : nullptr;
+        return field != nullptr && field->is_string() ? std::string_view(field->get_string()) : std::string_view();
+    };
+    const std::string_view path = text_of("mqb.src.file_path"), line = text_of("mqb.src.file_line");
+    if (line.empty() || letter.error.contains(path)) return letter.error;
+    return fmt::format("{}:{}: {}", path, line, letter.error);
+}
+
 }  // namespace
 
 letter_table::row letter_table::cells(const state::letter& l) const {
@@ -30,7 +47,7 @@ letter_table::row letter_table::cells(const state::letter& l) const {
     return {std::to_string(l.id),         harmless(l.route),
             harmless(clean_(l.endpoint)), std::string{state::class_name(l.why)},
             std::to_string(l.attempts),   age(l.last_at, now_),
-            size_in_words(l.size),        (is_edited ? "(edited) " : "") + harmless(clean_(l.error))};
+            size_in_words(l.size),        (is_edited ? "(edited) " : "") + harmless(clean_(error_with_place(l)))};
 }
 
 void letter_table::add(const std::vector<state::letter>& page) {
