@@ -17,6 +17,7 @@
 #include "core/route/state_path.hpp"
 #include "core/route/step_identity.hpp"
 #include "core/step_builder.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -29,11 +30,20 @@ namespace mqb::core {
 namespace {
 
 constexpr std::uint32_t redelivers_refused = 524288;  // MQB_REDELIVERS_REFUSED
+constexpr std::uint32_t route_saves_state = 1048576;  // MQB_ROUTE_SAVES_STATE
 
 bool has_dlq(const endpoint_definition& output, const CustomMiddlewareFactory& types) {
     const auto takes_failures = [&](const middleware_definition& step) { return step_traits(step, types).takes_failures; };
     if (std::ranges::any_of(output.middlewares, takes_failures)) return true;
     return std::ranges::any_of(output.nested, [&](const nested_definition& branch) { return has_dlq(branch.endpoint, types); });
+}
+
+// The checkpoint of a sequence can be a file instead of a store.
+bool saves_state(const endpoint_definition& endpoint) {
+    if (endpoint.type == "sequence" && !lenient::text(lenient::parse(endpoint.config), "group").empty()) return true;
+    const auto has_state = [](const nested_definition& part) { return part.store != nullptr || saves_state(part.endpoint); };
+    const auto step_has_state = [&](const middleware_definition& step) { return std::ranges::any_of(step.nested, has_state); };
+    return std::ranges::any_of(endpoint.nested, has_state) || std::ranges::any_of(endpoint.middlewares, step_has_state);
 }
 
 failure no_such(std::string_view kind, const std::string& type, const std::string& path) {
@@ -98,6 +108,7 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     if (const auto input =
             promise_of_chain(d.input, consumer_side, parts.endpoints, parts.middlewares, parts.definition.asks_for_order(consumer_side)))
         out.input_flags = input->top.flags & ~gives_stamps;
+    if (saves_state(d.input) || saves_state(d.output)) out.input_flags |= route_saves_state;
     // The loader asks an instance to take its role if its input gives stamps. Destinations of dead letters have no role.
     if (parts.uses_stamps && handles_stamps(d, nested, parts.middlewares)) out.input_flags |= gives_stamps;
     if (parts.uses_stamps && d.on_error == error_policy::stop && !has_dlq(d.output, parts.middlewares))

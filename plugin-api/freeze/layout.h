@@ -11,6 +11,7 @@
 #include <mqb/reloadable.h>
 #include <mqb/roster.h>
 #include <mqb/route.h>
+#include <mqb/saved_state.h>
 #include <mqb/service.h>
 #include <mqb/stamp.h>
 #include <mqb/state_server.h>
@@ -545,6 +546,9 @@ MQB_TYPE(mqb_preview, 16);
 MQB_FIELD(mqb_preview, struct_size, 0, 4);
 MQB_FIELD(mqb_preview, reserved, 4, 4);
 MQB_FIELD(mqb_preview, request, 8, 8);
+
+/* ---- saved_state.h ---- */
+MQB_VALUE(MQB_ROUTE_SAVES_STATE, 1048576);
 
 #undef MQB_HOLDS
 #undef MQB_TYPE

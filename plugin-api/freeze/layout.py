@@ -10,7 +10,7 @@ import tempfile
 
 HEADERS = ["status.h", "message.h", "metadata.h", "call.h", "consumer.h", "publisher.h", "store.h", "host.h", "plugin.h", "needs.h", "support.h", "service.h",
            "format.h", "route.h", "stamp.h", "independent.h", "stateless.h", "state_server.h", "roster.h", "activity.h", "reloadable.h",
-           "preview.h"]
+           "preview.h", "saved_state.h"]
 HEAD = """/* layout.h: where every field of the ABI lies on a 64-bit system, and the value of every constant. Written by layout.py
    (target abi_baseline_update); a change in here is a change of the ABI. Each released ABI keeps its own copy for ever. */
 #ifndef MQB_FREEZE_LAYOUT_H
@@ -24,6 +24,7 @@ HEAD = """/* layout.h: where every field of the ABI lies on a 64-bit system, and
 #include <mqb/reloadable.h>
 #include <mqb/roster.h>
 #include <mqb/route.h>
+#include <mqb/saved_state.h>
 #include <mqb/service.h>
 #include <mqb/stamp.h>
 #include <mqb/state_server.h>
