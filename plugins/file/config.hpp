@@ -68,6 +68,7 @@ struct config : format_options {
                 .uri_path()
                 .exclusive_path()
                 .address("path")
+                .templated_send_window("32")
                 .warns(R"([{"one_process":true,"sides":["consumer"],"with":{"delete":"true"},)"
                        R"("text":"each process would delete records that the other has not read. Use resume: true without delete"}])")
                 .doc("The path of the file, or `-` for standard input or output. On an input, it can be a pattern with `*`, `?` or `[…]`, "

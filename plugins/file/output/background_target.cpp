@@ -43,8 +43,7 @@ bool has_several_cpus() noexcept {
 }  // namespace
 
 background_target::background_target(const sdk::context& made, config chosen)
-    : target(made, chosen), takes_several_sends_(promise(chosen).has(MQB_ORDERED_RETRY)),
-      can_overlap_(takes_several_sends_ && has_several_cpus()), send_window_(sdk::send_window_of(made)) {}
+    : target(made, std::move(chosen)), can_overlap_(has_several_cpus()), send_window_(sdk::send_window_of(made)) {}
 
 background_target::~background_target() {
     if (!writer_.joinable()) return;
@@ -74,7 +73,7 @@ void background_target::cancel(std::uint64_t operation) {
     for (queued_send& one : queue_) one.is_cancelled |= one.call.id() == operation;
 }
 
-bool background_target::has_many_files() const noexcept { return takes_several_sends_ && files_of_last_send() > many_files; }
+bool background_target::has_many_files() const noexcept { return files_of_last_send() > many_files; }
 
 void background_target::write_queued() {
     std::unique_lock lock(mutex_);

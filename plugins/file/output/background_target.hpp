@@ -42,7 +42,6 @@ private:
     sdk::status try_send(sdk::send_call& call) noexcept;
     void fail_round(std::span<queued_send> round, const shared_sync::failure& failed);
 
-    const bool takes_several_sends_;
     const bool can_overlap_;
     const std::size_t send_window_;
     std::mutex mutex_;

@@ -70,6 +70,7 @@ public:
     // While it is open.
     int descriptor() const noexcept { return descriptor_; }
 
+    const output_claim::file_id& id() const noexcept { return id_; }
     const std::string& path() const noexcept { return path_; }
 
 private:

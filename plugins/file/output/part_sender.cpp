@@ -23,8 +23,8 @@ std::string_view extension_of(record_format format) {
 }  // namespace
 
 part_sender::part_sender(sdk::host_ref host, const config& chosen, record_writer& records)
-    : host_(host), max_message_bytes_(chosen.max_message_bytes), durable_(chosen.syncs()), records_(records),
-      parts_(chosen.path, std::string(extension_of(chosen.format))) {}
+    : host_(host), max_message_bytes_(chosen.max_message_bytes), durable_(chosen.syncs() && chosen.fsync != fsync_mode::at_end),
+      records_(records), parts_(chosen.path, std::string(extension_of(chosen.format))) {}
 
 std::string part_sender::text(std::string_view what) const { return sdk::join("file target '", parts_.path(), "': ", what); }
 

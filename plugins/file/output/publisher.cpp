@@ -69,7 +69,11 @@ publisher::publisher(const sdk::context& made, config chosen, output_syncs& sync
     if (!config_.packed().is_plain()) packer_ = std::make_unique<batch_packer>(config_);
 }
 
-publisher::~publisher() { close(); }
+// A template closes files to make room for others, and a sync for each would take far longer than the writes.
+publisher::~publisher() {
+    if (has_siblings_ && !syncs_when_opened()) syncs_.shared.defer(output_);
+    close();
+}
 
 // One send at a time, taken back as a whole when it fails: nothing of it is in the file when it is sent again.
 sdk::promises publisher::promise(const config& chosen) {
@@ -78,6 +82,7 @@ sdk::promises publisher::promise(const config& chosen) {
 }
 
 void publisher::connect() {
+    if (parts_ && config_.fsync == fsync_mode::at_end) syncs_.shared.add_missing_parents(config_.path + '/');
     if (parts_)
         parts_->open();
     else if (was_open_)
@@ -249,6 +254,7 @@ sdk::status publisher::send(sdk::send_call& call) {
     // After a sync that failed, no other says anything about what was written before it: the file is given up and opened again.
     if (const std::string why = unsynced(); !why.empty()) return call.fail(sdk::status::disconnected, why);
     if (parts_ && !call.flushes()) {
+        if (config_.fsync == fsync_mode::at_end) syncs_.shared.add_name(config_.path + "/part-");
         const sdk::status answer = parts_->send(call);
         tell_warnings();
         return answer;

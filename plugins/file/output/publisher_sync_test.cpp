@@ -1,6 +1,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include <mqb/saved_state.h>
+
 #include "testing/sync_under_test.hpp"
 #include "testing/test_host.hpp"
 
@@ -28,7 +30,8 @@ TEST_CASE("fsync batch: a batch is on the disk before it is done") {
 }
 
 TEST_CASE("fsync auto: a batch is on the disk before it is done, wherever that makes somebody forget it") {
-    const std::uint32_t inputs[] = {0, MQB_ACKNOWLEDGES, MQB_KEEPS_POSITION | MQB_FINITE, MQB_EMPTIED_AT_STOP | MQB_FINITE};
+    const std::uint32_t inputs[] = {0, MQB_ACKNOWLEDGES, MQB_KEEPS_POSITION | MQB_FINITE, MQB_EMPTIED_AT_STOP | MQB_FINITE,
+                                    MQB_ROUTE_SAVES_STATE | std::uint32_t{MQB_FINITE}};
     for (const std::uint32_t input : inputs) {
         scratch dir;
         sync_under_test syncs;
@@ -55,6 +58,48 @@ TEST_CASE("fsync auto: a run that saves no position has one sync at its end, and
         CHECK(syncs.last_folder() == (error == 0 ? dir.path : ""));
         CHECK(content_of(dir / "out") == "a\nb\n");
     }
+}
+
+TEST_CASE("fsync auto: whole files of a run that saves no position are synchronised at its end, which fails with them") {
+    for (const int error : {0, EIO}) {
+        scratch dir;
+        sync_under_test syncs;
+        publisher_under_test p(R"({"format":"whole","path":0})", MQB_ACKNOWLEDGES | MQB_FINITE);
+        p.host.rendered = [&dir](std::string_view payload) { return dir / std::string(payload).c_str(); };
+        CHECK(p.send({"a", "b", "a"}) == MQB_OK);
+        CHECK(syncs.descriptors().empty());
+        syncs.fail_next(error);
+        CHECK(p.send({}) == (error == 0 ? MQB_OK : MQB_BAD_CONFIG));
+        CHECK(syncs.descriptors().size() == 2);
+    }
+}
+
+TEST_CASE("fsync batch: a file that is closed to make room is synchronised once, and its failure fails the batch") {
+    for (const int error : {0, EIO}) {
+        scratch dir;
+        sync_under_test syncs;
+        publisher_under_test p(R"({"format":"lines","path":0,"max_open_files":1})");
+        p.host.rendered = [&dir](std::string_view payload) { return dir / std::string(payload).c_str(); };
+        p.connect();
+        syncs.fail_next(error);
+        CHECK(p.send({"a", "b", "a", "b", "a", "b"}) == (error == 0 ? MQB_OK : MQB_DISCONNECTED));
+        CHECK(syncs.descriptors().size() == (error == 0 ? 2 : 1));
+        CHECK(std::ranges::count(p.outcomes, MQB_DONE) == (error == 0 ? 6 : 0));
+    }
+}
+
+TEST_CASE("fsync batch: a closed file that is moved away before its sync is synchronised with its file system") {
+    scratch dir;
+    sync_under_test syncs;
+    publisher_under_test p(R"({"format":"lines","path":0,"max_open_files":1})");
+    p.host.rendered = [&dir](std::string_view payload) {
+        if (payload == "c" && std::filesystem::exists(dir / "a")) std::filesystem::rename(dir / "a", dir / "moved");
+        return dir / std::string(payload).c_str();
+    };
+    p.connect();
+    CHECK(p.send({"a", "b", "c"}) == MQB_OK);
+    CHECK(content_of(dir / "moved") == "a\n");
+    CHECK(syncs.descriptors().size() == 3);
 }
 
 TEST_CASE("fsync batch: a batch that cannot be synchronised is taken back, and written again into a file that is opened again") {

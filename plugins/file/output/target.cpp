@@ -51,10 +51,11 @@ target::~target() {
     if (const auto failed = syncs_.shared.commit(false)) host().error(failed->text, "; the written data may not be on the disk");
 }
 
-// Parts are synchronised one by one, as they get their names.
+// Parts are synchronised one by one, as they get their names. Only the sync of the names can wait for the end of a run.
 bool target::needs_commit(const sdk::send_call& call) const {
-    if (config_.is_parts() || config_.path == "-" || config_.path == standard_output) return false;
-    return config_.fsync == (call.flushes() ? fsync_mode::at_end : fsync_mode::batch);
+    if (config_.path == "-" || config_.path == standard_output) return false;
+    if (call.flushes()) return config_.fsync == fsync_mode::at_end;
+    return config_.fsync == fsync_mode::batch && !config_.is_parts();
 }
 
 std::optional<shared_sync::failure> target::commit() { return syncs_.shared.commit(config_.fsync == fsync_mode::batch); }
@@ -62,7 +63,7 @@ std::optional<shared_sync::failure> target::commit() { return syncs_.shared.comm
 // Where a file is rolled in the middle of a send, what is behind that in other files is not taken back.
 sdk::promises target::promise(const config& chosen) {
     if (!chosen.path.has_tokens()) return file::publisher::promise(chosen);
-    return chosen.rolls() ? sdk::promises{}.ordered() : sdk::promises{}.ordered().ordered_retry();
+    return chosen.rolls() ? sdk::promises{}.ordered().concurrent() : sdk::promises{}.ordered().ordered_retry();
 }
 
 void target::connect() {

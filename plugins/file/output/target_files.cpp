@@ -93,7 +93,10 @@ std::string target_files::drop_unsynced() {
 // What can never be made shows when the file is opened. A folder that is new is brought to the disk with the one that it is in, or is not
 // there.
 void target_files::make_folders(const std::string& path) const {
-    const auto result = files::create_parents(path, config_.syncs() ? files::flushing::if_permitted : files::flushing::off);
+    const bool syncs_at_end = config_.fsync == fsync_mode::at_end;
+    if (syncs_at_end) syncs_.shared.add_missing_parents(path);
+    const auto result =
+        files::create_parents(path, config_.syncs() && !syncs_at_end ? files::flushing::if_permitted : files::flushing::off);
     if (files::may_pass(result.error))
         throw sdk::retry_later("the directory '", result.directory, "' of file target '", path,
                                "' cannot be created: ", std::generic_category().message(result.error));

@@ -26,7 +26,7 @@ public:
     // How many files may be open from now until the next call.
     std::size_t update_limit();
     // The file of that path, open; the folders that it lacks are made. Where too many would be open, the one that was asked for least
-    // recently is closed, which brings it to the disk as the end of the route does. Throws sdk::failure.
+    // recently is closed. Throws sdk::failure.
     publisher& open(const std::string& path);
     // The same if it is open; null: it is not.
     publisher* find(const std::string& path);

@@ -75,6 +75,10 @@ extern "C" int fdatasync(int descriptor) {
     if (auto* const test = current.load()) return test->sync(descriptor);
     return static_cast<int>(::syscall(SYS_fdatasync, descriptor));
 }
+extern "C" int syncfs(int descriptor) noexcept {
+    auto* const test = mqb::file::testing::current.load();
+    return test == nullptr ? static_cast<int>(::syscall(SYS_syncfs, descriptor)) : test->sync(descriptor);
+}
 extern "C" int fsync(int descriptor) {
     auto* const test = mqb::file::testing::current.load();
     return test == nullptr ? static_cast<int>(::syscall(SYS_fsync, descriptor)) : test->sync_folder(descriptor);

@@ -11,7 +11,7 @@
 
 namespace mqb::file::testing {
 
-// While it lives, every fdatasync of this process comes here, and no disk sees it.
+// While it lives, every fdatasync and syncfs of this process comes here, and no disk sees it.
 class sync_under_test {
 public:
     sync_under_test();

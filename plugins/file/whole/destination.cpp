@@ -1,5 +1,9 @@
 #include "destination.hpp"
 
+#include <cerrno>
+
+#include <mqb/base/files.hpp>
+
 #include "output/sync_choice.hpp"
 
 namespace mqb::file::whole {
@@ -16,6 +20,12 @@ bool output_context::refuse_oversized(const sdk::send_call& call, std::uint32_t 
     refuse_record(call, index, settings.path,
                   sdk::join("a payload of ", size, " bytes is longer than max_message_bytes, ", *settings.max_message_bytes));
     return true;
+}
+
+// A run that can be repeated may write to a directory that it cannot read, and so cannot synchronise.
+void output_context::sync_name(const std::string& path) const {
+    const int error = syncs ? base::sync_directory_of(path) : 0;
+    if (error != EACCES || syncs_batches) check_write(error, path);
 }
 
 }  // namespace mqb::file::whole

@@ -18,6 +18,8 @@ struct output_context {
 
     // Refuses a message that exceeds max_message_bytes, and returns whether it did.
     bool refuse_oversized(const sdk::send_call& call, std::uint32_t index) const;
+    // Brings the name of a finished file to the disk, if that is wanted.
+    void sync_name(const std::string& path) const;
 
     const config settings;
     const sdk::host_ref host;

@@ -29,10 +29,14 @@ void growing_file::add(const sdk::send_call& call) {
     confirm_accepted(call);
 }
 
+// A failed sync is not retried: the system may have dropped the data, and the next sync would succeed.
 void growing_file::finish() {
     if (!context_.syncs || context_.syncs_batches || !claim_.held()) return;
-    if (::fdatasync(open_repaired().get()) != 0) check_write(errno, path_);
-    check_write(base::sync_directory_of(path_), path_);
+    const sdk::unique_fd file = open_repaired();
+    if (const int error = ::fdatasync(file.get()) == 0 ? 0 : errno; error != 0)
+        throw sdk::bad_config("cannot synchronise file target '", path_, "': ", std::generic_category().message(error),
+                              "; the written data may not be on the disk");
+    context_.sync_name(path_);
 }
 
 std::string growing_file::encode(const sdk::send_call& call) const {

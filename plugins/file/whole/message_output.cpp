@@ -13,6 +13,12 @@ namespace {
 
 constexpr std::string_view staged_payload_prefix = ".mqbridge-";
 
+std::string unsynced_text(const shared_sync::failure& failed) {
+    std::string text;
+    sdk::append_as_utf8(failed.text + "; the written data may not be on the disk", text);
+    return text;
+}
+
 }  // namespace
 
 message_output::message_output(const sdk::context& context, config settings)
@@ -21,21 +27,40 @@ message_output::message_output(const sdk::context& context, config settings)
     for (const std::string& text : context_.settings.warnings()) host().warning("file target '", path_, "': ", text);
 }
 
+message_output::~message_output() {
+    if (const auto failed = deferred_.commit(false)) host().error(unsynced_text(*failed));
+}
+
 sdk::promises message_output::promise(const config& /*settings*/) { return sdk::promises{}.ordered().ordered_retry(); }
 
 void message_output::connect() {
-    if (!context_.settings.path.has_tokens()) check_write(create_parents(path_, context_.syncs), path_);
+    if (!context_.settings.path.has_tokens()) check_write(create_directories(), path_);
+}
+
+sdk::status message_output::send(sdk::send_call& call) {
+    changed_directories_.clear();
+    const sdk::status answer = write_messages(call);
+    if (syncs_at_end()) return sync_deferred(call, answer);
+    return context_.syncs ? sync_directories(call, answer) : answer;
+}
+
+// A long run also syncs on the way, which bounds the list of its files, and lets the last sync fit into the shutdown timeout.
+sdk::status message_output::sync_deferred(const sdk::send_call& call, sdk::status answer) {
+    constexpr std::uint64_t max_bytes = 64 << 20;
+    if (!call.flushes() && deferred_.path_count() < shared_sync::max_paths && deferred_bytes_ < max_bytes) return answer;
+    deferred_bytes_ = 0;
+    const auto failed = deferred_.commit(false);
+    if (!failed) return answer;
+    for (std::uint32_t index = 0; index < call.size(); ++index) call.unsent(index);
+    return call.fail(sdk::status::bad_config, unsynced_text(*failed));
 }
 
 // The files of a batch share the sync of their directory. That of a file which is already gone is synchronised all the same, because it
 // may have been removed just before a crash. Writing a file again only replaces it.
-sdk::status message_output::send(sdk::send_call& call) {
-    changed_directories_.clear();
-    const sdk::status answer = write_messages(call);
-    if (!context_.syncs) return answer;
+sdk::status message_output::sync_directories(const sdk::send_call& call, sdk::status answer) const {
     for (const std::string& directory : changed_directories_) {
         const int error = base::sync_directory_of(directory);
-        if (error == 0 || error == ENOENT || (error == EACCES && !context_.syncs_batches)) continue;
+        if (error == 0 || error == ENOENT) continue;
         for (std::uint32_t index = 0; index < call.size(); ++index) call.unsent(index);
         std::string reason;
         sdk::append_as_utf8(sdk::join("cannot synchronise the directory '", directory.empty() ? "." : directory,
@@ -99,26 +124,37 @@ std::string message_output::choose_path(sdk::message_view message) {
     return std::string(why_no_path(path_, 0));
 }
 
+int message_output::create_directories() {
+    if (syncs_at_end()) deferred_.add_missing_parents(path_);
+    return create_parents(path_, context_.syncs_batches);
+}
+
 // The staged name follows from the final one, so a redelivery reuses what a crash has left. Its lock keeps two writers apart.
-int message_output::write_payload(std::string_view payload) const {
+int message_output::write_payload(std::string_view payload) {
     if (const auto existing = look_at_path(path_); existing && !existing->is_regular) return EEXIST;
     const std::size_t name_start = path_.rfind('/') + 1;
     held_file staged(sdk::join(path_.substr(0, name_start), staged_payload_prefix, checksum(path_.substr(name_start)), ".tmp"));
     int error = staged.take();
-    if (error == ENOENT) error = create_parents(path_, context_.syncs);
+    if (error == ENOENT) error = create_directories();
     if (error == 0) error = staged.take();
     if (error != 0) return error;
     if (::ftruncate(staged.descriptor(), 0) != 0) return errno;
     error = base::write_all(staged.descriptor(), payload);
     if (error != 0) return error;
-    if (context_.syncs && ::fdatasync(staged.descriptor()) != 0) return errno;
+    if (context_.syncs_batches && ::fdatasync(staged.descriptor()) != 0) return errno;
     if (std::rename(staged.path().c_str(), path_.c_str()) != 0) return errno;
+    if (syncs_at_end()) {
+        deferred_.add_closed(path_, output_claim::id_of(staged.descriptor()));
+        deferred_.add_name(path_);
+        deferred_bytes_ += payload.size();
+    }
     staged.leave();
     return 0;
 }
 
-int message_output::remove_file() const {
+int message_output::remove_file() {
     if (const auto existing = look_at_path(path_); existing && !existing->is_regular) return EEXIST;
+    if (syncs_at_end()) deferred_.add_name(path_);
     return ::unlink(path_.c_str()) == 0 || errno == ENOENT ? 0 : errno;
 }
 

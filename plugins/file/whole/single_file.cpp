@@ -178,7 +178,7 @@ void single_file::finish() {
         }
         published_ = look;
     }
-    if (context_.syncs && !is_stream_) check_write(base::sync_directory_of(path_), path_);
+    if (!is_stream_) context_.sync_name(path_);
     has_failed_ = false;
 }
 

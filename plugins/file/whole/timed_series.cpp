@@ -91,7 +91,7 @@ void timed_series::publish(staged_file& file) {
     if (context_.syncs) file.sync();
     check_write(files_->roll_from(file.path(), static_cast<std::int64_t>(context_.host.wall() / 1'000'000)), path_);
     file.mark_renamed();
-    if (context_.syncs) check_write(base::sync_directory_of(path_), path_);
+    context_.sync_name(path_);
 
     const auto warn_of = [this](int error, std::string_view problem) {
         if (error != 0) context_.host.warning("file target '", path_, "': ", problem, ": ", std::generic_category().message(error));
