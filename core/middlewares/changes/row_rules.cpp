@@ -29,9 +29,9 @@ private:
     const buffer metadata_;
 };
 
-class rules final : public change_rules {
+class rules_of_rows final : public change_rules {
 public:
-    explicit rules(const expressions::program& condition) : condition_(condition) {}
+    explicit rules_of_rows(const expressions::program& condition) : condition_(condition) {}
 
     std::optional<staged> decide_without_row(message& subject, std::vector<counted_block>& blocks) override {
         const row_change change{subject.metadata};
@@ -115,6 +115,6 @@ private:
 
 }  // namespace
 
-std::unique_ptr<change_rules> row_rules(const expressions::program& condition) { return std::make_unique<rules>(condition); }
+std::unique_ptr<change_rules> row_rules(const expressions::program& condition) { return std::make_unique<rules_of_rows>(condition); }
 
 }  // namespace mqb::core
