@@ -28,15 +28,31 @@ TITLES = (
     "Stock report{pad}\n",
     "Stock report{pad}\n{pad}\n",
     '"Export of Mar 1, 2026"{pad}\n{pad}\n',
+    "Account:{pad}\nPeriod:{pad}\n\n",
     "Report\n2026-03-01\n\n",
     "Stock report\nMarch 2026\n",
+    "Stock report\nMar 1, 2026\n",
     "# Exported: 2026-03-01\n# Source: Zürich, north\n",
+)
+# Line 1 is the header, although its names are unusual.
+RECTANGLES = (
+    ",count\napple,NA\npear,3\n",
+    ",2025\napple,NA\npear,3\n",
+    "2024,2025\nlow,high\n5,7\n",
+    "country,2025\nFrance,NA\nItaly,7\n",
+    "id,,note\nfirst,a,b\n2,c,d\n",
+    "name,\nalice,admin\nbob,2nd\n",
+    "#,name\nfirst,bolt\n",
+    "Name, City\nAnn, Rome\n",
 )
 AMBIGUOUS = {
     "Report\nname;city\nAnn;Rome\n": "`csv.skip_rows: 1`",
     "tags\nred;blue;green\n1;2;3\nx;y;z\n": "`csv.skip_rows: 0`",
     "Report,March\ntime,kind,state\n10:00,reader,1\n": "`csv.skip_rows: 1`",
-    "Details,,Values\nid,name,qty\n1,bolt,5\n": "`csv.skip_rows: 1`",
+    "Full name\nAda\nSmith,John\n": "`csv.skip_rows: 0`",
+    "Country,2026\nFrance,5\n,\nSpain,NA\nItaly,7\n": "`csv.skip_rows: 0`",
+    "Name, Age\nAnn,NA\nBob,5\n": "`csv.skip_rows: 0`",
+    "Stock report,,\n2024,2025,2026\n5,7,9\n": "`csv.skip_rows: 1`",
     "Sales by year\n2024,2025\n5,7\n": "`csv.skip_rows: 1`",
     "Stock report\n\nid\n1\n2\n": "`csv.skip_rows: 2`",
     "# exported today\nid\n1\n2\n": "`csv.comment`",
@@ -65,7 +81,8 @@ def exports():
         yield "sep=:\n" + text_of(PAIRS, ":"), records_of(PAIRS)
     yield "tags\nred|blue|green\n1|2|3\nx|y|z\n", [{"tags": tags} for tags in ("red|blue|green", "1|2|3", "x|y|z")]
     yield "Full name\nAda Lovelace\nAlan Turing\n", [{"Full name": "Ada Lovelace"}, {"Full name": "Alan Turing"}]
-    yield ",count\napple,NA\npear,3\n", [{"": "apple", "count": "NA"}, {"": "pear", "count": "3"}]
+    for text in RECTANGLES:
+        yield text, records_of([line.split(",") for line in text.splitlines()])
 
 
 class Folder(Files):
@@ -255,13 +272,15 @@ def without_escape(cell):
 
 
 def random_file(chance):
-    """A valid file as Python writes it. Its names differ, and start with a letter, as those of a header do."""
+    """A valid file as Python writes it. Its names differ. Only the first can be empty, because empty cells at the end pad a title."""
 
     def text(parts, most):
         return "".join(chance.choices(parts, k=chance.randint(0, most)))
 
-    width = chance.randint(1, 6)
-    header = [chance.choice("abcXYZ") + text(NAME_PARTS, 2) + "uvwxyz"[column] for column in range(width)]
+    names = [text(NAME_PARTS, 2) for _ in range(chance.randint(1, 6))]
+    header = list({without_escape(name): name for name in names if name.strip()}.values()) or ["id"]
+    if chance.random() < 0.2:
+        header.insert(0, "")
     rows = [[text(CELL_PARTS, 3) for _ in header] for _ in range(chance.randint(0, 8))]
     output = io.StringIO()
     quoting = chance.choice((csv.QUOTE_MINIMAL, csv.QUOTE_MINIMAL, csv.QUOTE_ALL))
@@ -273,29 +292,52 @@ def random_file(chance):
     return output.getvalue() if chance.random() < 0.8 else output.getvalue().removesuffix(line_end)
 
 
-def read_by_python(text):
-    header, *rows = [[without_escape(cell) for cell in row] for row in csv.reader(io.StringIO(text, newline=""), strict=True)]
-    return records_of([header, *rows])
+def read_by_python(text, skips_rows=False):
+    """`skips_rows` omits the lines that are bare separators or repeat the header."""
+    lines = io.StringIO(text, newline="").readlines()
+    reader = csv.reader(lines, strict=True)
+    table, written, start = [], [], 0
+    for row in reader:
+        line, start = "".join(lines[start : reader.line_num]).rstrip("\r\n"), reader.line_num
+        is_skipped = table and (line.removeprefix("\ufeff") == written[0] or not line.strip(","))
+        if not (skips_rows and is_skipped):
+            table.append([without_escape(cell) for cell in row])
+            written.append(line)
+    return records_of(table)
+
+
+def may_start_with_title(text):
+    """Whether the header is a single name, a sentence, a comment or a label."""
+    header = next(csv.reader(io.StringIO(text, newline="")))
+    is_sentence = all(name.startswith(" ") for name in header[1:])
+    is_label = header[0].rstrip().endswith(":") or (len(header) == 2 and re.match(r"[ +-]*[0-9]", header[1]) is not None)
+    return len(header) == 1 or is_sentence or is_label or header[0].startswith("# ")
 
 
 class Python(Folder):
     def test_the_csv_module_agrees_on_valid_files(self):
+        """With three options, every file agrees. With default options, the manual states these differences:
+
+        - Rows of bare separators and repeated headers are skipped. In a file with one column, a repeated header is rejected.
+        - A file whose header can be a title is refused if a wider table seems to follow.
+        """
         chance = random.Random(int(os.environ.get("MQB_SEED", "4180")))
         texts = [random_file(chance) for _ in range(10_000 if os.environ.get("MQB_LONG") else 500)]
         self.put(texts)
         exact = self.read_folder(len(texts), resume=False, csv={"skip_rows": 0, "separator": ",", "keep_all_rows": True})
         self.assertEqual((self.code, self.ledger["dead_lettered"]), (0, 0))
         by_default = self.read_folder(len(texts), resume=False)
-        self.assertEqual(self.ledger["dead_lettered"], 0)
+        self.assertEqual(self.ledger["dead_lettered"], self.letters().count("repeats the header of a file with one column"))
         stopped = {int(number) for number in re.findall(r"(\d{5})\.csv'?: the CSV (?:header|separator) can be", self.log)}
         print(f"{len(texts)} files, of which {len(stopped)} have a second reading")
-        self.assertLess(len(stopped), len(texts) / 100)
+        self.assertLess(len(stopped), len(texts) / 200)
         for number, text in enumerate(texts):
             expected = read_by_python(text)
             self.assertEqual(exact[number], expected, repr(text))
-            # The two differences that the manual states: a row of bare separators is skipped, and a file with two readings is refused.
-            with_values = [record for record in expected if any(record.values()) or len(record) == 1]
-            self.assertIn(by_default[number], [[]] if number in stopped else [expected, with_values], repr(text))
+            if number in stopped:
+                self.assertEqual((by_default[number], may_start_with_title(text)), ([], True), repr(text))
+            else:
+                self.assertEqual(by_default[number], read_by_python(text, skips_rows=True), repr(text))
 
 
 if __name__ == "__main__":

@@ -131,7 +131,7 @@ class Csv(Files):
             ("comment\nfine\n\nok;thanks\nlate;sorry\ngood\n", False),
             ("your comment\nfine\n\nok;thanks\nlate;sorry\ngood\n", True),
             (",count\napple,NA\npear,3\nplum,4\n", False),
-            ("name,\nalice,admin\nbob,2nd\n", True),
+            ("name,\nalice,admin\nbob,2nd\n", False),
             ("full name,\nalice,admin\nbob,2\n", True),
             ("id,name\n\nal,x,\nbo,y,\n", False),
             ("#tags\na;b\nc;d\n", True),

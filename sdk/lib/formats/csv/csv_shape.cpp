@@ -39,7 +39,7 @@ bool starts_like_number(std::string_view cell) noexcept {
 
 bool is_prose(std::string_view line, const csv_dialect& dialect) noexcept {
     line = line.substr(0, line.find_last_not_of(',') + 1);
-    if (dialect.trim || !line.contains(',') || (dialect.quote && line.contains(*dialect.quote))) return false;
+    if (dialect.trim || !line.contains(',') || line.front() == ',' || (dialect.quote && line.contains(*dialect.quote))) return false;
     for (std::size_t at = line.find(','); at != std::string_view::npos; at = line.find(',', at + 1))
         if (line[at + 1] != ' ') return false;
     return true;
@@ -58,11 +58,9 @@ csv_shape shape_of(std::string_view line, char separator, std::string_view candi
         if (!text.empty()) {
             ++shape.filled;
             shape.used = shape.width;
-        }
-        if (!text.empty() || is_first)
-            ++shape.named;
-        else if (!cell.text.empty())
+        } else if (!cell.text.empty()) {
             ++empty_in_quotes;
+        }
         if (starts_like_number(text)) {
             shape.has_number = true;
             shape.starts_with_number = shape.starts_with_number || is_first;
@@ -72,7 +70,7 @@ csv_shape shape_of(std::string_view line, char separator, std::string_view candi
         if (cell.text.size() == line.size()) break;
         line.remove_prefix(cell.text.size() + 1);
     }
-    if (empty_in_quotes == 1) ++shape.named;
+    if (empty_in_quotes == 1) ++shape.filled;
     return shape;
 }
 

@@ -8,11 +8,9 @@
 namespace mqb::formats {
 
 struct csv_shape {
-    std::size_t width = 0;   // the number of cells
-    std::size_t used = 0;    // the same without the empty cells at the end
-    std::size_t filled = 0;  // the cells that are not empty
-    // The columns that the line would name as a header. An index column has an empty first name, and a single `""` is meant as a name.
-    std::size_t named = 0;
+    std::size_t width = 0;    // the number of cells
+    std::size_t used = 0;     // the same without the empty cells at the end
+    std::size_t filled = 0;   // the cells that are not empty; a single `""` among them is meant as a name, and counts
     bool has_number = false;  // a cell starts with a digit, perhaps after a sign
     bool starts_with_number = false;
     bool is_labelled = false;       // only the first cell ends with a colon, as in `Account:,12345`

@@ -1,6 +1,8 @@
 #include "csv_titles.hpp"
 
+#include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "csv_shape.hpp"
 
@@ -13,27 +15,27 @@ class header_search {
 public:
     header_search(csv_lines& lines, char separator, std::string_view candidates, const csv_dialect& dialect)
         : lines_(lines), separator_(separator), candidates_(candidates), dialect_(dialect), first_(shape(0, separator)),
-          starts_with_title_(looks_like_title(0, separator)) {}
+          may_be_title_(looks_like_title(0, separator) && (!starts_in_lower_case() || is_phrase(0) || first_.width > 2)) {}
 
     header_choice run() {
-        header_choice fallback;
+        if (!lines_.has(1) || is_plain_header()) return {};
+        header_choice doubt;
         std::size_t titles = 0;
         for (std::size_t index = 1; index <= max_lines_with_comments; ++index) {
             titles += lines_[index - 1].text.starts_with('#') ? 0 : 1;
             if (titles > max_title_lines || !lines_.has(index)) break;
-            for (const char separator : separators_for(index)) {
-                if (starts_table(index, separator)) {
-                    const verdict what = judge(index, separator);
-                    // A pipe is common inside values, so only evident titles above it count.
-                    const bool is_ignored = separator == '|' && separator != separator_ && what != verdict::after_titles;
-                    if (!is_ignored) return what == verdict::first_line ? fallback : header_choice{what, index, separator};
-                }
-                if (fallback.what == verdict::first_line && starts_other_rows(index, separator))
-                    fallback = {verdict::ambiguous, index, separator};
+            for (const char separator : is_row_of_first_line(index) ? std::string_view(&separator_, 1) : candidates_) {
+                if (!starts_table(index, separator)) continue;
+                const bool is_header = has_names(index, separator);
+                const verdict what = is_header ? judge_titles(index, separator) : judge_rows(index, separator);
+                // A pipe is common inside values, so only evident titles above it count.
+                if (separator == '|' && separator != separator_ && what != verdict::after_titles) continue;
+                if (is_header && what != verdict::first_line) return {what, index, separator};
+                if (doubt.what == verdict::first_line) doubt = {what, index, separator};
             }
-            if (is_row_of_first_line(index)) break;
+            if (ends_search(index)) break;
         }
-        return fallback.what == verdict::first_line ? check_single_column() : fallback;
+        return doubt.what == verdict::first_line ? check_single_column() : doubt;
     }
 
 private:
@@ -45,108 +47,97 @@ private:
         return known->second;
     }
     bool is_comment(std::size_t index) const { return lines_[index].text.starts_with("# "); }
-    bool is_phrase(std::size_t index) const { return lines_[index].text.contains(' '); }
-    bool is_prose(std::size_t index, char separator) const { return shape(index, separator).is_prose; }
+    // Whether the first cell has several words.
+    bool is_phrase(std::size_t index) const { return lines_[index].text.find(' ') < lines_[index].text.find_first_of(",;\t"); }
     bool is_set_apart(std::size_t index) const { return lines_[index].follows_gap || is_comment(index - 1); }
     bool starts_in_lower_case() const { return lines_[0].text.front() >= 'a' && lines_[0].text.front() <= 'z'; }
     bool fits_first_line(std::size_t index) const { return shape(index, separator_).fits(first_); }
+    bool is_row_of_first_line(std::size_t index) const { return first_.width > 1 && fits_first_line(index); }
 
-    // One cell, a sentence, a comment, or a label with its value.
+    // One cell, a sentence, a comment, or a label with its value. `,count` is the header of an index column and its values.
     bool looks_like_title(std::size_t index, char separator) const {
         const csv_shape line = shape(index, separator);
-        const bool is_one_cell = line.named <= 1 || (line.filled == 1 && line.width > 2);
+        const bool is_one_cell = line.width == 1 || (line.filled == 1 && line.used < line.width);
         const bool is_name_and_number = line.used == 2 && line.filled == 2 && line.has_number && !line.starts_with_number;
-        return is_one_cell || line.is_labelled || is_name_and_number || lines_[index].text.starts_with('#') || is_prose(index, separator);
+        return is_one_cell || line.is_prose || is_comment(index) || line.is_labelled || is_name_and_number;
     }
 
-    // A row that fits a first line of several cells is not split in another way.
-    std::string_view separators_for(std::size_t index) const {
-        return first_.width > 1 && fits_first_line(index) ? std::string_view(&separator_, 1) : candidates_;
+    // Whether the first row confirms the first line. Above an empty row, only the name of an index column may be missing.
+    bool is_plain_header() const {
+        const bool has_all_names = first_.filled + (lines_[0].text.front() == separator_ ? 1 : 0) == first_.width;
+        return !may_be_title_ && is_row_of_first_line(1) && (has_all_names || !lines_[1].follows_gap);
     }
 
-    // Whether the row below has a number, although this line has none.
-    bool is_above_number(std::size_t index, char separator) {
-        return !shape(index, separator).has_number && lines_.has(index + 1) && shape(index + 1, separator).has_number;
-    }
-
-    // A table starts with more names than any line above it has, and its first row fits them.
+    // A table starts with more filled cells than any line above it has, and the line below fits it.
     bool starts_table(std::size_t index, char separator) {
-        const csv_shape header = shape(index, separator);
-        if (header.filled < 2 || header.starts_with_number || header.has_stray_quotes) return false;
-        const bool has_gap = lines_[index].follows_gap;
+        const csv_shape start = shape(index, separator);
+        if (start.filled < 2 || start.has_stray_quotes) return false;
         for (std::size_t above = 0; above < index; ++above) {
             const csv_shape title = shape(above, separator);
-            const bool is_sentence = is_prose(above, separator) && !is_prose(index, separator) && (above == 0 || is_comment(above));
-            const bool is_one_text =
-                is_sentence || (has_gap && looks_like_title(above, separator)) || (is_comment(above) && title.width != header.width);
-            if (!is_one_text && title.named >= header.named) return false;
+            const bool is_sentence = title.is_prose && !start.is_prose && (above == 0 || is_comment(above) || !is_row_of_first_line(above));
+            const bool is_one_text = is_sentence || (is_comment(above) && title.width != start.width) ||
+                                     (lines_[index].follows_gap && looks_like_title(above, separator));
+            if (!is_one_text && title.filled >= start.filled) return false;
         }
-        if (looks_like_title(index, separator)) {
-            const bool has_spaces_after_commas = has_gap && is_prose(index, separator) && is_above_number(index, separator);
-            if (!has_spaces_after_commas) return false;
-        }
-        return !lines_.has(index + 1) || shape(index + 1, separator).fits(header);
+        return !lines_.has(index + 1) || shape(index + 1, separator).fits(start);
     }
 
-    // Whether the lines above a table are titles.
-    verdict judge(std::size_t index, char separator) {
-        const bool has_numeric_name = shape(index, separator).has_number;
-        const bool has_numeric_row = is_above_number(index, separator);
-        // The file is also valid with its first line as the header.
-        const bool has_other_reading = fits_first_line(index) && (!lines_.has(index + 1) || fits_first_line(index + 1));
-        const bool has_gap = is_set_apart(index);
-        if (has_other_reading && (starts_in_lower_case() || !starts_with_title_))
-            return has_gap || has_numeric_row ? verdict::ambiguous : verdict::first_line;
-        if (has_gap) return verdict::after_titles;
-        if (has_numeric_name) {
-            const bool is_row = !starts_with_title_ || (has_other_reading && first_.used > 1);
-            return is_row ? verdict::first_line : verdict::ambiguous;
-        }
-        const bool is_marked = first_.is_labelled || is_comment(0) || (first_.filled == 1 && first_.width > 2);
-        if (is_marked) return verdict::after_titles;
-        if (!looks_like_title(0, separator)) return verdict::ambiguous;
-        const bool is_title = has_other_reading ? has_numeric_row && are_phrases_above(index)
-                                                : is_phrase(0) || has_numeric_row || (index == 1 && !starts_in_lower_case());
-        return is_title ? verdict::after_titles : verdict::ambiguous;
+    // Whether the first line of a table can be told from a row and from a further title.
+    bool has_names(std::size_t index, char separator) const {
+        const csv_shape start = shape(index, separator);
+        return !looks_like_title(index, separator) && (is_set_apart(index) ? !start.starts_with_number : !start.has_number);
     }
 
-    bool are_phrases_above(std::size_t index) const {
-        for (std::size_t above = 0; above < index; ++above)
-            if (!is_phrase(above)) return false;
-        return true;
+    // Whether the table is also valid below the first line. A line that ends with two empty cells is padded, and no header.
+    bool has_other_reading(std::size_t index) {
+        return first_.width < first_.used + 2 && fits_first_line(index) && (!lines_.has(index + 1) || fits_first_line(index + 1));
     }
 
-    // Two even rows below a title, which have no recognizable header and do not belong to the first line.
-    bool starts_other_rows(std::size_t index, char separator) {
-        if (!starts_with_title_ || (separator == '|' && separator != separator_) || is_column_name(index)) return false;
-        const csv_shape row = shape(index, separator);
-        if (row.used < 2 || row.has_stray_quotes) return false;
-        if (separator == separator_ && fits_first_line(index) && (first_.named > 1 || !lines_[index].follows_gap)) return false;
-        return lines_.has(index + 1) && shape(index + 1, separator).width == row.width;
-    }
-
-    // Whether the first line is one word that names a column: it is in lower case, or two single words follow it.
-    bool is_column_name(std::size_t last) const {
-        if (first_.width > 1 || is_phrase(0) || lines_[1].follows_gap) return false;
-        if (starts_in_lower_case()) return true;
-        const auto is_word = [this](std::size_t index) {
-            return !lines_[index].follows_gap && lines_[index].text.find_first_of(" ,;\t") == std::string_view::npos;
+    // Whether the lines above a table with names are titles.
+    verdict judge_titles(std::size_t index, char separator) {
+        const bool is_title = may_be_title_ && !starts_in_lower_case();
+        const bool has_row = lines_.has(index + 1);
+        if (!has_other_reading(index))
+            return is_set_apart(index) || (is_title && (has_row || index == 1)) ? verdict::after_titles : verdict::ambiguous;
+        const bool has_numeric_row = has_row && shape(index + 1, separator).has_number;
+        const auto is_evident_title = [&](std::size_t above) {
+            const csv_shape title = shape(above, separator_);
+            if (title.is_labelled && title.used == 2 && has_numeric_row) return true;
+            if (is_comment(above) || (title.filled == 1 && is_set_apart(index))) return true;
+            return is_phrase(above) && (title.filled == 1 || title.is_prose) && (has_numeric_row || is_set_apart(index));
         };
-        return last >= 2 && is_word(1) && is_word(2);
+        if (is_title && std::ranges::all_of(std::views::iota(0UZ, index), is_evident_title)) return verdict::after_titles;
+        return is_title || is_set_apart(index) || has_numeric_row ? verdict::ambiguous : verdict::first_line;
+    }
+
+    // Whether a table without recognizable names belongs to the first line.
+    verdict judge_rows(std::size_t index, char separator) {
+        if (!lines_.has(index + 1)) return verdict::first_line;
+        if (!may_be_title_) {
+            const bool is_wider_table = !has_other_reading(index) && !shape(index, separator).starts_with_number;
+            return is_wider_table ? verdict::ambiguous : verdict::first_line;
+        }
+        const bool belongs = separator == separator_ && has_other_reading(index) && (first_.filled > 1 || !lines_[index].follows_gap);
+        return belongs ? verdict::first_line : verdict::ambiguous;
     }
 
     // Whether no table can follow any more, so that a growing file need not wait for further lines.
-    bool is_row_of_first_line(std::size_t index) const {
-        if (first_.width == 1) return is_column_name(index);
+    bool ends_search(std::size_t index) const {
+        if (first_.width == 1) {
+            const auto is_word = [this](std::size_t at) {
+                return (at == 0 || !lines_[at].follows_gap) && lines_[at].text.find_first_of(" ,;\t") == std::string_view::npos;
+            };
+            return may_be_title_ ? index == 2 && is_word(0) && is_word(1) && is_word(2) : !lines_[index].follows_gap;
+        }
         const csv_shape row = shape(index, separator_);
-        if (row.fits(first_) && !starts_with_title_) return true;
+        const bool has_spaces_after_commas = first_.is_prose && row.is_prose && !is_phrase(0);
+        if (row.fits(first_) && (!may_be_title_ || has_spaces_after_commas)) return true;
         return !looks_like_title(index, separator_) && (row.used > 2 || (row.fits(first_) && row.starts_with_number));
     }
 
     // A table of one column is not wider than its titles.
     header_choice check_single_column() const {
-        if (first_.width > 1 || lines_.size() < 2) return {};
-        if (!is_comment(0) && !(is_phrase(0) && lines_[1].follows_gap)) return {};
+        if (first_.width > 1 || (!is_comment(0) && !(is_phrase(0) && lines_[1].follows_gap))) return {};
         std::size_t index = 1;
         while (index + 1 < lines_.size() && is_comment(index)) ++index;
         return {verdict::ambiguous, index, separator_};
@@ -158,7 +149,7 @@ private:
     const csv_dialect& dialect_;
     mutable std::map<std::pair<std::size_t, char>, csv_shape> shapes_;
     const csv_shape first_;
-    const bool starts_with_title_;
+    const bool may_be_title_;  // of the first line; a word in lower case is the name of a column
 };
 
 }  // namespace
