@@ -270,8 +270,8 @@ struct config : http_sink::settings, body_format, sdk::broker::header_settings {
                 .value("ndjson", batch_format::ndjson)
                 .value("json_array", batch_format::json_array)
                 .value("lines", batch_format::lines)
-                .doc("Sends the payloads of a batch in one request. `lines` takes any text, and the other formats take JSON. With `none`, "
-                     "each message is a request."),
+                .doc("Sends the payloads of a batch in one request. `lines` takes one line of text, or any text with `verbatim`, and the "
+                     "other formats take JSON. With `none`, each message is a request."),
             output_option("compression", &config::compression_name)
                 .value("none")
                 .value("gzip")

@@ -8,6 +8,6 @@ namespace mqb::http {
 
 std::string_view media_type_of(batch_format format) noexcept;
 // The writer appends to `body`, and needs at least one record.
-std::unique_ptr<formats::writer> open_batch_writer(batch_format format, std::string& body);
+std::unique_ptr<formats::writer> open_batch_writer(const config& settings, std::string& body);
 
 }  // namespace mqb::http

@@ -260,7 +260,7 @@ std::uint32_t request_builder::join_payloads(const sdk::send_call& call, std::ui
     body.bytes.swap(to);
     body.bytes.clear();
     try {
-        const auto writer = format_ != nullptr ? format_->open_writer(body) : open_batch_writer(settings_.batch, body.bytes);
+        const auto writer = format_ != nullptr ? format_->open_writer(body) : open_batch_writer(settings_, body.bytes);
         end = append_messages(call, begin, end, first, *writer);
         if (end != begin) writer->finish();
     } catch (const sdk::failure& error) {

@@ -131,6 +131,15 @@ class Requests(Case):
             running = self.send(lines, http(stub, "/${payload:t}", batch_format=form, concurrency=1))
             self.assertEqual((stub.bodies(), [one.target for one in stub.requests], len(self.errors(running))), (bodies, ["/a", "/b"], 1))
 
+    def test_a_batch_of_lines_refuses_what_would_be_divided_or_dropped(self):
+        stub = self.stub()
+        lines = [json.dumps({"text": text}) for text in ("a", "b\nc", "", "d\n")]
+        step = {"steps": [{"transform": {"expression": "text", "format": "bytes"}}]}
+        for options, body, errors in (({}, "a\nd\n", 2), ({"verbatim": True}, "a\nb\nc\n\nd\n", 0)):
+            stub.requests.clear()
+            running = self.send(lines, http(stub, batch_format="lines", concurrency=1, **options) | step)
+            self.assertEqual(("".join(stub.bodies()), len(self.errors(running))), (body, errors))
+
     def test_a_rejected_batch_is_halved_until_the_bad_message_is_alone(self):
         stored = []
         stub = self.stub(lambda h: h.reply(400) if 13 in (rows := json.loads(h.seen.body)) else (stored.extend(rows), h.reply()))

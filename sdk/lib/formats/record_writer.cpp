@@ -67,7 +67,7 @@ std::string_view record_writer::append_plain(std::string_view payload, bool is_f
 
 std::string_view record_writer::why_not_plain(std::string_view payload, bool is_first) {
     if (is_verbatim_) return {};
-    constexpr std::string_view advice = "; use another `format`, or set `verbatim: true` to write it anyway";
+    constexpr std::string_view advice = "; use another `format`, such as `jsonl` for JSON, or set `verbatim: true` to write it anyway";
     if (is_divided_by(payload, delimiter_))
         return why_ = sdk::join("the payload contains the delimiter, so it would be read back as several records", advice);
     if (payload.empty() || (payload == "\r" && delimiter_ == "\n"))
