@@ -3,6 +3,7 @@
 #include "core/expressions/string_rules.hpp"
 #include "core/templates/template_code.hpp"
 #include "core/templates/text_template.hpp"
+#include "host/config/schema.hpp"
 #include "host/config/text_place.hpp"
 
 #include <format>
