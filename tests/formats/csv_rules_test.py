@@ -175,7 +175,9 @@ class Layouts(Folder):
 
 class Rows(Files):
     def test_concatenated_exports_give_only_their_rows(self):
-        for export in (text_of(PAIRS), "\ufeffsep=;\r\nid;name\r\n1;bolt\r\n2;nut\r\n", "Stock report,\n,\n" + text_of(PAIRS) + ",\n,\n"):
+        quoted = '"id","name"\n"1","bolt"\n"2","nut"\n'
+        padded = "Stock report,\n,\n" + text_of(PAIRS) + ",\n,\n"
+        for export in (text_of(PAIRS), quoted, "\ufeffsep=;\r\nid;name\r\n1;bolt\r\n2;nut\r\n", padded):
             self.assertEqual((self.read(export * 2), self.ledger["dead_lettered"]), (records_of(PAIRS) * 2, 0))
             self.assertEqual(self.log.count("csv.keep_all_rows"), 1, self.log)
 

@@ -80,7 +80,7 @@ void csv_reader::classify_first_bytes() {
     std::string unusual{separator(), dialect_.delimiter, base::utf8_mark.bytes.front()};
     unusual += dialect_.comment.substr(0, 1);
     if (dialect_.has_directives) unusual += '#';
-    for (const std::string& line : header_lines_) unusual += line.substr(0, 1);
+    for (const std::string& line : header_lines_) unusual += line.substr(0, dialect_.quote && line.starts_with(*dialect_.quote) ? 2 : 1);
     for (const char byte : unusual) starts_ordinary_row_.at(static_cast<unsigned char>(byte)) = false;
 }
 

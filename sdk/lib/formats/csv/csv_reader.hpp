@@ -43,8 +43,7 @@ public:
     // written at out.at; begin and size tell of the row. A line that is skipped, such as a comment or a repeated header, is a record
     // without text. Anything else: nothing was written. The header is taken on the way.
     look next(std::string_view unread, bool at_end, output_room& out) {
-        const bool is_ordinary = !unread.empty() && starts_ordinary_row_[static_cast<unsigned char>(unread.front())];
-        return is_ordinary ? next_row(unread, at_end, out) : next_unusual(unread, at_end, out);
+        return is_ordinary_row(unread) ? next_row(unread, at_end, out) : next_unusual(unread, at_end, out);
     }
 
     // Lines above the header, which are skipped like the header where they appear again.
@@ -98,6 +97,13 @@ private:
     std::optional<look> next_comment(std::string_view unread, bool at_end);
     row_kind kind_of(std::string_view row) noexcept;
     void classify_first_bytes();
+    // Where every cell is quoted, only the byte behind the quote tells a row from the header.
+    bool is_ordinary_row(std::string_view row) const noexcept {
+        const auto is_ordinary = [&](std::size_t at) {
+            return at < row.size() && starts_ordinary_row_[static_cast<unsigned char>(row[at])];
+        };
+        return is_ordinary(0) || (is_ordinary(1) && row.front() == dialect_.quote && dialect_.comment.empty());
+    }
     char* typed(char* cell, char* end, std::size_t column) const noexcept;
     [[gnu::cold]] quoting check_quoted(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at);
     [[gnu::cold]] void note_mismatch(std::size_t fields);
