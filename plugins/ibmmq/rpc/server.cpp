@@ -1,5 +1,7 @@
 #include "server.hpp"
 
+#include <mqb/sdk/option_parse.hpp>
+
 #include <sys/random.h>
 
 namespace mqb::ibmmq::rpc {

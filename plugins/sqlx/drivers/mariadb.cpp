@@ -5,6 +5,7 @@
 
 #include <mqb/sdk/broker/connect_error.hpp>
 #include <mqb/sdk/broker/url.hpp>
+#include <mqb/sdk/option_parse.hpp>
 
 #include <errmsg.h>
 #include <mysql.h>

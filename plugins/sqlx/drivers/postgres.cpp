@@ -3,6 +3,7 @@
 #include "catalog.hpp"
 
 #include <mqb/base/url.hpp>
+#include <mqb/sdk/option_parse.hpp>
 
 #include <openssl/x509.h>
 #include <sys/socket.h>
