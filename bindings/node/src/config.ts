@@ -77,8 +77,11 @@ export interface _InputAbfsCsv {
   "decimal_mark"?: "." | "," | Variable;
   "null_values"?: ReadonlyArray<string>;
   "skip_rows"?: number | bigint | Variable;
+  "comment"?: string;
+  "keep_all_rows"?: boolean | Variable;
   "trim"?: boolean | Variable;
   "drop_empty"?: boolean | Variable;
+  "escape_formulas"?: boolean | Variable;
   "on_mismatch"?: "warn" | "fail" | Variable;
 }
 
@@ -906,6 +909,7 @@ export interface _InputNats {
   "jetstream"?: boolean | Variable;
   "resume"?: boolean | Variable | null;
   "browse"?: boolean | Variable;
+  "keeps_unmatched"?: boolean | Variable | null;
   "durable"?: string | null;
   "group"?: string | null;
   "start"?: string;
@@ -1293,6 +1297,8 @@ export interface _OutputAbfsCsv {
   "quote"?: string;
   "header"?: boolean | Variable;
   "columns"?: ReadonlyArray<string>;
+  "comment"?: string;
+  "keep_all_rows"?: boolean | Variable;
   "nested"?: "flatten" | "json" | Variable | null;
   "escape_formulas"?: boolean | Variable;
   "on_mismatch"?: "warn" | "fail" | Variable;
@@ -1310,6 +1316,7 @@ export interface _OutputAbfs {
   "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
   "on_unknown_field"?: "reject" | "warn" | Variable;
+  "verbatim"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
   "delimiter"?: string;
   "compression"?: "none" | "gzip" | "lz4" | "zstd" | "snappy" | "brotli" | "auto" | Variable | null;
@@ -1597,6 +1604,7 @@ export interface _OutputFile {
   "delimiter"?: string;
   "csv"?: _OutputAbfsCsv;
   "on_unknown_field"?: "reject" | "warn" | Variable;
+  "verbatim"?: boolean | Variable | null;
   "max_message_bytes"?: number | bigint | string | Variable;
   "accept_pipe_loss"?: boolean | Variable | null;
   "fsync"?: "auto" | "off" | "batch" | "periodic" | Variable;
@@ -1664,6 +1672,7 @@ export interface _OutputHttp {
   "format_options"?: Record<string, unknown> | null;
   "csv"?: _OutputAbfsCsv;
   "on_unknown_field"?: "reject" | "warn" | Variable;
+  "verbatim"?: boolean | Variable | null;
   "delimiter"?: string;
   "tls"?: _InputAbfsTls | boolean | Variable;
   "basic_auth"?: ReadonlyArray<string> | Record<string, string>;
@@ -1883,6 +1892,7 @@ export interface _OutputIbmmqRpc {
   "length_unit"?: "characters" | "bytes" | Variable;
   "xml_root"?: string;
   "ccsid"?: number | bigint | Variable;
+  "unformatted_ccsid"?: number | bigint | Variable;
   "persistent"?: boolean | Variable;
   "max_message_bytes"?: number | bigint | string | Variable;
   "replies_on_connection"?: boolean | Variable;
@@ -1972,6 +1982,7 @@ export interface _OutputMariadb {
   "schemas"?: ReadonlyArray<string> | null;
   "extra_column"?: string;
   "on_unknown_field"?: "warn" | "reject" | Variable;
+  "on_removed_field"?: "clear" | "keep" | Variable | null;
   "on_rounding"?: "warn" | "reject" | Variable | null;
   "on_invalid_value"?: "reject" | "replace" | Variable;
   "date_order"?: "dmy" | "mdy" | "ymd" | "iso" | Variable | null;
@@ -2248,6 +2259,7 @@ export interface _OutputSocket {
   "url": string;
   "format"?: "lines" | "raw" | "jsonl" | "syslog" | "fixed" | "rdw" | "datagram" | Variable;
   "delimiter"?: string;
+  "verbatim"?: boolean | Variable | null;
   "record_bytes"?: number | bigint | string | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
   "length_includes_rdw"?: boolean | Variable;
@@ -2350,6 +2362,7 @@ export interface _OutputStdout {
   "delimiter"?: string;
   "csv"?: _OutputAbfsCsv;
   "on_unknown_field"?: "reject" | "warn" | Variable;
+  "verbatim"?: boolean | Variable | null;
   "max_message_bytes"?: number | bigint | string | Variable;
   "accept_pipe_loss"?: boolean | Variable | null;
   "fsync"?: "auto" | "off" | "batch" | "periodic" | Variable;
@@ -2595,6 +2608,11 @@ export interface _InputMiddlewareConnect {
   "on_error"?: "fail" | "drop" | Variable;
 }
 
+export interface _InputMiddlewareContainerLogs {
+  "max_bytes"?: number | bigint | string | Variable;
+  "timeout"?: string | 0 | Variable;
+}
+
 export interface _InputMiddlewareCopybookVariants {
   "use": string;
   "when"?: string;
@@ -2724,6 +2742,13 @@ export interface _InputMiddlewareMetric {
   "buckets"?: ReadonlyArray<number | Variable>;
   "help"?: string;
   "max_series"?: number | bigint | Variable;
+}
+
+export interface _InputMiddlewareMsgpack {
+  "to": "json" | "msgpack" | Variable;
+  "source_types"?: boolean | Variable | null;
+  "max_bytes"?: number | bigint | string | Variable;
+  "on_error"?: "fail" | "drop" | Variable;
 }
 
 export interface _InputMiddlewareOtelTls {
@@ -2896,6 +2921,7 @@ export interface StepConfig {
   "cache"?: _InputMiddlewareCache;
   "command"?: _InputMiddlewareCommand;
   "connect"?: _InputMiddlewareConnect | null;
+  "container_logs"?: _InputMiddlewareContainerLogs | null;
   "copybook"?: _InputMiddlewareCopybook;
   "deduplication"?: _InputMiddlewareDeduplication;
   "delay"?: _InputMiddlewareDelay;
@@ -2911,6 +2937,7 @@ export interface StepConfig {
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
   "metric"?: string | _InputMiddlewareMetric;
+  "msgpack"?: _InputMiddlewareMsgpack;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
   "protobuf"?: _InputMiddlewareProtobuf;
@@ -2982,6 +3009,7 @@ export interface InputMiddlewareConfig {
   "command"?: _InputMiddlewareCommand;
   "compression"?: _InputMiddlewareCompression | null;
   "connect"?: _InputMiddlewareConnect | null;
+  "container_logs"?: _InputMiddlewareContainerLogs | null;
   "cookie_jar"?: _InputMiddlewareCookieJar | null;
   "copybook"?: _InputMiddlewareCopybook;
   "deduplication"?: _InputMiddlewareDeduplication;
@@ -2998,6 +3026,7 @@ export interface InputMiddlewareConfig {
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
   "metric"?: string | _InputMiddlewareMetric;
+  "msgpack"?: _InputMiddlewareMsgpack;
   "otel"?: _InputMiddlewareOtel | null;
   "protobuf"?: _InputMiddlewareProtobuf;
   "random_panic"?: _InputMiddlewareRandomPanic | null;
@@ -3072,6 +3101,7 @@ export interface OutputMiddlewareConfig {
   "lookup"?: _InputMiddlewareLookup | null;
   "metadata"?: _InputMiddlewareMetadata | null;
   "metric"?: string | _InputMiddlewareMetric;
+  "msgpack"?: _InputMiddlewareMsgpack;
   "otel"?: _InputMiddlewareOtel | null;
   "pack"?: _OutputMiddlewarePack | null;
   "protobuf"?: _InputMiddlewareProtobuf;

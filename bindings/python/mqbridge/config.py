@@ -82,8 +82,11 @@ _InputAbfsCsv = TypedDict("_InputAbfsCsv", {
     "decimal_mark": "Literal['.'] | Literal[',']",
     "null_values": "Sequence[_String]",
     "skip_rows": "int",
+    "comment": "_String",
+    "keep_all_rows": "bool",
     "trim": "bool",
     "drop_empty": "bool",
+    "escape_formulas": "bool",
     "on_mismatch": "Literal['warn'] | Literal['fail']",
 }, total=False)
 
@@ -911,6 +914,7 @@ _InputNats = TypedDict("_InputNats", {
     "jetstream": "bool",
     "resume": "bool | None",
     "browse": "bool",
+    "keeps_unmatched": "bool | None",
     "durable": "_String | None",
     "group": "_String | None",
     "start": "_String",
@@ -1298,6 +1302,8 @@ _OutputAbfsCsv = TypedDict("_OutputAbfsCsv", {
     "quote": "_String",
     "header": "bool",
     "columns": "Sequence[_String]",
+    "comment": "_String",
+    "keep_all_rows": "bool",
     "nested": "Literal['flatten'] | Literal['json'] | None",
     "escape_formulas": "bool",
     "on_mismatch": "Literal['warn'] | Literal['fail']",
@@ -1315,6 +1321,7 @@ _OutputAbfs = TypedDict("_OutputAbfs", {
     "format_options": "Mapping[str, Any] | None",
     "csv": "_OutputAbfsCsv",
     "on_unknown_field": "Literal['reject'] | Literal['warn']",
+    "verbatim": "bool | None",
     "record_bytes": "int | _String",
     "delimiter": "_String",
     "compression": "Literal['none'] | Literal['gzip'] | Literal['lz4'] | Literal['zstd'] | Literal['snappy'] | Literal['brotli'] | Literal['auto'] | None",
@@ -1602,6 +1609,7 @@ _OutputFile = TypedDict("_OutputFile", {
     "delimiter": "_String",
     "csv": "_OutputAbfsCsv",
     "on_unknown_field": "Literal['reject'] | Literal['warn']",
+    "verbatim": "bool | None",
     "max_message_bytes": "int | _String",
     "accept_pipe_loss": "bool | None",
     "fsync": "Literal['auto'] | Literal['off'] | Literal['batch'] | Literal['periodic']",
@@ -1669,6 +1677,7 @@ _OutputHttp = TypedDict("_OutputHttp", {
     "format_options": "Mapping[str, Any] | None",
     "csv": "_OutputAbfsCsv",
     "on_unknown_field": "Literal['reject'] | Literal['warn']",
+    "verbatim": "bool | None",
     "delimiter": "_String",
     "tls": "_InputAbfsTls | bool",
     "basic_auth": "Sequence[_String] | Mapping[str, _String]",
@@ -1888,6 +1897,7 @@ _OutputIbmmqRpc = TypedDict("_OutputIbmmqRpc", {
     "length_unit": "Literal['characters'] | Literal['bytes']",
     "xml_root": "_String",
     "ccsid": "int",
+    "unformatted_ccsid": "int",
     "persistent": "bool",
     "max_message_bytes": "int | _String",
     "replies_on_connection": "bool",
@@ -1977,6 +1987,7 @@ _OutputMariadb = TypedDict("_OutputMariadb", {
     "schemas": "Sequence[_String] | None",
     "extra_column": "_String",
     "on_unknown_field": "Literal['warn'] | Literal['reject']",
+    "on_removed_field": "Literal['clear'] | Literal['keep'] | None",
     "on_rounding": "Literal['warn'] | Literal['reject'] | None",
     "on_invalid_value": "Literal['reject'] | Literal['replace']",
     "date_order": "Literal['dmy'] | Literal['mdy'] | Literal['ymd'] | Literal['iso'] | None",
@@ -2253,6 +2264,7 @@ _OutputSocket = TypedDict("_OutputSocket", {
     "url": Required["_String"],
     "format": "Literal['lines'] | Literal['raw'] | Literal['jsonl'] | Literal['syslog'] | Literal['fixed'] | Literal['rdw'] | Literal['datagram']",
     "delimiter": "_String",
+    "verbatim": "bool | None",
     "record_bytes": "int | _String",
     "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
     "length_includes_rdw": "bool",
@@ -2355,6 +2367,7 @@ _OutputStdout = TypedDict("_OutputStdout", {
     "delimiter": "_String",
     "csv": "_OutputAbfsCsv",
     "on_unknown_field": "Literal['reject'] | Literal['warn']",
+    "verbatim": "bool | None",
     "max_message_bytes": "int | _String",
     "accept_pipe_loss": "bool | None",
     "fsync": "Literal['auto'] | Literal['off'] | Literal['batch'] | Literal['periodic']",
@@ -2600,6 +2613,11 @@ _InputMiddlewareConnect = TypedDict("_InputMiddlewareConnect", {
     "on_error": "Literal['fail'] | Literal['drop']",
 }, total=False)
 
+_InputMiddlewareContainerLogs = TypedDict("_InputMiddlewareContainerLogs", {
+    "max_bytes": "int | _String",
+    "timeout": "_String | Literal[0]",
+}, total=False)
+
 _InputMiddlewareCopybookVariants = TypedDict("_InputMiddlewareCopybookVariants", {
     "use": Required["_String"],
     "when": "_String",
@@ -2729,6 +2747,13 @@ _InputMiddlewareMetric = TypedDict("_InputMiddlewareMetric", {
     "buckets": "Sequence[float]",
     "help": "_String",
     "max_series": "int",
+}, total=False)
+
+_InputMiddlewareMsgpack = TypedDict("_InputMiddlewareMsgpack", {
+    "to": Required["Literal['json'] | Literal['msgpack']"],
+    "source_types": "bool | None",
+    "max_bytes": "int | _String",
+    "on_error": "Literal['fail'] | Literal['drop']",
 }, total=False)
 
 _InputMiddlewareOtelTls = TypedDict("_InputMiddlewareOtelTls", {
@@ -2901,6 +2926,7 @@ StepConfig = TypedDict("StepConfig", {
     "cache": "_InputMiddlewareCache",
     "command": "_InputMiddlewareCommand",
     "connect": "_InputMiddlewareConnect | None",
+    "container_logs": "_InputMiddlewareContainerLogs | None",
     "copybook": "_InputMiddlewareCopybook",
     "deduplication": "_InputMiddlewareDeduplication",
     "delay": "_InputMiddlewareDelay",
@@ -2916,6 +2942,7 @@ StepConfig = TypedDict("StepConfig", {
     "lookup": "_InputMiddlewareLookup | None",
     "metadata": "_InputMiddlewareMetadata | None",
     "metric": "_String | _InputMiddlewareMetric",
+    "msgpack": "_InputMiddlewareMsgpack",
     "otel": "_InputMiddlewareOtel | None",
     "pack": "_OutputMiddlewarePack | None",
     "protobuf": "_InputMiddlewareProtobuf",
@@ -2987,6 +3014,7 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "command": "_InputMiddlewareCommand",
     "compression": "_InputMiddlewareCompression | None",
     "connect": "_InputMiddlewareConnect | None",
+    "container_logs": "_InputMiddlewareContainerLogs | None",
     "cookie_jar": "_InputMiddlewareCookieJar | None",
     "copybook": "_InputMiddlewareCopybook",
     "deduplication": "_InputMiddlewareDeduplication",
@@ -3003,6 +3031,7 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "lookup": "_InputMiddlewareLookup | None",
     "metadata": "_InputMiddlewareMetadata | None",
     "metric": "_String | _InputMiddlewareMetric",
+    "msgpack": "_InputMiddlewareMsgpack",
     "otel": "_InputMiddlewareOtel | None",
     "protobuf": "_InputMiddlewareProtobuf",
     "random_panic": "_InputMiddlewareRandomPanic | None",
@@ -3077,6 +3106,7 @@ OutputMiddlewareConfig = TypedDict("OutputMiddlewareConfig", {
     "lookup": "_InputMiddlewareLookup | None",
     "metadata": "_InputMiddlewareMetadata | None",
     "metric": "_String | _InputMiddlewareMetric",
+    "msgpack": "_InputMiddlewareMsgpack",
     "otel": "_InputMiddlewareOtel | None",
     "pack": "_OutputMiddlewarePack | None",
     "protobuf": "_InputMiddlewareProtobuf",
