@@ -7,6 +7,7 @@
 #include "net/tls.hpp"
 
 #include <mqb/sdk/call.hpp>
+#include <mqb/sdk/context.hpp>
 
 #include <unordered_map>
 

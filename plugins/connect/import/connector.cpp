@@ -32,7 +32,7 @@ std::string variable_name(std::string_view text) {
 
 void override_default(node& endpoint, std::string_view option, node value, const std::string& effect) {
     if (endpoint.find(option) != nullptr) return;
-    endpoint[option] = std::move(value);
+    endpoint[option] = value;
     endpoint[option].comment("Without this, " + effect + ".");
 }
 

@@ -1,5 +1,7 @@
 #include "replication_stream.hpp"
 
+#include <mqb/sdk/option_parse.hpp>
+
 namespace mqb::sqlx {
 
 namespace {
