@@ -15,7 +15,7 @@ static const char *const ca_files[] = {
     "/etc/ssl/ca-bundle.pem",                            /* SUSE */
     "/var/lib/ca-certificates/ca-bundle.pem",
     "/etc/ssl/cert.pem",
-    NULL,
+    nullptr,
 };
 
 /* Directories beside this library; MODULES in bundle.py fills them. */
@@ -24,10 +24,10 @@ static struct module_directory {
     const char *name;
     char *path;
 } module_directories[] = {
-    {"OPENSSL_MODULES", "ossl-modules", NULL},
-    {"SASL_PATH", "sasl2", NULL},
-    {"MARIADB_PLUGIN_DIR", "libmariadb3/plugin", NULL},
-    {NULL, NULL, NULL},
+    {"OPENSSL_MODULES", "ossl-modules", nullptr},
+    {"SASL_PATH", "sasl2", nullptr},
+    {"MARIADB_PLUGIN_DIR", "libmariadb3/plugin", nullptr},
+    {nullptr, nullptr, nullptr},
 };
 
 __attribute__((constructor)) static void locate_modules(void) {
@@ -36,7 +36,7 @@ __attribute__((constructor)) static void locate_modules(void) {
     if (!dladdr(module_directories, &library) || !realpath(library.dli_fname, base)) return;
     *strrchr(base, '/') = '\0';
     for (struct module_directory *directory = module_directories; directory->variable; ++directory) {
-        if (asprintf(&directory->path, "%s/%s", base, directory->name) < 0) directory->path = NULL;
+        if (asprintf(&directory->path, "%s/%s", base, directory->name) < 0) directory->path = nullptr;
     }
 }
 
@@ -59,5 +59,5 @@ const char *bundle_getenv(const char *name) {
     for (const struct module_directory *directory = module_directories; directory->variable; ++directory) {
         if (strcmp(name, directory->variable) == 0) return directory->path;
     }
-    return NULL;
+    return nullptr;
 }
