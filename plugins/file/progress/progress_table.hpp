@@ -96,6 +96,10 @@ struct tracked_file : saved_file {
     std::optional<std::int64_t> hole_since;  // a rotation after it has been missing since then
 
     [[nodiscard]] listed_file as_listed() const { return {path, id, size, changed, kind}; }
+    // So little is known of its content that other content can begin alike.
+    [[nodiscard]] bool is_vague() const noexcept {
+        return read.position == 0 && read_print.length == 0 && read_print.head.size < fingerprint::lead_bytes && !is_packed;
+    }
     void set_head(std::string_view first_bytes) noexcept {
         const fingerprint known = fingerprint::of_head(first_bytes);
         print.lead = read_print.lead = known.lead;

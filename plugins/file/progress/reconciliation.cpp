@@ -145,8 +145,9 @@ void reconciliation::move(tracked_file& entry, const listed_file& file) {
         // While nobody looked, further files can have had the name, and be gone too.
         if (state == file_state::detached && was_at_origin && now_.steady - entry.listed_at >= default_quiet_time) entry.end = end_state::doubtful;
         const bool is_rotated = family_of(file.path) == family_of(entry.origin) || is_rotation_of(originals_of(file.path), entry.origin);
-        if (file.kind == selection::matched && (!is_rotated || !rules_.follows_rotation())) entry.origin = file.path;
-        if (file.kind != selection::matched && !is_rotated && entry.is_blank()) entry.origin = matching_original(file).value_or(entry.origin);
+        const bool has_own_name = !is_rotated || !rules_.follows_rotation() || family_of(file.path) == file.path;
+        if (file.kind == selection::matched && has_own_name) entry.origin = file.path;
+        if (!is_rotated && entry.is_blank() && rules_.follows_rotation()) entry.origin = matching_original(file).value_or(entry.origin);
         entry.path = file.path;
         entry.id = file.id;
         entry.state = state;
@@ -288,7 +289,7 @@ std::vector<tracked_file*> reconciliation::possible_originals(const candidate& u
                                         entry.is_packed == unknown.is_packed && (!entry.was_listed || is_telling);
             const bool has_evidence = entry.state == file_state::overwritten || is_telling;
             const bool may_be_older = entry.read.position == 0 && entry.role == file_role::followed && unknown.file->changed < entry.begun;
-            const bool is_rotation = entry.is_lost() && !may_be_older && !entry.is_packed && unknown.file->path != entry.origin &&
+            const bool is_rotation = entry.is_lost() && !may_be_older && !entry.is_vague() && !entry.is_packed && unknown.file->path != entry.origin &&
                                      (unknown.is_packed || unknown.file->kind != selection::matched ||
                                       (has_evidence && is_rotation_of(unknown.originals, entry.origin)));
             const bool may_be_ignored = entry.role == file_role::followed || unknown.file->kind != selection::matched;
@@ -498,7 +499,7 @@ bool reconciliation::is_steady(const std::string& origin) const {
     const tracked_file* const current = living_at(origin);
     if (current == nullptr || !current->is_confirmed) return false;
     return std::ranges::none_of(entries_of(origin), [](const tracked_file* entry) {
-        return entry->role == file_role::followed && entry->is_lost() && entry->is_blank() && !entry->was_sought;
+        return entry->role == file_role::followed && entry->is_lost() && entry->is_vague() && !entry->was_sought;
     });
 }
 
@@ -603,7 +604,8 @@ void reconciliation::begin(candidate& unknown, const std::string& origin) {
 // A file that was lost before its content was known has become this one, as far as anything can tell.
 void reconciliation::account_for_blanks(const tracked_file& found) {
     for (tracked_file* const other : entries_of(found.origin)) {
-        if (!other->is_lost() || !other->is_blank() || other->end == end_state::reported) continue;
+        const bool may_be_it = other->is_blank() || (other->is_vague() && !found.is_at_origin());
+        if (!other->is_lost() || !may_be_it || other->end == end_state::reported) continue;
         other->end = end_state::reported;
         table_.touch(*other);
     }
@@ -661,7 +663,7 @@ void reconciliation::conclude() {
     for (auto& [number, entry] : table_.entries()) {
         if (entry.placed_in == state_.listings && entry.role == file_role::followed && entry.size > 0) wants_listing = true;
         if (state_.held_origins.contains(entry.origin)) continue;
-        if (entry.is_at_origin() && !entry.is_blank() && !entry.is_confirmed && entry.placed_in < state_.listings) {
+        if (entry.is_at_origin() && !entry.is_vague() && !entry.is_confirmed && entry.placed_in < state_.listings) {
             entry.is_confirmed = true;
             if (rules_.follows_rotation()) table_.touch(entry);
         }
