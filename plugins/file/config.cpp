@@ -85,7 +85,7 @@ void check_whole_files(const config& settings) {
         throw sdk::bad_config("path: `format: whole` needs a file; standard output takes `format: lines`");
 }
 
-void check_archive(const std::string& archive, const std::string& pattern) {
+void check_archive(std::string_view option, const std::string& archive, const std::string& pattern) {
     const auto resolved = [](const std::string& directory) {
         std::error_code ignored;
         return (std::filesystem::weakly_canonical(std::filesystem::absolute(directory), ignored) / "").string();
@@ -94,7 +94,7 @@ void check_archive(const std::string& archive, const std::string& pattern) {
     const bool spans_directories =
         pattern.find("**") != std::string::npos || pattern.find('/', pattern.find_first_of("*?[")) != std::string::npos;
     if (!inbox.empty() && (resolved(archive) == inbox || (spans_directories && resolved(archive).starts_with(inbox))))
-        throw sdk::bad_config("move_to: the input would read '", archive, "' again; use a directory outside '", inbox, "'");
+        throw sdk::bad_config(option, ": the input would read '", archive, "' again; use a directory outside '", inbox, "'");
 }
 
 void check_inbox(const config& settings) {
@@ -104,7 +104,18 @@ void check_inbox(const config& settings) {
     if (!settings.starts_over() || settings.start == "latest")
         throw sdk::bad_config(option,
                               ": reads every file that is left, so it needs no position; remove `resume`, `group`, `mode` and `start`");
-    if (settings.move_to) check_archive(*settings.move_to, settings.path);
+    if (settings.move_to) check_archive("move_to", *settings.move_to, settings.path);
+    if (settings.failed_to) check_archive("failed_to", *settings.failed_to, settings.path);
+}
+
+void check_outcomes(const config& settings) {
+    if (!settings.removes_files() && (settings.failed_to || settings.report_to))
+        throw sdk::bad_config(settings.failed_to ? "failed_to" : "report_to", ": needs an inbox; set `move_to`, or `delete` with a pattern");
+    if (!settings.done_marker) return;
+    if (!settings.reads_complete_files() || settings.path == standard_input)
+        throw sdk::bad_config("done_marker: needs `move_to`, `delete` with a pattern, `format: whole` or a plugin's format");
+    if (settings.done_marker->find_first_of(std::string_view("/\0", 2)) != std::string::npos)
+        throw sdk::bad_config("done_marker: the ending of a name, such as `.done`, was expected, not \"", *settings.done_marker, '"');
 }
 
 void check_selection(const config& settings) {
@@ -164,6 +175,7 @@ void config::check(std::uint32_t side) const {
     if (side == MQB_SIDE_CONSUMER && max_message_bytes == 0U) throw sdk::bad_config("max_message_bytes: must be at least 1");
     normalized(*this, side).check_format(side);
     if (removes_files()) check_inbox(*this);
+    check_outcomes(*this);
     check_start(*this);
     if (keep_empty_lines && format != record_format::raw) throw sdk::bad_config("keep_empty_lines: needs `format: lines`");
     if (keep_empty_lines && has_text_framing())
@@ -172,8 +184,6 @@ void config::check(std::uint32_t side) const {
     if (!on_delete.empty() && !is_whole()) throw sdk::bad_config("on_delete: needs `format: whole`");
     if (is_whole())
         check_whole_files(*this);
-    else if (stable_for_ms && !removes_files())
-        throw sdk::bad_config("stable_for: needs `format: whole`, `move_to`, or `delete` with a pattern");
     else if (format.is_plugin())
         check_plugin_format(*this, side);
     if (side == MQB_SIDE_CONSUMER && !format.is_plugin() && !removes_files() && !is_pattern(path)) check_single_file();
@@ -192,10 +202,10 @@ void config::check(std::uint32_t side) const {
 }
 
 void config::check_single_file() const {
-    if (!packed().is_plain() && (!starts_over() || remove))
+    if (!packed().is_plain() && (is_subscriber() || read_from_tail || remove))
         throw sdk::bad_config(encryption ? "encryption" : "compression",
-                              ": a compressed or encrypted input requires `resume: false` without `delete`, unless `path` is a pattern; "
-                              "use one such as `in/*.gz`, or `move_to`");
+                              ": a single compressed or encrypted file cannot be read from its end or with `delete`; use a pattern such "
+                              "as `in/*.gz`, or `move_to`");
     if (remove) check_delete(*this);
 }
 

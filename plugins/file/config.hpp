@@ -46,7 +46,8 @@ struct config : format_options {
     std::string mode;  // `subscribe`, or empty
     fsync_mode fsync = fsync_mode::off;
     rolling_config rolling;
-    std::optional<std::string> group, start, move_to;
+    std::optional<std::string> group, start, move_to, failed_to, done_marker;
+    sdk::child_field report_to;
     std::optional<bool> idempotency, accept_pipe_loss;
     std::optional<std::uint64_t> max_message_bytes;
     std::optional<std::uint32_t> stable_for_ms;
@@ -94,7 +95,7 @@ struct config : format_options {
                 .consumer_only()
                 .uri_query()
                 .doc("Whether the input saves its position, and continues there after a restart. Without this option, it does so except "
-                     "for standard input and for compressed or encrypted files."),
+                     "for standard input."),
             sdk::option("mode", &config::mode)
                 .value("subscribe")
                 .warns(R"([{"is":"subscribe","loss":true,"text":"each run starts at the end of the file"}])")
@@ -179,6 +180,23 @@ struct config : format_options {
                 .consumer_only()
                 .uri_query()
                 .doc("The directory to which each file is moved when all its records are acknowledged."),
+            sdk::option("failed_to", &config::failed_to)
+                .not_empty()
+                .consumer_only()
+                .uri_query()
+                .doc("The directory to which a file of an inbox is moved if any of its records became a dead letter. Other files go to "
+                     "`move_to`, or are deleted."),
+            sdk::option("done_marker", &config::done_marker)
+                .not_empty()
+                .consumer_only()
+                .uri_query()
+                .doc("The ending of a marker file, such as `.done`. The input reads `a.csv` only when `a.csv.done` or `a.done` exists. An "
+                     "inbox deletes the marker with its file."),
+            sdk::option("report_to", &config::report_to)
+                .child_publisher()
+                .consumer_only()
+                .doc("An endpoint that gets one JSON message for each finished file of an inbox, with its name and its numbers of records "
+                     "and dead letters."),
             sdk::option("on_delete", &config::on_delete)
                 .value("delete")
                 .value("ignore")
@@ -190,8 +208,9 @@ struct config : format_options {
                 .duration()
                 .consumer_only()
                 .uri_query()
-                .doc("How long a file must stay unchanged before the input takes it as complete and reads it. It applies with `move_to`, "
-                     "with `format: whole`, and with `delete` on a pattern. The default is one second."),
+                .doc("How long a file must stay unchanged before the input takes it as finished: before it reads a file of an inbox or in "
+                     "a format such as `whole`, or a last record without a delimiter. If unset, it is one minute, and applies only "
+                     "if nothing shows that the writer has closed the file."),
             sdk::option("group", &config::group)
                 .alias("group_id")
                 .consumer_only()
@@ -215,7 +234,8 @@ struct config : format_options {
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message."),
+                .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message, and in an inbox also "
+                     "`mqb.src.file_line`."),
             sdk::option("detect_replacement", &config::detect_replacement)
                 .by_default(false)
                 .consumer_only()
@@ -278,6 +298,8 @@ struct config : format_options {
     bool syncs() const noexcept { return fsync != fsync_mode::off && fsync != fsync_mode::by_input; }
     bool is_array() const noexcept { return format == record_format::json_array; }
     bool removes_files() const noexcept;
+    // Otherwise, the records of a file are read while it grows.
+    bool reads_complete_files() const noexcept { return format.is_plugin() || is_whole() || removes_files(); }
     bool is_excluded(const std::string& file) const;
     // The path of a file below the directory that precedes the first wildcard.
     std::string relative_name(const std::string& file) const;

@@ -121,14 +121,14 @@ void incarnation_table::link(const incarnation& latest) const {
 
 void incarnation_table::save(incarnation& changed) const { changed.save(directory_); }
 
-incarnation_table::entry incarnation_table::identify(const input_file& input, std::uint64_t position) {
+incarnation_table::entry incarnation_table::identify(const input_file& input, std::uint64_t position, bool is_rotation) {
     entry known = find_current(input);
     if (known && holds_content_of(*known, input, position)) return known;
     if (known) {
         known->is_truncated = true;
         save(*known);
     }
-    known = find_original(input, position);
+    known = find_original(input, position, is_rotation);
     if (!known) return create(input, position);
     known->refresh(directory_);
     known->file = file_key(input);
@@ -168,8 +168,8 @@ incarnation_table::entry incarnation_table::find_current(const input_file& input
 }
 
 // Equal content alone does not make a copy. The input must have resumed inside it, or have found it beside a truncated file.
-incarnation_table::entry incarnation_table::find_original(const input_file& copy, std::uint64_t position) const {
-    const bool is_rotated = !followed_path_.empty() && copy.path() != followed_path_;
+incarnation_table::entry incarnation_table::find_original(const input_file& copy, std::uint64_t position, bool is_rotation) const {
+    const bool is_rotated = is_rotation && (position > 0 || !followed_path_.empty());
     if (position == 0 && !is_rotated) {
         const entry namesake = find_namesake(copy);
         return namesake && was_truncated_in_place(*namesake) ? namesake : nullptr;

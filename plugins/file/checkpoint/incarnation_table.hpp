@@ -27,7 +27,7 @@ public:
     // Excludes the file's other readers until the result is closed, and loads what they have saved.
     [[nodiscard]] sdk::unique_fd lock(const input_file& input);
     // The incarnation of a file whose reading began at `position`. The caller saves a new one.
-    entry identify(const input_file& input, std::uint64_t position);
+    entry identify(const input_file& input, std::uint64_t position, bool is_rotation);
     // Whatever the file holds from now on is new.
     void note_truncation(const input_file& input);
     void save(incarnation& changed) const;
@@ -40,7 +40,7 @@ private:
     void link(const incarnation& latest) const;
     [[nodiscard]] std::filesystem::path link_path(std::uint64_t file) const;
     [[nodiscard]] entry find_current(const input_file& input) const;
-    [[nodiscard]] entry find_original(const input_file& copy, std::uint64_t position) const;
+    [[nodiscard]] entry find_original(const input_file& copy, std::uint64_t position, bool is_rotation) const;
     entry create(const input_file& input, std::uint64_t position);
     void remove_obsolete();
 

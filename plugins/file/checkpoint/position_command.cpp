@@ -1,16 +1,9 @@
 #include "position_command.hpp"
 
-#include <filesystem>
-
-#include "group_position.hpp"
-#include "input/file_order.hpp"
-#include "input/path_pattern.hpp"
-#include "input/rotation.hpp"
-#include "packed/packed_input.hpp"
-#include "place_table.hpp"
+#include "input/disk_probe.hpp"
+#include "position_store.hpp"
+#include "progress/file_tracker.hpp"
 #include "small_file.hpp"
-
-#include <mqb/base/files.hpp>
 
 namespace mqb::file {
 namespace {
@@ -30,100 +23,133 @@ bool follows_record(const config& settings, const input_file& file, std::uint64_
     return is_delimiter_at(offset - 1) || (may_be_utf16 && is_delimiter_at(offset - 2));
 }
 
-void open_at(const config& settings, input_file& file, const std::string& position) {
-    file.open(true);
-    if (position == "end") return file.go_to_end_of_records(settings.boundaries());
+std::uint64_t byte_offset(const config& settings, const input_file& file, const std::string& position) {
+    if (position == "end") return file.end_of_records(file.size(), settings.boundaries());
     const std::optional<std::uint64_t> offset = position_from(position);
     if (!offset || *offset > file.size())
         throw sdk::rejected("the position in '", file.path(), "' must be a byte offset from 0 to ", file.size(), ", or \"end\"");
     if (!follows_record(settings, file, *offset))
         throw sdk::rejected("byte ", *offset, " of '", file.path(), "' is not the start of a record");
-    file.go_to(*offset);
+    return *offset;
 }
 
-void remove_position_file(const std::string& path) {
-    std::error_code error;
-    std::filesystem::remove(path, error);
-    if (error) throw unwritten(path, error.value());
-}
+// The table of an input that is not running. It reports no gap, so the next run does.
+class position_editor {
+public:
+    position_editor(sdk::host_ref host, const input_plan& plan, position_store& store)
+        : plan_(plan), store_(store), skipped_(host), lister_(host, plan, skipped_), probe_(host, plan, lister_, descriptors_),
+          tracker_(plan.rules, probe_) {}
 
-sdk::checkpoint_report handle_single_file(const config& settings, const sdk::checkpoint_request& request) {
-    const std::string sidecar = settings.is_group() ? settings.position_file() : settings.path + ".consumed";
-    const std::string& path = settings.path;
-    group_position position(sidecar, "stop the route that is running there", settings.is_array());
-    if (request.action != sdk::checkpoint_action::show) position.keep_alone();
-    if (request.action == sdk::checkpoint_action::reset) {
-        remove_position_file(sidecar);
-        position.forget();
-    } else if (request.action == sdk::checkpoint_action::set) {
+    // Returns what is damaged.
+    std::string load(bool keeps_saved) {
+        constexpr int max_listings = 1000;
+        const auto list = [this] { return lister_.list(tracker_.table(), descriptors_, tracker_.wants_search(), true); };
+        const stored_positions stored = keeps_saved ? store_.load(probe_, list) : stored_positions{};
+        tracker_.restore(stored.files, stored.baseline);
+        for (int count = 0; count < max_listings && tracker_.wants_listing(); ++count) {
+            tracker_.update(list(), {});
+            while (probe_.is_comparing()) probe_.continue_comparison();
+        }
+        return stored.damage;
+    }
+
+    void set(const std::string& path, const std::string& position) {
+        const std::optional<file_look> look = look_at_path(path);
+        if (!plan_.rules.counts_bytes && !(look && look->is_regular))
+            throw sdk::rejected("'", path, "' is not a file; each file has its own position, so select one with --name");
         input_file file(path);
-        open_at(settings, file, request.position);
-        position.start_at(file, file.position(), last_change(rotated_files(settings.path)), false);
-        base::sync_directory_of(sidecar);
+        file.open(true);
+        const tracked_file& entry = entry_of(path, look.value_or(file_look{}));
+        descriptor_bytes bytes(file.descriptor());
+        if (plan_.rules.counts_bytes && !entry.is_packed) {
+            const std::uint64_t offset = byte_offset(plan_.settings, file, position);
+            tracker_.place(entry.number, {offset}, entry.print.at(offset, bytes), std::nullopt);
+        } else if (position == "end") {
+            tracker_.place(entry.number, {}, entry.print.at(entry.size, bytes), entry.size);
+        } else {
+            const std::optional<std::uint64_t> records = position_from(position);
+            if (entry.is_packed && records != 0U)
+                throw sdk::rejected("'", path, "' is compressed or encrypted, so its position must be 0 or \"end\"");
+            if (!records) throw sdk::rejected("the position in '", path, "' must be a number of records, or \"end\"");
+            tracker_.place(entry.number, {0, *records}, entry.print, std::nullopt);
+        }
+        if (!tracker_.has_baseline()) throw sdk::retry_later("the files keep changing; try again");
+        store_.save(tracker_.table());
     }
-    sdk::checkpoint_report report{path, sdk::join("the file '", sidecar, '\'')};
-    const std::optional<std::string> text = read_small_file(sidecar);
-    if (!text) return report;
-    if (const std::optional<std::uint64_t> offset = position_from(*text))
-        report.position = std::to_string(*offset);
-    else
-        report.problem = "the position is damaged; the input would continue at the last known position or at the beginning";
-    return report;
-}
 
-void change_pattern(const config& settings, const sdk::checkpoint_request& request) {
+    // In the order of the names.
+    [[nodiscard]] sdk::checkpoint_reports reports(const std::string& location) const {
+        sdk::checkpoint_reports all;
+        for (const auto& [number, entry] : tracker_.table().entries()) {
+            if (entry.state != file_state::present || entry.kind != selection::matched) continue;
+            sdk::checkpoint_report& report = all.emplace_back(sdk::checkpoint_report{entry.path, location});
+            if (entry.is_denied) report.problem = "the file cannot be opened";
+            if ((entry.is_packed || !plan_.rules.counts_bytes) && entry.settled_size == entry.size)
+                report.position = "end";
+            else if (plan_.rules.counts_bytes ? entry.settled.position > 0 : entry.is_saved)
+                report.position = std::to_string(plan_.rules.counts_bytes ? entry.settled.position : entry.settled.records);
+        }
+        std::ranges::sort(all, {}, &sdk::checkpoint_report::name);
+        return all;
+    }
+
+private:
+    // A file that is one message has an entry for each of its names.
+    const tracked_file& entry_of(const std::string& path, const file_look& look) const {
+        const tracked_file* found = nullptr;
+        for (const auto& [number, entry] : tracker_.table().entries())
+            if (entry.state == file_state::present && is_same_inode(entry.id, id_of(look)) && (found == nullptr || entry.path == path)) found = &entry;
+        if (found == nullptr) throw sdk::rejected("no checkpoint matches '", path, "', because the input does not read that file");
+        return *found;
+    }
+
+    const input_plan& plan_;
+    position_store& store_;
+    files::skipped_files skipped_;
+    open_files descriptors_;
+    file_lister lister_;
+    disk_probe probe_;
+    file_tracker tracker_;
+};
+
+void change_positions(sdk::host_ref host, const input_plan& plan, position_store& store, const sdk::checkpoint_request& request) {
     const bool is_reset = request.action == sdk::checkpoint_action::reset;
-    const bool selects_all = request.name.empty() || request.name == settings.path;
-    if (selects_all && !is_reset) throw sdk::rejected("each file of '", settings.path, "' has its own position; select one with --name");
-    place_table table(settings.position_file(true), settings.is_array());
-    table.open();
-    if (selects_all) return remove_position_file(settings.position_file(true));
-    input_file file(request.name);
-    file.open(true);
-    const std::string position = is_reset ? "0" : request.position;
-    const bool is_packed = !stored_packing(settings, file).is_plain() && position != "0";
-    if (is_packed && position != "end")
-        throw sdk::rejected("'", file.path(), "' is compressed or encrypted, so its position must be 0 or \"end\"");
-    if (is_packed)
-        file.go_to(file.size());
-    else
-        open_at(settings, file, position);
-    if (!table.save(file, file.position(), 0, is_packed)) throw sdk::retry_later("'", file.path(), "' has changed meanwhile; try again");
+    const std::string& pattern = plan.settings.path;
+    const bool selects_all = request.name.empty() || request.name == pattern || !plan.is_pattern;
+    if (selects_all && plan.is_pattern && !is_reset)
+        throw sdk::rejected("each file of '", pattern, "' has its own position; select one with --name");
+    store.lock("stop the route that is running there");
+    if (selects_all && is_reset) return store.remove();
+    position_editor editor(host, plan, store);
+    editor.load(plan.is_pattern);
+    editor.set(selects_all ? pattern : request.name, is_reset ? "0" : request.position);
 }
 
-// One report for each file. The pattern has one of its own if there is no file or the journal is damaged.
-sdk::checkpoint_reports show_pattern(const config& settings) {
-    place_table table(settings.position_file(true), settings.is_array());
-    const std::uint64_t damaged_lines = table.load();
-    const std::string location = sdk::join("the file '", settings.position_file(true), '\'');
-    sdk::checkpoint_reports reports;
-    for (const std::string& path : selected_paths(settings, true)) {
-        if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) continue;
-        sdk::checkpoint_report report{path, location};
-        try {
-            input_file file(path);
-            file.open(true);
-            bool is_replaced = false;
-            if (const auto saved = table.place_of(file, is_replaced))
-                report.position = saved->is_finished ? "end" : std::to_string(saved->is_packed() ? saved->text_place : saved->place);
-        } catch (const sdk::failure& error) { report.problem = error.what(); }
-        reports.push_back(std::move(report));
+// One report for each file. A pattern has one of its own if there is no file or the journal is damaged.
+sdk::checkpoint_reports show_positions(sdk::host_ref host, const input_plan& plan, position_store& store) {
+    sdk::checkpoint_report summary{plan.settings.path_text(), sdk::join("the file '", store.location(), '\'')};
+    if (store.has_sidecar() && plan.settings.packed().is_plain()) {
+        const std::optional<std::string> text = read_small_file(store.location());
+        if (const std::optional<std::uint64_t> offset = position_from(text.value_or("")))
+            summary.position = std::to_string(*offset);
+        else if (text)
+            summary.problem = "the position is damaged; the input would continue at the last known position or at the beginning";
+        return {summary};
     }
-    const std::string& pattern = settings.path;
-    if (reports.empty() || damaged_lines > 0) reports.push_back({pattern, location});
-    if (damaged_lines > 0) reports.back().problem = sdk::join(damaged_lines, " lines are damaged; the input would use earlier positions");
+    position_editor editor(host, plan, store);
+    summary.problem = editor.load(true);
+    sdk::checkpoint_reports reports = editor.reports(summary.location);
+    if (reports.empty() || !summary.problem.empty()) reports.push_back(summary);
     return reports;
 }
 
 }  // namespace
 
-sdk::checkpoint_reports handle_position_request(const config& settings, const sdk::checkpoint_request& request) {
-    const bool deletes = settings.remove && settings.starts_over();
-    if (!settings.is_group() && !deletes) return {};
-    if (!reads_pattern(settings)) return {handle_single_file(settings, request)};
-    if (!settings.is_group()) return {};
-    if (request.action != sdk::checkpoint_action::show) change_pattern(settings, request);
-    return show_pattern(settings);
+sdk::checkpoint_reports handle_position_request(sdk::host_ref host, const input_plan& plan, const sdk::checkpoint_request& request) {
+    const std::unique_ptr<position_store> store = plan.settings.removes_files() ? nullptr : position_store::of(plan);
+    if (!store) return {};
+    if (request.action != sdk::checkpoint_action::show) change_positions(host, plan, *store, request);
+    return show_positions(host, plan, *store);
 }
 
 }  // namespace mqb::file

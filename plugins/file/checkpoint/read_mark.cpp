@@ -24,15 +24,16 @@ std::string bytes_at(int file, std::uint64_t at, std::size_t size) {
     return bytes;
 }
 
-void read_mark::start(int file, std::uint64_t position) {
-    head_ = bytes_at(file, 0, std::min<std::uint64_t>(position, most_head));
+void read_mark::start(int file, std::uint64_t position, std::uint64_t min_head) {
+    head_ = bytes_at(file, 0, std::min<std::uint64_t>(std::max(position, min_head), most_head));
     const std::uint64_t tail = std::min<std::uint64_t>(position, most_tail);
     tail_ = bytes_at(file, position - tail, tail);
     position_ = position;
 }
 
 void read_mark::add(std::string_view bytes) {
-    if (head_.size() < most_head && head_.size() == position_) head_ += bytes.substr(0, most_head - head_.size());
+    if (head_.size() < most_head && position_ <= head_.size() && head_.size() - position_ < bytes.size())
+        head_ += bytes.substr(head_.size() - position_, most_head - head_.size());
     position_ += bytes.size();
     if (bytes.size() >= most_tail) {
         tail_ = bytes.substr(bytes.size() - most_tail);

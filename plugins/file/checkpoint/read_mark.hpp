@@ -12,15 +12,13 @@ std::string bytes_at(int file, std::uint64_t at, std::size_t size);
 
 class read_mark {
 public:
-    // Reading goes on at this place of the file.
-    void start(int file, std::uint64_t position);
+    // Reading goes on at this place of the file. At least `min_head` first bytes are taken, even beyond that place.
+    void start(int file, std::uint64_t position, std::uint64_t min_head = 0);
     // These bytes were read behind it.
     void add(std::string_view bytes);
 
     // The file has the bytes where they were. Also for a copy of it.
     bool holds_in(int file) const;
-    // False: nothing has been read by which one file could be told from another.
-    bool tells() const noexcept { return position_ > 0; }
     // The first bytes, as many as are known.
     std::string_view head() const noexcept { return head_; }
 

@@ -1,40 +1,27 @@
-// Reports writes to files that were already deleted or moved, for files whose open writers the kernel does not reveal.
+// Reports writes to deleted files that the input no longer has open, and whose writers the kernel does not reveal.
 #pragma once
 
-#include <deque>
+#include <map>
+#include <string>
 
+#include <mqb/sdk/host.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
-#include "file_listing.hpp"
-
-namespace mqb::file::whole {
+namespace mqb::file {
 
 // The kernel keeps the watch of a deleted file until its last descriptor is closed, so a writer's pause may have any length.
-// Moved files are compared instead, which also shows the writes of other machines.
 class late_writes {
 public:
     explicit late_writes(sdk::host_ref host) : host_(host) {}
 
-    // Before the last comparison of a file that is to be deleted. Returns the watch, or -1 if the content has another name.
-    // Throws sdk::failure.
-    int watch(const std::string& current_path, const std::string& listed_path);
-    // For a file that was not deleted after all.
-    void cancel(int watch_id);
-    void add_moved(listed_file moved);
+    // Before the input closes this descriptor.
+    void watch(int descriptor, const std::string& listed_path);
     void report();
 
 private:
-    struct deleted_file {
-        std::string path;
-        bool is_reported = false;
-    };
-
-    void read_events();
-
     const sdk::host_ref host_;
     sdk::unique_fd events_;
-    std::map<int, deleted_file> deleted_;  // by watch
-    std::deque<listed_file> moved_;
+    std::map<int, std::string> paths_;  // by watch
 };
 
-}  // namespace mqb::file::whole
+}  // namespace mqb::file

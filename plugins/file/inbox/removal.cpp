@@ -1,21 +1,23 @@
 #include "removal.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
 
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
-#include "arrivals.hpp"
 #include "file_name.hpp"
+#include "input/open_file.hpp"
+#include "input/path_pattern.hpp"
+#include "input/volume.hpp"
+#include "input/writer_evidence.hpp"
 #include "small_file.hpp"
+#include "whole/file_bytes.hpp"
 
-namespace mqb::file::whole {
+namespace mqb::file {
 namespace {
 
 // Also the name of the directory that hides a file whose name has no room for a suffix.
@@ -48,34 +50,33 @@ int rename_to_free_name(const std::string& old_path, std::string& new_path, std:
     }
 }
 
-bool is_found_at(const listed_file& delivered, const std::string& path) {
-    return is_same_file(delivered.look, look_at_path(path).value_or(file_look{}));
-}
-
 // Opening also makes NFS refresh the size and the time.
 writer_state find_writer_at(const std::string& path) {
     const sdk::unique_fd descriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-    return descriptor ? find_writer(descriptor.get()) : writer_state::unknown;
+    return descriptor ? ask_kernel_for_writers(descriptor.get()) : writer_state::unknown;
 }
 
-void prepare_archive(const std::string& archive, const std::string& pattern) {
-    check_write(create_parents(archive + '/', true), archive);
-    if (!std::filesystem::is_directory(archive)) throw sdk::bad_config("move_to: '", archive, "' is not a directory");
-    if (::eaccess(archive.c_str(), W_OK) != 0) check_write(errno, archive);
+void prepare_archive(std::string_view option, const std::string& archive, const std::string& pattern) {
+    whole::check_write(whole::create_parents(archive + '/', true), archive);
+    if (!std::filesystem::is_directory(archive)) throw sdk::bad_config(option, ": '", archive, "' is not a directory");
+    if (::eaccess(archive.c_str(), W_OK) != 0) whole::check_write(errno, archive);
     const std::string inbox = pattern_folder(pattern);
     if (look_at_path(inbox).value_or(file_look{}).device != look_at_path(archive).value_or(file_look{}).device)
-        throw sdk::bad_config("move_to: '", archive, "' must be on the same file system as '", inbox, "'");
+        throw sdk::bad_config(option, ": '", archive, "' must be on the same file system as '", inbox, "'");
     // Linux never renames ".", but it first compares the mounts.
     if (rename_over(inbox + "/.", archive + "/.") == EXDEV)
-        throw sdk::bad_config("move_to: '", archive, "' and '", inbox, "' are separate mounts; mount one directory that contains both");
+        throw sdk::bad_config(option, ": '", archive, "' and '", inbox, "' are separate mounts; mount one directory that contains both");
 }
 
 }  // namespace
 
+bool is_found_at(const listed_file& delivered, const std::string& path) {
+    const file_look look = look_at_path(path).value_or(file_look{});
+    return is_same_inode(delivered.id, id_of(look)) && delivered.size == look.size && delivered.changed == look.changed;
+}
+
 std::string check_remote_delete(const config& settings, std::uint32_t volume_type) {
-    // NFS, CIFS, SMB2, Ceph and FUSE. Older kernel headers lack some of the names.
-    constexpr std::array<std::uint32_t, 5> remote_types{0x6969, 0xff534d42, 0xfe534d42, 0x00c36400, 0x65735546};
-    if (settings.move_to || std::ranges::count(remote_types, volume_type) == 0) return {};
+    if (settings.move_to || settings.done_marker || !is_remote_volume(volume_type)) return {};
     std::string text = sdk::join("delete: '", settings.path, "' is on a network file system, where a file can be deleted unnoticed ",
                                  "while its writer pauses for longer than `stable_for`; use `move_to`");
     if (!settings.stable_for_ms) throw sdk::bad_config(text, ", or set `stable_for`");
@@ -87,17 +88,15 @@ void file_remover::recover_all(bool drains) const {
     for (const std::string& taken : matching_paths(taken_files, drains)) recover(taken);
 }
 
-void file_remover::prepare(bool drains) const {
+void file_remover::prepare() const {
     const std::string& pattern = settings_.path_text();
-    list_files(settings_, drains);  // an error here names the route's own path
     if (!is_pattern(directories_of(pattern) + "name")) {
         const std::string inbox = pattern_folder(pattern);
-        if (::eaccess(inbox.c_str(), W_OK) != 0) check_write(errno, inbox);
+        if (::eaccess(inbox.c_str(), W_OK) != 0) whole::check_write(errno, inbox);
     }
-    if (settings_.move_to) prepare_archive(*settings_.move_to, pattern);
-    struct statfs volume {};
-    if (::statfs(pattern_folder(pattern).c_str(), &volume) != 0) return;
-    const std::string warning = check_remote_delete(settings_, static_cast<std::uint32_t>(volume.f_type));
+    if (settings_.move_to) prepare_archive("move_to", *settings_.move_to, pattern);
+    if (settings_.failed_to) prepare_archive("failed_to", *settings_.failed_to, pattern);
+    const std::string warning = check_remote_delete(settings_, volume_type_at(pattern_folder(pattern)));
     if (!warning.empty()) host_.warning(warning);
 }
 
@@ -123,50 +122,40 @@ void file_remover::restore(const std::string& taken, const std::string& path) co
     check_removal(error, taken);
 }
 
-bool file_remover::dispose_of(const std::string& taken, const listed_file& delivered) {
-    const writer_state writers = find_writer_at(taken);
-    if (writers == writer_state::present) return false;
-    if (settings_.move_to) {
-        std::string new_path = sdk::join(*settings_.move_to, '/', settings_.relative_name(delivered.path));
-        check_write(create_parents(new_path, true), new_path);
-        if (!is_found_at(delivered, taken)) return false;
-        const int error =
-            settings_.is_whole() ? rename_over(taken, new_path) : rename_to_free_name(taken, new_path, host_.wall() / 1'000'000);
-        check_removal(error, delivered.path);
-        if (writers == writer_state::unknown) late_writes_.add_moved({new_path, delivered.look});
-        return error == 0;
-    }
-    const int watch_id = writers == writer_state::unknown ? late_writes_.watch(taken, delivered.path) : -1;
-    int error = 0;
-    if (is_found_at(delivered, taken)) {
-        if (::unlink(taken.c_str()) == 0) return true;
-        error = errno;
-    }
-    late_writes_.cancel(watch_id);
+std::optional<std::string> file_remover::dispose_of(const std::string& taken, const listed_file& delivered,
+                                                    const std::optional<std::string>& directory) const {
+    if (find_writer_at(taken) == writer_state::present) return std::nullopt;
+    std::string new_path = directory ? sdk::join(*directory, '/', settings_.relative_name(delivered.path)) : "";
+    if (directory) whole::check_write(whole::create_parents(new_path, true), new_path);
+    if (!is_found_at(delivered, taken)) return std::nullopt;
+    const int error = directory ? rename_to_free_name(taken, new_path, host_.wall() / 1'000'000) : ::unlink(taken.c_str()) == 0 ? 0 : errno;
     check_removal(error, delivered.path);
-    return false;
+    return error == 0 ? std::optional(new_path) : std::nullopt;
 }
 
-void file_remover::remove(const listed_file& delivered) {
+std::optional<std::string> file_remover::remove(const listed_file& delivered, const std::optional<std::string>& directory) const {
     const std::string& path = delivered.path;
-    if (!is_found_at(delivered, path)) return;
-    const std::string directory = sibling_path(path, taken_suffix);
-    std::string taken = hidden_beside(path, taken_suffix);
+    if (!is_found_at(delivered, path)) return std::nullopt;
+    const std::string hiding_place = sibling_path(path, taken_suffix);
+    std::string taken = whole::hidden_beside(path, taken_suffix);
     int error = rename_over(path, taken);
     const bool needs_directory = error == ENAMETOOLONG;
     if (needs_directory) {
-        if (::mkdir(directory.c_str(), 0777) != 0 && errno != EEXIST) check_removal(errno, path);
-        taken = sdk::join(directory, '/', path.substr(path.rfind('/') + 1));
+        if (::mkdir(hiding_place.c_str(), 0777) != 0 && errno != EEXIST) check_removal(errno, path);
+        taken = sdk::join(hiding_place, '/', path.substr(path.rfind('/') + 1));
         error = rename_over(path, taken);
     }
     check_removal(error, path);
+    std::optional<std::string> new_path;
     try {
-        if (error == 0 && !dispose_of(taken, delivered)) restore(taken, path);
+        if (error == 0) new_path = dispose_of(taken, delivered, directory);
+        if (error == 0 && !new_path) restore(taken, path);
     } catch (const sdk::failure&) {
         restore(taken, path);
         throw;
     }
-    if (needs_directory) ::rmdir(directory.c_str());
+    if (needs_directory) ::rmdir(hiding_place.c_str());
+    return new_path;
 }
 
-}  // namespace mqb::file::whole
+}  // namespace mqb::file

@@ -2,25 +2,10 @@
 
 #include <filesystem>
 
-#include <linux/magic.h>
-#include <sys/vfs.h>
+#include "volume.hpp"
 
 namespace mqb::file {
 namespace {
-
-// inotify does not see what other machines write.
-bool is_on_local_file_system(const input_file& file) noexcept {
-    struct statfs facts {};
-    if (::fstatfs(file.descriptor(), &facts) != 0) return false;
-    switch (static_cast<std::uint32_t>(facts.f_type)) {
-        case BTRFS_SUPER_MAGIC:
-        case EXT4_SUPER_MAGIC:
-        case OVERLAYFS_SUPER_MAGIC:
-        case TMPFS_MAGIC:
-        case XFS_SUPER_MAGIC: return true;
-        default: return false;
-    }
-}
 
 // A link can be pointed elsewhere without an event on its former target.
 bool passes_symbolic_link(std::filesystem::path path) {
@@ -39,7 +24,7 @@ sdk::status idle_wait::answer(sdk::receive_call& call, const input_file& file, c
     if (empty_polls_ == 0) idle_since_ = now;
     ++empty_polls_;
     if (empty_polls_ < min_empty_polls || now - idle_since_ < min_idle_time) return call.nothing_now();
-    const bool reports_changes = is_on_local_file_system(file) && !passes_symbolic_link(path);
+    const bool reports_changes = is_local_volume(volume_type_of(file.descriptor())) && !passes_symbolic_link(path);
     if (reports_changes && watcher_->hold(this, call, file, path)) return sdk::status::pending;
     note_activity();
     return call.nothing_now();

@@ -94,30 +94,17 @@ void input_file::take_over(int descriptor, std::uint64_t position, const read_ma
     mark_ = is_known ? std::move(mark) : known;
 }
 
-void input_file::go_to(std::uint64_t position) {
+void input_file::go_to(std::uint64_t position, std::uint64_t known_head) {
     read_mark mark;
-    mark.start(descriptor_, position);
+    mark.start(descriptor_, position, known_head);
     position_ = position;
     mark_ = std::move(mark);
-}
-
-void input_file::go_back(std::uint64_t position) {
-    read_mark mark;
-    mark.start(descriptor_, position);
-    cut_ = cut_ || (can_change() && !mark_.holds_in(descriptor_));
-    position_ = position;
-    if (!cut_) mark_ = std::move(mark);  // else by what was read a copy of it is known
 }
 
 std::uint64_t input_file::size() const {
     struct stat is {};
     if (::fstat(descriptor_, &is) != 0) throw sdk::disconnected("cannot stat file source '", path_, "': ", reason(errno));
     return static_cast<std::uint64_t>(is.st_size);
-}
-
-void input_file::go_to_end_of_records(const record_boundaries& boundaries) {
-    go_to(size());
-    go_back(end_of_records(UINT64_MAX, boundaries));
 }
 
 std::uint64_t input_file::end_of_records(std::uint64_t before, const record_boundaries& boundaries) const {
@@ -184,11 +171,6 @@ naming input_file::named_by(const std::string& path) const {
 std::uint64_t input_file::born() const {
     const std::optional<file_look> is = look_at_open(descriptor_);
     return is ? is->born : 0;
-}
-
-bool input_file::is_removed() const {
-    struct stat is {};
-    return ::fstat(descriptor_, &is) == 0 && is.st_nlink == 0;
 }
 
 }  // namespace mqb::file

@@ -45,7 +45,6 @@ public:
     // The same, seen by whoever knows what the bytes mean.
     void give_up() noexcept { cut_ = true; }
     naming named_by(const std::string& path) const;
-    bool is_removed() const;
 
     // Nothing more will ever come; for certain of a pipe whose other end is closed.
     bool is_over() const noexcept { return over_; }
@@ -55,13 +54,8 @@ public:
     bool can_change() const noexcept;
 
     std::uint64_t position() const noexcept { return position_; }
-    // Reads on from this byte.
-    void go_to(std::uint64_t position);
-    // The same for a byte that was passed: a file that does not have any more what was read is cut, and nothing more is read of it.
-    void go_back(std::uint64_t position);
-    // The same for its end, or that of its last whole record if that is not far before: a record that is being written is a new one.
-    // What takes the place of what stands there meanwhile is not passed over.
-    void go_to_end_of_records(const record_boundaries& boundaries);
+    // Reads on from this byte. A change of the first `known_head` bytes counts as a cut too.
+    void go_to(std::uint64_t position, std::uint64_t known_head = 0);
     // Behind the last whole record before this byte; the byte itself where that is far before.
     std::uint64_t end_of_records(std::uint64_t before, const record_boundaries& boundaries) const;
     std::uint64_t size() const;

@@ -24,7 +24,7 @@ std::string pattern_folder(const std::string& path) {
     return end == 0 ? "/" : path.substr(0, end);
 }
 
-std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report) {
+void require_pattern_folder(const std::string& path, bool missing_is_final) {
     const std::string folder = pattern_folder(path);
     struct stat is {};
     const int error = ::stat(folder.c_str(), &is) != 0 ? errno
@@ -34,14 +34,14 @@ std::vector<std::string> matching_paths(const std::string& path, bool missing_is
         throw sdk::failure(
             error == ENOENT && !missing_is_final ? sdk::status::retry : sdk::status::bad_config,
             sdk::join("cannot read the directory '", folder, "' of file source '", path, "': ", std::generic_category().message(error)));
+}
+
+std::vector<std::string> matching_paths(const std::string& path, bool missing_is_final, const unread_folder& report) {
+    require_pattern_folder(path, missing_is_final);
     return files::pattern(path, files::file_policy).expand([&](const std::string& directory, int reason) {
         if (files::is_shortage(reason)) throw sdk::retry_later("cannot list the files that match '", path, "'");
         if (report) report(directory, std::generic_category().message(reason));
     });
-}
-
-bool is_outside_pattern(const config& settings, const std::string& path) {
-    return !files::pattern(settings.path, files::file_policy).matches(path) && !settings.is_excluded(path);
 }
 
 std::vector<std::string> selected_paths(const config& settings, bool missing_is_final, const unread_folder& report) {

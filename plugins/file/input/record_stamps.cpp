@@ -1,6 +1,6 @@
 #include "record_stamps.hpp"
 
-#include "file_order.hpp"
+#include "input_plan.hpp"
 #include "path_pattern.hpp"
 
 namespace mqb::file {
@@ -21,7 +21,7 @@ bool record_stamps::are_possible(const config& settings) {
     const bool is_stream = settings.path == standard_input || settings.path == "-";
     if (settings.record_start) return false;  // a timeout can end a record, so a second reading may find other boundaries
     if (settings.is_group() && !settings.packed().is_plain()) return false;  // the positions of stamps could not be found again
-    return !is_stream && !settings.remove && !settings.move_to && !settings.is_subscriber();
+    return !is_stream && !settings.remove && !settings.reads_complete_files() && !settings.is_subscriber();
 }
 
 record_stamps::record_stamps(const sdk::context& context, const config& settings)
@@ -33,7 +33,8 @@ incarnation_table& record_stamps::table() {
     return table_.emplace(directory_, reads_pattern(settings_) ? std::string() : path);
 }
 
-void record_stamps::begin_file(std::uint64_t position) noexcept {
+void record_stamps::begin_file(std::uint64_t position, bool is_rotation) noexcept {
+    is_rotation_ = is_rotation;
     current_.reset();
     previous_end_ = position;
 }
@@ -64,7 +65,7 @@ std::shared_ptr<incarnation> record_stamps::stamp(sdk::batch& batch, std::span<c
 }
 
 void record_stamps::identify(const input_file& input) {
-    current_ = table().identify(input, previous_end_);
+    current_ = table().identify(input, previous_end_, is_rotation_);
     current_->is_read_here = true;
     log_ = "file/" + current_->path;
     if (current_->is_saved) return;

@@ -4,7 +4,6 @@
 #include <mqb/sdk/host.hpp>
 
 #include "config.hpp"
-#include "path_pattern.hpp"
 
 namespace mqb::file {
 
@@ -34,10 +33,7 @@ inline void log_new_start(sdk::host_ref host, const config& settings, bool drain
         host.log(level, subject, "the first unacknowledged record, because `delete` removes the others");
         return;
     }
-    const bool can_resume = settings.format.is_plugin() || settings.packed().is_plain() || is_pattern(settings.path);
-    const std::string_view advice =
-        can_resume ? "set `resume: true` to save one" : "a single compressed or encrypted file cannot be resumed";
-    host.log(level, subject, "the beginning and saves no position, so each start repeats all records; ", advice);
+    host.log(level, subject, "the beginning and saves no position, so each start repeats all records; set `resume: true` to save one");
 }
 
 }  // namespace mqb::file

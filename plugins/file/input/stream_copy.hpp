@@ -9,18 +9,18 @@
 #include "config.hpp"
 #include "input/input_file.hpp"
 #include "small_file.hpp"
-#include "staged_file.hpp"
+#include "whole/staged_file.hpp"
 
 #include <mqb/base/files.hpp>
 
-namespace mqb::file::whole {
+namespace mqb::file {
 
 // It copies in steps, so the route can stop while the stream is open.
 class stream_copy {
 public:
     stream_copy() {
         stream_.open(true);
-        const std::string directory = create_temporary_directory();
+        const std::string directory = whole::create_temporary_directory();
         file_.emplace(directory + "/input");
         std::filesystem::remove_all(directory);
     }
@@ -40,9 +40,9 @@ public:
 
 private:
     input_file stream_{std::string(standard_input)};
-    std::optional<staged_file> file_;
+    std::optional<whole::staged_file> file_;
     std::vector<char> buffer_ = std::vector<char>(256 << 10);
     bool is_complete_ = false;
 };
 
-}  // namespace mqb::file::whole
+}  // namespace mqb::file

@@ -6,12 +6,6 @@
 
 namespace mqb::file {
 
-packing stored_packing(const config& settings, const input_file& file) {
-    if (!settings.detects_compression || !file.can_change()) return settings.packed();
-    const codec::compression detected = settings.detect_compression(file.path(), file.first_bytes(codec::longest_magic));
-    return detected == codec::compression::none ? settings.packed() : packing{detected};
-}
-
 packed_input::packed_input(input_file& file, const config& settings, codec::compression compression)
     : file_(file), blocks_(settings.encryption ? std::make_unique<sealed_blocks>(static_cast<byte_source&>(*this), settings) : nullptr),
       stream_(blocks_ ? *blocks_ : static_cast<byte_source&>(*this), compression, no_envelope_, blocks_ ? " of the decrypted blocks" : "") {
@@ -33,14 +27,6 @@ std::optional<std::size_t> packed_input::read(std::span<char> buffer) {
     has_passed_garbage_ = has_garbage();
     wait_inside_member();
     return 0;
-}
-
-std::string packed_input::first_text(std::size_t max_bytes, std::uint64_t max_reads) {
-    std::string text(max_bytes, '\0');
-    for (; max_reads > 0 && position_ < max_bytes; --max_reads)
-        if (read(std::span(text).subspan(position_)) == 0) break;
-    text.resize(position_);
-    return text;
 }
 
 std::size_t packed_input::read_at(std::uint64_t /*offset*/, std::span<char> buffer) {

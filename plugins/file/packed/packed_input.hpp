@@ -7,9 +7,6 @@
 
 namespace mqb::file {
 
-// How this file is stored: as its first bytes show, or else as configured.
-packing stored_packing(const config& settings, const input_file& file);
-
 // Reads the file from its first byte. Damage is thrown as undecodable, and other failures as sdk::failure. One thread at a time.
 class packed_input final : byte_source {
 public:
@@ -17,8 +14,6 @@ public:
 
     // More of the text. 0: nothing now. No value: it advanced without producing text, for example over padding.
     std::optional<std::size_t> read(std::span<char> buffer);
-    // Instead of read(). It gives up after `max_reads`.
-    std::string first_text(std::size_t max_bytes, std::uint64_t max_reads = UINT64_MAX);
     // How much of the text was read.
     std::uint64_t position() const noexcept { return position_; }
     // Nothing will follow: throws where a member or block is cut.

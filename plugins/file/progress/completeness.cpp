@@ -49,6 +49,8 @@ bool is_ready(const tracked_file& entry, const tracking_rules& rules, moment now
 ending ending_of(const tracked_file& entry, bool is_superseded, const tracking_rules& rules, moment now, const writer_query& writers) {
     if (rules.way == reading_way::complete) return ending::finished;
     if (rules.keeps_partial_record && !entry.is_packed && !is_superseded) return ending::open;
+    // Its writer completes or replaces the last member at its next start.
+    if (entry.is_packed && !rules.is_pattern && !rules.drains && !is_superseded) return ending::open;
     const std::int64_t quiet = quiet_for(entry, rules, now);
     const bool has_waited = has_waited_without_writer(entry, is_superseded, rules, now);
     if (has_waited || quiet >= rules.quiet_time()) {

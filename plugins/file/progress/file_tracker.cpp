@@ -40,6 +40,8 @@ std::optional<gap_kind> gap_of(const tracked_file& entry, const tracking_rules& 
     const bool has_own_name = entry.path == entry.origin && !is_rotated_name;
     if (entry.state == file_state::overwritten && has_own_name && entry.end != end_state::seen) return gap_kind::truncated;
     const std::uint64_t read_size = entry.read_size.value_or(entry.is_packed || !rules.counts_bytes ? 0 : entry.read.position);
+    // A kill in the middle of a cut leaves the entry of the previous file.
+    if (rules.way == reading_way::queue && entry.was_replaced) return std::nullopt;
     if (!entry.is_damaged && (entry.size > read_size || entry.has_rest)) return gap_kind::vanished;
     const bool is_log = rules.way == reading_way::follow && !entry.is_packed && has_own_name;
     if (is_log && entry.was_replaced && entry.end != end_state::seen && !entry.is_blank() && !entry.is_damaged) return gap_kind::replaced;
@@ -61,6 +63,7 @@ void file_tracker::update(const file_listing& listing, moment now) {
     queue_.clear();
     listed_at_ = now;
     is_waiting_ = false;
+    waiting_.reset();
     state_.wants_listing = true;
     reconciliation(state_, rules_, probe_, listing, now).run();
     if (!has_baseline()) return;
@@ -99,6 +102,13 @@ void file_tracker::forget_old_entries() {
         const bool is_gone = entry.was_sought && !gap_of(entry, rules_, probe_);
         if (entry.unsettled == 0 && (has_left || is_archived || is_gone)) old.push_back(number);
     }
+    constexpr std::int64_t max_pause_of_writer = 86'400 * one_second;
+    std::erase_if(old, [this](std::uint64_t number) {
+        const tracked_file& entry = *state_.table.find(number);
+        const bool is_expired = entry.role == file_role::removed && listed_at_.wall - entry.changed >= max_pause_of_writer;
+        if (is_expired) state_.table.erase(number);
+        return is_expired;
+    });
     for (std::size_t index = 0; index + spare_entries < old.size(); ++index) state_.table.erase(old[index]);
 }
 
@@ -150,12 +160,16 @@ const tracked_file* file_tracker::next() {
 bool file_tracker::is_due(const tracked_file& entry) {
     if (!is_readable(entry) || !entry.has_unread()) return false;
     if (entry.is_denied) return true;
-    if (!is_ready(entry, rules_, listed_at_, writers_of(entry))) {
+    waiting_file passed{entry.number, {}};
+    const writer_query writers = [&] { return passed.writers.emplace(writers_of(entry)()); };
+    if (!is_ready(entry, rules_, listed_at_, writers)) {
         is_waiting_ = true;
+        waiting_ = passed;
         return false;
     }
     if (entry.read_size == entry.size) {
-        const ending end = ending_of(entry, is_superseded(entry), rules_, listed_at_, writers_of(entry));
+        const ending end = ending_of(entry, is_superseded(entry), rules_, listed_at_, writers);
+        if (end == ending::open) waiting_ = passed;
         const bool may_wait = !rules_.has_next_run && !rules_.keeps_partial_record;
         is_waiting_ = is_waiting_ || end == ending::closing || (end != ending::finished && may_wait);
         return end == ending::finished || (end == ending::idle && !entry.has_seen_timeout);
@@ -236,9 +250,9 @@ void file_tracker::note_end(std::uint64_t number, const reached_end& end, bool h
     entry->read_size = end.size;
     entry->has_rest = has_rest;
     entry->is_damaged = false;
-    entry->is_drained = rules_.drains && rules_.follows_rotation() && !has_rest && entry->is_at_origin();
     // An ever-growing file must not keep a drain from ending.
-    if (rules_.drains && has_rest && rules_.has_next_run && !rules_.last_record_time && entry->is_at_origin()) entry->is_drained = true;
+    const bool leaves_rest = rules_.has_next_run && !rules_.last_record_time;
+    entry->is_drained = rules_.drains && rules_.follows_rotation() && (has_rest ? leaves_rest : entry->is_at_origin());
     save_if_finished(*entry);
 }
 
@@ -273,14 +287,43 @@ void file_tracker::note_cut(std::uint64_t number, std::int64_t changed) {
     if (entry == nullptr || entry->is_lost()) return;
     const bool is_covered = !entry->is_packed && rules_.counts_bytes && entry->read_print.length >= entry->read.position;
     give_up(*entry);
-    if (is_covered) return;
-    if (!rules_.follows_rotation()) return state_.table.erase(number);
+    if (!is_covered) note_overwritten(number, changed);
+}
+
+void file_tracker::note_overwritten(std::uint64_t number, std::int64_t changed) {
+    tracked_file* const entry = state_.table.find(number);
+    if (entry == nullptr || entry->is_lost()) return;
+    give_up(*entry);
     entry->written = changed;
     entry->state = file_state::overwritten;
     entry->is_confirmed = false;
     entry->placed_in = state_.listings;
     state_.wants_search = true;
     state_.table.touch(*entry);
+}
+
+void file_tracker::note_front_removed(std::uint64_t number, const listed_file& file, std::uint64_t removed, readable_bytes& bytes) {
+    tracked_file* const entry = state_.table.find(number);
+    if (entry == nullptr) return;
+    const auto lower = [removed](std::uint64_t& offset) { offset -= std::min(offset, removed); };
+    lower(entry->settled.position);
+    lower(entry->read.position);
+    lower(entry->size);
+    if (entry->read_size) lower(*entry->read_size);
+    if (entry->settled_size) lower(*entry->settled_size);
+    entry->id = file.id;
+    entry->path = file.path;
+    entry->changed = file.changed;
+    entry->state = file_state::present;
+    entry->print = entry->read_print = {};
+    state_.table.touch(*entry);
+    const fingerprint head = fingerprint::of_head(bytes.read(0, fingerprint::head_bytes));
+    entry->print = head.at(entry->settled.position, bytes);
+    entry->read_print = head.at(entry->read.position, bytes);
+}
+
+void file_tracker::note_content(std::uint64_t number, const fingerprint& print) {
+    if (tracked_file* const entry = state_.table.find(number)) entry->print = entry->read_print = print;
 }
 
 void file_tracker::note_outdated(std::uint64_t number) {
@@ -307,6 +350,7 @@ void file_tracker::settle(std::uint64_t number, std::uint32_t messages, const re
     entry->settled_size.reset();
     if (rules_.counts_bytes) entry->settled.position = std::min(progress.position, entry->read.position);  // a copy can be shorter
     if (print) entry->print = *print;
+    if (!print && rules_.counts_bytes && !entry->is_packed && entry->read_print.length == entry->settled.position) entry->print = entry->read_print;
     if (print && print->length >= entry->read_print.length) entry->read_print = *print;
     state_.table.touch(*entry);
     save_if_finished(*entry);

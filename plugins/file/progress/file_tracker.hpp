@@ -29,6 +29,12 @@ struct reached_end {
     fingerprint print;
 };
 
+// A file that is not read yet because its writer may not have finished.
+struct waiting_file {
+    std::uint64_t number = 0;
+    std::optional<writer_state> writers;  // if they were asked for
+};
+
 // The caller lists while wants_listing(), saves the table's changes, and reads the file that next() returns. It lists only while the
 // reader is at the end of a file, or has given it up. Entries are named by their numbers, and a report about an erased one is ignored.
 // Threads: one at a time.
@@ -54,6 +60,8 @@ public:
     const tracked_file* next();
     // Whether a drain that has found nothing to read must list again later.
     [[nodiscard]] bool is_waiting() const noexcept { return is_waiting_ || state_.wants_listing || !queue_.empty(); }
+    // The last such file that next() has passed over since the listing.
+    [[nodiscard]] const std::optional<waiting_file>& waiting() const noexcept { return waiting_; }
     // Whether only a change of a file can bring a message.
     [[nodiscard]] bool is_idle() const;
     // Whether a descriptor of the file should stay open, if it has no name or loses it.
@@ -70,6 +78,11 @@ public:
     void note_written(std::uint64_t number, std::int64_t changed);
     // The file no longer has what was read. `changed` is its time now.
     void note_cut(std::uint64_t number, std::int64_t changed);
+    void note_overwritten(std::uint64_t number, std::int64_t changed);
+    // The input has replaced the file with one that lacks `removed` bytes before the settled position.
+    void note_front_removed(std::uint64_t number, const listed_file& file, std::uint64_t removed, readable_bytes& bytes);
+    // Of a complete file, when its reading begins.
+    void note_content(std::uint64_t number, const fingerprint& print);
     // It could not be opened under its listed name, or has changed since the listing.
     void note_outdated(std::uint64_t number);
     // `print` has no value if the file could not be read.
@@ -102,6 +115,7 @@ private:
     std::set<std::string> written_origins_;                // a file with data has that name
     std::multimap<std::string, std::uint64_t> rotated_;  // recently, by origin
     std::vector<file_gap> gaps_;
+    std::optional<waiting_file> waiting_;
     bool is_waiting_ = false;
 };
 

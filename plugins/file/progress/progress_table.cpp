@@ -1,6 +1,7 @@
 #include "progress_table.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace mqb::file {
 
@@ -43,6 +44,11 @@ tracked_file* progress_table::find(std::uint64_t number) {
 }
 
 void progress_table::rank_last(tracked_file& entry) { entry.rank = ++last_number_; }
+
+void progress_table::unsave(std::uint64_t number) {
+    changed_.erase(number);
+    if (std::exchange(entries_.at(number).is_saved, false)) erased_.push_back(number);
+}
 
 table_changes progress_table::changes() const {
     table_changes all{{}, erased_};

@@ -15,7 +15,6 @@ struct read_progress {
     std::uint64_t position = 0;  // in bytes of text, or as a format plugin counts
     std::uint64_t records = 0;
     std::uint64_t dead_letters = 0;
-    std::uint64_t lines = 0;  // before `position`; counted only in an inbox
 
     bool operator==(const read_progress&) const = default;
 };
@@ -127,6 +126,8 @@ public:
 
     void rank_last(tracked_file& entry);
     void touch(const tracked_file& entry) { changed_.insert(entry.number); }
+    // The entry stays, but only in memory.
+    void unsave(std::uint64_t number);
     [[nodiscard]] table_changes changes() const;
     // The changes have been saved.
     void forget_changes();

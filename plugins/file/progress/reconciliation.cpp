@@ -100,7 +100,9 @@ void reconciliation::follow(tracked_file& entry, const listed_file& file) {
         return lose(entry, file_state::missing);
     }
     const bool has_changed = file.size != entry.size || file.changed != entry.changed;
-    if (has_changed && !rules_.continues_grown_files) {
+    if (has_changed && !rules_.counts_bytes && (!rules_.continues_grown_files || file.size <= entry.size)) {
+        if (entry.unsettled > 0) return table_.erase(entry.number);
+        if (entry.is_saved) table_.touch(entry);
         entry.print = entry.read_print = {};
         entry.settled = entry.read = {};
         entry.settled_size = entry.read_size = std::nullopt;
@@ -231,7 +233,7 @@ void reconciliation::collect_candidates() {
         const auto claim = claimed_.find(id);
         tracked_file* const entry = claim == claimed_.end() ? nullptr : claim->second;
         if (entry != nullptr && (!entry->is_blank() || entry->role == file_role::ignored || file->size == 0)) continue;
-        if (entry == nullptr && file->kind == selection::detached) continue;
+        if (entry == nullptr && (file->kind == selection::detached || (file->kind != selection::matched && rules_.way != reading_way::follow))) continue;
         candidate& unknown = candidates_.emplace_back(candidate{file, entry, home_of(*file), {}, {}});
         if (rules_.follows_rotation() && (rules_.is_pattern || file->kind != selection::matched)) unknown.originals = originals_of(unknown.home);
         if (file->size > 0) inspect(unknown);
@@ -289,7 +291,8 @@ std::vector<tracked_file*> reconciliation::possible_originals(const candidate& u
                                         entry.is_packed == unknown.is_packed && (!entry.was_listed || is_telling);
             const bool has_evidence = entry.state == file_state::overwritten || is_telling;
             const bool may_be_older = entry.read.position == 0 && entry.role == file_role::followed && unknown.file->changed < entry.begun;
-            const bool is_rotation = entry.is_lost() && !may_be_older && !entry.is_vague() && !entry.is_packed && unknown.file->path != entry.origin &&
+            const bool may_be_copied = !entry.is_packed || (unknown.is_packed && (entry.state == file_state::overwritten || unknown.file->kind != selection::matched));
+            const bool is_rotation = entry.is_lost() && !may_be_older && !entry.is_vague() && may_be_copied && unknown.file->path != entry.origin &&
                                      (unknown.is_packed || unknown.file->kind != selection::matched ||
                                       (has_evidence && is_rotation_of(unknown.originals, entry.origin)));
             const bool may_be_ignored = entry.role == file_role::followed || unknown.file->kind != selection::matched;
@@ -474,9 +477,9 @@ bool reconciliation::may_have_had_name(const candidate& unknown, const original_
         if (!state_.baseline->saved_at) return false;
         std::optional<std::int64_t> last_read;
         for (const tracked_file* entry : followed)
-            if (!entry->is_lost() && entry->is_saved) last_read = std::max(last_read.value_or(entry->changed), entry->changed);
+            if (!entry->is_lost() && entry->is_saved && entry->settled.position > 0) last_read = std::max(last_read.value_or(entry->changed), entry->changed);
         const tracked_file* const current = living_at(original.path);
-        if ((current != nullptr && current->is_saved) || file.changed < last_read.value_or(*state_.baseline->saved_at)) return false;
+        if ((current != nullptr && current->is_saved && current->settled.position > 0) || file.changed < last_read.value_or(*state_.baseline->saved_at)) return false;
     }
     if (is_steady(original.path)) return false;
     if (rules_.is_pattern && entries.empty()) return false;

@@ -230,8 +230,8 @@ private:
         if (!tracker_.has_baseline()) return;
         if (!world_.saved) world_.saved.emplace();
         const table_changes changes = tracker_.table().changes();
-        for (const saved_file* file : changes.changed) (*world_.saved)[file->number] = *file;
         for (const std::uint64_t number : changes.erased) world_.saved->erase(number);
+        for (const saved_file* file : changes.changed) (*world_.saved)[file->number] = *file;
         tracker_.table().forget_changes();
     }
 

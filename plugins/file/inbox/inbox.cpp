@@ -1,0 +1,78 @@
+#include "inbox.hpp"
+
+#include <unistd.h>
+
+
+namespace mqb::file {
+
+void inbox::prepare(bool drains) const {
+    remover_.prepare();
+    if (!input_.plan.is_check) remover_.recover_all(drains);
+}
+
+void inbox::finish(std::uint64_t number) {
+    progress_table& table = input_.tracker.table();
+    tracked_file* const entry = table.find(number);
+    if (entry == nullptr || entry->role != file_role::followed || entry->state != file_state::present) return;
+    if (entry->unsettled > 0 || entry->is_damaged || entry->settled_size != entry->size) return;
+    const std::optional<std::string>& directory = entry->settled.dead_letters > 0 && settings_.failed_to ? settings_.failed_to : settings_.move_to;
+    if (entry->has_cut_record && !directory) {
+        const std::string_view reason = " is kept, because a record exceeds `max_message_bytes` and its dead letter has only the beginning";
+        return input_.skipped.report(sdk::join(subject_of(entry->path), reason), entry->id.born);
+    }
+
+    auto file = std::make_shared<open_file>(entry->path);
+    try {
+        file->bytes.open(false);
+    } catch (const sdk::failure& failed) {
+        if (failed.answer == sdk::status::disconnected) throw;
+        return;  // the next listing tells what has become of it
+    }
+    const listed_file delivered = entry->as_listed();
+    const writer_state writers = input_.probe.evidence().writers_of(file->bytes.descriptor(), entry->path);
+    if (writers == writer_state::present || !is_found_at(delivered, entry->path)) return;
+
+    const file_outcome outcome{entry->path, settings_.relative_name(entry->path), entry->size, entry->settled.records, entry->settled.dead_letters};
+    if (reported_ != number) report_.send(outcome);
+    reported_ = number;
+    // A file that is moved back into the inbox must start at its beginning.
+    if (input_.store != nullptr) input_.store->forget(table, number);
+    const std::optional<std::string> new_path = remover_.remove(delivered, directory);
+    reported_ = 0;
+    if (!new_path) return table.touch(*entry);
+    report_.log(outcome, *new_path);
+    remove_marker(*entry);
+    if (writers == writer_state::unknown && !settings_.done_marker) return keep_following(*entry, *new_path, std::move(file));
+    table.erase(number);
+}
+
+// The marker `a.done` stays as long as another file such as `a.xml` needs it.
+void inbox::remove_marker(const tracked_file& entry) const {
+    const std::optional<std::string> marker = settings_.done_marker ? find_marker(settings_, entry.path) : std::nullopt;
+    if (!marker) return;
+    const std::string_view stem = std::string_view(*marker).substr(0, marker->size() - settings_.done_marker->size());
+    const auto needs_it = [&](const auto& item) {
+        const tracked_file& other = item.second;
+        return other.number != entry.number && other.is_at_origin() && other.path.starts_with(stem) && find_marker(settings_, other.path) == marker;
+    };
+    if (stem == entry.path || std::ranges::none_of(input_.tracker.table().entries(), needs_it)) ::unlink(marker->c_str());
+}
+
+void inbox::keep_following(tracked_file& entry, const std::string& new_path, std::shared_ptr<open_file> file) {
+    entry.role = file_role::removed;
+    if (new_path.empty()) {
+        entry.state = file_state::detached;
+        entry.kind = selection::detached;
+        entry.end = end_state::seen;
+        file->number = entry.number;
+        file->id = entry.id;
+        file->origin = entry.origin;
+        input_.descriptors[entry.number] = std::move(file);
+        return;
+    }
+    entry.path = new_path;
+    entry.kind = selection::elsewhere;
+    input_.tracker.table().touch(entry);
+}
+
+}  // namespace mqb::file

@@ -1,0 +1,104 @@
+#include "writer_evidence.hpp"
+
+#include <cerrno>
+#include <climits>
+#include <csignal>
+#include <cstring>
+
+#include <fcntl.h>
+#include <sys/inotify.h>
+#include <unistd.h>
+
+#include "progress/rotation_names.hpp"
+#include "volume.hpp"
+
+namespace mqb::file {
+
+// A read lease is refused while there is a writer. Network file systems also refuse it for other reasons.
+writer_state ask_kernel_for_writers(int descriptor) {
+    if (!is_local_volume(volume_type_of(descriptor))) return writer_state::unknown;
+    // A writer that arrives during the lease raises a signal. SIGIO would end the process, whereas SIGURG is ignored.
+    if (::fcntl(descriptor, F_SETSIG, SIGURG) != 0) return writer_state::unknown;
+    if (::fcntl(descriptor, F_SETLEASE, F_RDLCK) != 0) return errno == EAGAIN ? writer_state::present : writer_state::unknown;
+    ::fcntl(descriptor, F_SETLEASE, F_UNLCK);
+    return writer_state::absent;
+}
+
+void writer_evidence::watch(const std::string& directory) {
+    constexpr std::uint32_t mask = IN_CREATE | IN_OPEN | IN_MODIFY | IN_CLOSE_WRITE | IN_MOVE | IN_DELETE | IN_EXCL_UNLINK | IN_ONLYDIR;
+    constexpr std::size_t max_directories = 10'000;
+    if (watches_.contains(directory) || watches_.size() >= max_directories) return;
+    const std::string path = directory.empty() ? "." : directory;
+    const std::uint32_t type = volume_type_at(path);
+    if (type == 0) return;
+    if (!events_ && is_local_volume(type)) events_ = sdk::unique_fd(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
+    const int watch_id = events_ && is_local_volume(type) ? ::inotify_add_watch(events_.get(), path.c_str(), mask) : -1;
+    watches_[directory] = watch_id;
+    if (watch_id >= 0) directories_.emplace(watch_id, directory);
+}
+
+void writer_evidence::read_events() {
+    constexpr std::size_t max_files = 200'000, max_renamed = 1000;
+    constexpr int max_reads = 256;
+    std::array<char, 16 * (sizeof(inotify_event) + NAME_MAX + 1)> bytes;
+    for (int reads = 0; events_; ++reads) {
+        const ssize_t size = ::read(events_.get(), bytes.data(), bytes.size());
+        if (size <= 0) return;
+        for (std::size_t offset = 0; offset < static_cast<std::size_t>(size);) {
+            inotify_event event;
+            std::memcpy(&event, bytes.data() + offset, sizeof event);
+            const char* const name = event.len > 0 ? bytes.data() + offset + sizeof event : "";
+            offset += sizeof event + event.len;
+            if ((event.mask & IN_Q_OVERFLOW) != 0 || files_.size() > max_files) files_.clear();
+            for (auto [next, last] = directories_.equal_range(event.wd); next != last; ++next) {
+                if ((event.mask & IN_IGNORED) != 0) watches_.erase(next->second);
+                if (event.len > 0 && (event.mask & IN_ISDIR) == 0) note(event, next->second + name);
+            }
+            if ((event.mask & IN_IGNORED) != 0) directories_.erase(event.wd);
+        }
+        if (renamed_.size() > max_renamed) renamed_.erase(renamed_.begin(), std::prev(renamed_.end()));
+        // A closing counts only if no later event is left unread.
+        if (reads < max_reads) continue;
+        std::erase_if(files_, [](const auto& file) { return file.second == activity::closed; });
+        return;
+    }
+}
+
+// A link is created without being opened, and truncate() modifies a file that is not open. No closing follows those.
+void writer_evidence::note(const inotify_event& event, const std::string& path) {
+    const auto known = files_.find(path);
+    const std::optional<activity> before = known == files_.end() ? std::nullopt : std::optional(known->second);
+    if ((event.mask & IN_CREATE) != 0) {
+        files_[path] = activity::created;
+    } else if ((event.mask & IN_OPEN) != 0) {
+        if (before == activity::created) known->second = activity::opened;
+    } else if ((event.mask & IN_MODIFY) != 0) {
+        files_[path] = before == activity::opened || before == activity::written ? activity::written : activity::modified;
+    } else if ((event.mask & IN_CLOSE_WRITE) != 0) {
+        files_[path] = activity::closed;
+    } else if ((event.mask & IN_MOVED_TO) != 0) {
+        // A file that comes from another directory was renamed into place.
+        const auto renamed = renamed_.extract(event.cookie);
+        const std::optional<activity> state = renamed ? renamed.mapped() : activity::closed;
+        if (state)
+            files_[path] = *state;
+        else
+            files_.erase(path);
+    } else {
+        if ((event.mask & IN_MOVED_FROM) != 0) renamed_[event.cookie] = before;
+        files_.erase(path);
+    }
+}
+
+writer_state writer_evidence::writers_of(int descriptor, const std::string& path) {
+    const writer_state certain = ask_kernel_for_writers(descriptor);
+    if (certain != writer_state::unknown || path.empty()) return certain;
+    watch(std::string(directory_of(path)));
+    read_events();
+    const auto known = files_.find(path);
+    if (known == files_.end()) return writer_state::unknown;
+    if (known->second == activity::closed) return writer_state::closed;
+    return known->second == activity::written ? writer_state::present : writer_state::unknown;
+}
+
+}  // namespace mqb::file

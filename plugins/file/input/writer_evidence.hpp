@@ -1,0 +1,43 @@
+// Finds out whether a process is writing to a file.
+//
+// The kernel tells that to the file's owner, by refusing a lease. Any user who may read the directory sees the opening, the writing and
+// the closing of its files as inotify events, but only from the moment at which it watches the directory.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include <mqb/sdk/unique_fd.hpp>
+
+#include "progress/file_probe.hpp"
+
+struct inotify_event;
+
+namespace mqb::file {
+
+// `unknown` for another user's or a remote file.
+writer_state ask_kernel_for_writers(int descriptor);
+
+// Without inotify, for example at its limits, the answer is `unknown`. Threads: one at a time.
+class writer_evidence {
+public:
+    // `directory` is empty or ends with a slash.
+    void watch(const std::string& directory);
+    // Call regularly, or the kernel's queue overflows and all evidence is forgotten.
+    void read_events();
+    // An empty path: the file has no name. If nothing is known, its directory is watched from now on.
+    writer_state writers_of(int descriptor, const std::string& path);
+
+private:
+    enum class activity { created, opened, written, modified, closed };
+
+    void note(const inotify_event& event, const std::string& path);
+
+    sdk::unique_fd events_;
+    std::map<std::string, int> watches_;  // by directory; -1 if it cannot be watched
+    std::multimap<int, std::string> directories_;
+    std::map<std::string, activity> files_;
+    std::map<std::uint32_t, std::optional<activity>> renamed_;  // by the cookie of the event
+};
+
+}  // namespace mqb::file
