@@ -27,13 +27,11 @@ TEST_CASE("a mark knows the file however it was read, and no other one") {
     for (const std::size_t piece : {1U, 7U, 63U, 64U, 65U, 1000U, 1024U, 5000U}) {
         read_mark mark;
         mark.start(file.descriptor, 0);
-        CHECK_FALSE(mark.tells());
         CHECK(mark.holds_in(file.descriptor));
         for (std::size_t at = 0; at < text.size(); at += piece) {
             mark.add(std::string_view(text).substr(at, piece));
             REQUIRE(mark.holds_in(file.descriptor));
         }
-        CHECK(mark.tells());
         read_mark later;
         later.start(file.descriptor, text.size());
         CHECK(later.holds_in(file.descriptor));

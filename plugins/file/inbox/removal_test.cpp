@@ -5,7 +5,7 @@
 #include <linux/magic.h>
 
 TEST_CASE("deleting on a network file system needs a stated period, and warns") {
-    using mqb::file::whole::check_remote_delete;
+    using mqb::file::check_remote_delete;
     mqb::file::config settings;
     CHECK(check_remote_delete(settings, EXT4_SUPER_MAGIC).empty());
     CHECK_THROWS_AS(check_remote_delete(settings, NFS_SUPER_MAGIC), mqb::sdk::failure);

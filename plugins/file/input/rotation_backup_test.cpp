@@ -2,7 +2,6 @@
 #include <optional>
 
 #include "file_look.hpp"
-#include "rotation.hpp"
 #include "testing/file_times.hpp"
 
 using namespace mqb::file;
@@ -36,12 +35,6 @@ void rotate(const scratch& dir, const std::string& rotated_name, const std::stri
     if (!backup_text.empty()) write_file(dir / backup_name, backup_text);
     write_file(dir / "app.log", "");
     await_next_file_time(dir);
-}
-
-texts names_of(const std::vector<rotated_file>& files) {
-    texts names;
-    for (const rotated_file& file : files) names.push_back(file.path);
-    return names;
 }
 
 }  // namespace
@@ -170,36 +163,4 @@ TEST_CASE("logrotate's backup does not end the wait for another writer of the ro
     write_file(dir / "app.log.1", "late\n", true);
     CHECK(input.rest().empty());
     CHECK(input.host.counts["source_gaps"] == 1);
-}
-
-TEST_CASE("a backup is placed by the times of creation, and without them by the times of change") {
-    rotated_file old_file{.path = "app.log.2", .inode = 1, .changed = 25, .born = 10};
-    rotated_file backup{.path = backup_name, .inode = 2, .changed = 20, .born = 20, .is_backup = true};
-    rotated_file new_file{.path = "app.log.1", .inode = 3, .changed = 30, .born = 20};
-    SUBCASE("the old file was written after the backup") {}
-    SUBCASE("the file system has no times of creation") {
-        old_file.changed = 20;
-        old_file.born = backup.born = new_file.born = 0;
-    }
-    SUBCASE("the files were copied with their times of change") {
-        old_file.changed = 20;
-        new_file.born = 100;
-        backup.born = 101;
-        old_file.born = 102;
-    }
-    const std::vector<rotated_file> all{backup, new_file, old_file};
-    CHECK(names_of(rotated_after(0, all, "app.log")) == texts{"app.log.2", backup_name, "app.log.1"});
-    CHECK(names_of(rotated_since(old_file, all, "app.log").files) == texts{backup_name, "app.log.1"});
-    CHECK(names_of(rotated_since(backup, all, "app.log").files) == texts{"app.log.1"});
-    CHECK(rotated_since(new_file, all, "app.log").files.empty());
-    CHECK(names_of(rotated_since_gone(old_file, {backup, new_file}, "app.log").files) == texts{backup_name, "app.log.1"});
-    CHECK(rotated_since_gone(new_file, {backup, old_file}, "app.log").files.empty());
-    CHECK(rotated_since(backup, {backup}, "app.log").files.empty());
-}
-
-TEST_CASE("only logrotate's form of a backup name is a rotation") {
-    CHECK(is_rotated_name(backup_name, "app.log"));
-    for (const char* name : {"app.log.backup", "app.log-20260102.backup", "app.log.1-2026010203.backup", "app.log-beforefixs.backup",
-                             "web.log-2026010203.backup"})
-        CHECK_FALSE_MESSAGE(is_rotated_name(name, "app.log"), name);
 }

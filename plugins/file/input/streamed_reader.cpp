@@ -70,8 +70,7 @@ void streamed_reader::begin(const std::shared_ptr<open_file>& file) {
 }
 
 void streamed_reader::start_decoding() {
-    intake_source source = settings_.source();
-    const auto start = [&] { decoder_.start(subject_of(input().path()), source, file_->removed); };
+    const auto start = [this] { decoder_.start(subject_of(input().path()), settings_.source(), file_->removed); };
     start();
     if (settings_.format_by_name) {
         settings_.choose_format(file_->is_matched ? input().path() : file_->origin);
@@ -84,6 +83,8 @@ void streamed_reader::start_decoding() {
         return;
     }
     const std::uint64_t next = decoder_.resume(position, input().first_bytes(std::min<std::uint64_t>(position, decoder_.header_limit())));
+    while (const std::uint64_t missing = decoder_.missing_earlier_bytes())
+        decoder_.pass_earlier_bytes(input().bytes(position - missing, block::usual));
     if (next != input().position()) input().go_to(next);
 }
 
@@ -126,6 +127,7 @@ bool streamed_reader::pass_text() {
     const std::optional<std::size_t> size = packed_->read(room.first(std::min(room.size(), stop - packed_->position())));
     const std::string_view text(room.data(), size.value_or(0));
     if (!passed_->has_resumed) passed_->first_bytes += text;
+    if (!text.empty() && decoder_.missing_earlier_bytes() > 0) decoder_.pass_earlier_bytes(text);
     if (!passed_->has_resumed && packed_->position() == stop) {
         if (decoder_.resume(position_, passed_->first_bytes) != position_)
             throw undecodable(sdk::join("its saved position, byte ", position_, " of its text, is not the start of a record"));

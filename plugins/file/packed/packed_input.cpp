@@ -29,6 +29,14 @@ std::optional<std::size_t> packed_input::read(std::span<char> buffer) {
     return 0;
 }
 
+std::string packed_input::first_text(std::size_t max_bytes) {
+    std::string text(max_bytes, '\0');
+    while (position_ < max_bytes)
+        if (read(std::span(text).subspan(position_)) == 0) break;
+    text.resize(position_);
+    return text;
+}
+
 std::size_t packed_input::read_at(std::uint64_t /*offset*/, std::span<char> buffer) {
     const std::size_t count = file_.read(buffer);
     if (count == 0 || wait_end_ == 0) return count;

@@ -14,6 +14,8 @@ public:
 
     // More of the text. 0: nothing now. No value: it advanced without producing text, for example over padding.
     std::optional<std::size_t> read(std::span<char> buffer);
+    // Instead of read().
+    std::string first_text(std::size_t max_bytes);
     // How much of the text was read.
     std::uint64_t position() const noexcept { return position_; }
     // Nothing will follow: throws where a member or block is cut.

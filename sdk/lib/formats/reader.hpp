@@ -55,6 +55,7 @@ struct read_settings {
     std::uint64_t position = 0;  // 0, or that of the record after which reading continues
     std::uint64_t lane = 0;
     codec::compression detected_compression = codec::compression::none;  // of detect_compression(); it replaces the configured one
+    std::string_view line_key{};  // if set, a built-in text format puts the line on which each record ends into this metadata
 };
 
 // Threads: one at a time.

@@ -16,6 +16,7 @@ intake_reader::intake_reader(sdk::host_ref host, const format& owner, recent_war
               host.warning(text);
       }) {
     decoder_.start(settings_.name, {.may_be_copied = source.may_be_copied()});
+    if (!is_binary(owner.options().format)) decoder_.number_lines(settings_.line_key);
 }
 
 bool intake_reader::read(sdk::batch& batch, const batch_limits& limits, std::vector<std::uint64_t>* positions) {
@@ -38,7 +39,8 @@ void intake_reader::skip(time_slice& slice) {
 }
 
 bool intake_reader::fill(sdk::batch& batch, const batch_limits& limits, time_slice& slice, std::vector<std::uint64_t>* positions) {
-    decoder_.begin_batch(settings_.lane, nullptr, is_skipping());
+    ends_.clear();
+    decoder_.begin_batch(settings_.lane, settings_.line_key.empty() ? nullptr : &ends_, is_skipping());
     decoder_.track_skipped_rows(&skipped_rows_, is_skipping());
     for (;;) {
         const std::uint32_t size_before = batch.size();

@@ -157,13 +157,26 @@ look record_decoder::take_records(sdk::batch& batch, const batch_limits& limits,
     if (resumed_at_ == 0 && records_ == 0) check_header();
     const std::uint32_t count = batch.size() - size_before;
     records_ += count;
+    if (!line_key_.empty()) add_lines(batch, count);
     if (ends_ != nullptr) convert_ends(ends_->size() - count);
     report_notices();
     if (result.what == found::too_much || is_broken(result.what)) keep_malformed(result);
     const bool has_only_messages = !intake_->took_extra_lines() && (result.what == found::record || result.what == found::more);
-    lines_ = has_only_messages ? lines_ + count : line_of(result.taken) - 1;
+    lines_ = has_only_messages && line_key_.empty() ? lines_ + count : line_of(result.taken) - 1;
     text_.drop(result.taken);
     return result;
+}
+
+// To the last `count` messages, whose ends are still indexes into the buffer.
+void record_decoder::add_lines(sdk::batch& batch, std::uint32_t count) const {
+    std::uint64_t line = 1 + lines_;
+    std::size_t counted = 0;
+    for (std::uint32_t index = 0; index < count; ++index) {
+        const std::size_t last_byte = (*ends_)[ends_->size() - count + index] - 1;
+        line += count_lines(unread().substr(counted, last_byte - counted), intake_->line_end());
+        counted = last_byte;
+        sdk::added_message(batch, batch.size() - count + index).number(line_key_, static_cast<std::int64_t>(line));
+    }
 }
 
 // The intake has given indexes into the buffer.
@@ -179,7 +192,7 @@ void record_decoder::convert_ends(std::size_t first) {
 
 // From 1. It is 0 if the records are bytes, whose lines are not counted.
 std::uint64_t record_decoder::line_of(std::size_t index) const {
-    if (is_binary(options_.format) || (options_.format == record_format::raw && !text_.encoding().is_stated())) return 0;
+    if (is_binary(options_.format) || (options_.format == record_format::raw && !text_.encoding().is_stated() && line_key_.empty())) return 0;
     return 1 + lines_ + count_lines(unread().substr(0, index), intake_->line_end());
 }
 
@@ -289,6 +302,7 @@ bool record_decoder::add_malformed(sdk::batch& batch, const batch_limits& limits
     std::string reason;
     base::append_as_utf8(with_subject(subject_, problem), reason);
     batch.add_broken(malformed_.bytes, reason).lane(lane_);
+    if (!line_key_.empty()) sdk::added_message(batch, batch.size() - 1).number(line_key_, static_cast<std::int64_t>(malformed_.line));
     if (ends_ != nullptr) ends_->push_back(malformed_.end);
     if (!is_repeat_) host_.count(refused_records_counter, 1);
     ++records_;

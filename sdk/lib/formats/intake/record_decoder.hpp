@@ -59,6 +59,8 @@ public:
     // counted in metrics again.
     void begin_batch(std::uint64_t lane, std::vector<std::uint64_t>* ends, bool is_repeat = false) noexcept;
     void track_skipped_rows(std::vector<std::uint32_t>* places, bool adds) noexcept { intake_->track_skipped_rows(places, adds); }
+    // Each message gets the line on which its record ends as this metadata. It needs `ends`.
+    void number_lines(std::string_view key) noexcept { line_key_ = key; }
     // Returns false if the batch is full.
     bool take(sdk::batch& batch, const batch_limits& limits, data_end end);
     bool has_malformed() const noexcept { return malformed_.kind != found::more; }
@@ -97,6 +99,7 @@ private:
     void set_encoding(const file_start& start);
     look take_records(sdk::batch& batch, const batch_limits& limits, bool ends_record);
     std::uint64_t line_of(std::size_t index) const;
+    void add_lines(sdk::batch& batch, std::uint32_t count) const;
     void convert_ends(std::size_t first);
     void report_notices();
     void warn(std::string_view text) { log_(sdk::join(subject_, ": ", text), true); }
@@ -124,6 +127,7 @@ private:
     std::uint64_t missing_earlier_bytes_ = 0;
     std::map<std::string, text_summary> summaries_;  // by subject, so that switching between growing files does not read them again
 
+    std::string_view line_key_;
     std::uint64_t lane_ = 0;
     std::vector<std::uint64_t>* ends_ = nullptr;
     bool is_repeat_ = false;
