@@ -36,3 +36,6 @@ add_library(power_failure MODULE "${CMAKE_CURRENT_LIST_DIR}/testing/power_failur
 set_target_properties(power_failure PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 add_dependencies(test_helpers power_failure)
 mqb_add_python_test(chaos.power_failure power_failure_test.py PLUGINS file)
+mqb_add_python_test(e2e.file_outcome file_outcome_test.py Outcomes Repeats PLUGINS file sqlite)
+mqb_add_python_test(e2e.file_unfinished file_unfinished_test.py Unfinished PLUGINS file)
+mqb_add_python_test(chaos.file_scenarios file_scenarios_test.py Scenarios PLUGINS file TIMEOUT 3600)

@@ -389,6 +389,9 @@ ending tracked_files::judge_end(open_file& file) {
 
 void tracked_files::note_given(open_file& file, std::uint32_t messages, const read_progress& progress) {
     has_read_since_listing_ = true;
+    const tracked_file* const entry = tracker_.table().find(file.number);
+    if (entry != nullptr && plan_.rules.counts_bytes && entry->read_print.head.size < fingerprint::head_bytes)
+        tracker_.note_written(file.number, look_at_open(file.bytes.descriptor()).value_or(file_look{}).changed);
     tracker_.note_given(file.number, plan_.awaits_acknowledgements() ? messages : 0, {progress.position - file.removed, progress.records},
                         plan_.rules.counts_bytes ? file.bytes.mark().head() : "");
 }

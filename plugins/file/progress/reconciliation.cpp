@@ -95,7 +95,9 @@ const listed_file* reconciliation::find_listed(const tracked_file& entry) const 
 void reconciliation::follow(tracked_file& entry, const listed_file& file) {
     const bool is_selected_anew = entry.role != file_role::followed && file.kind == selection::matched;
     if (is_selected_anew && (file.id.born != 0 || entry.role == file_role::removed)) return table_.erase(entry.number);
-    if (entry.is_blank() && entry.id.born == 0 && file.path != entry.path && file.kind != selection::matched && !matching_original(file)) {
+    // Neither a birth nor its content shows that this is the same file.
+    const bool is_doubtful = entry.is_vague() && entry.id.born == 0 && file.path != entry.path;
+    if (is_doubtful && (entry.end == end_state::reported || (file.kind != selection::matched && !matching_original(file)))) {
         entry.id = {};
         return lose(entry, file_state::missing);
     }
@@ -125,6 +127,7 @@ void reconciliation::follow(tracked_file& entry, const listed_file& file) {
     const bool was_listed = entry.was_listed;
     move(entry, file);
     if (!has_changed) return;
+    if (file.size < entry.size && entry.is_saved) table_.touch(entry);
     if (file.size == entry.size && entry.read_size == entry.size && entry.is_damaged) entry.read_size.reset();
     if (file.size == entry.size && !rules_.trailer.empty()) entry.read_size.reset();
     entry.size = file.size;
@@ -154,6 +157,7 @@ void reconciliation::move(tracked_file& entry, const listed_file& file) {
         entry.id = file.id;
         entry.state = state;
         entry.is_confirmed = entry.was_sought = entry.is_drained = false;
+        if (entry.hole_since) entry.hole_since = now_.steady;
         if (state == file_state::present) entry.was_replaced = false;
         if (state == file_state::present && !entry.is_blank()) entry.end = end_state::unknown;
         if (entry.is_saved || rules_.follows_rotation()) table_.touch(entry);
@@ -395,6 +399,7 @@ void reconciliation::adopt(tracked_file& entry, candidate& copy, probed_file& op
     table_.touch(entry);
     entry.size = file.size;
     entry.changed = file.changed;
+    entry.unchanged_since = now_.steady;
     entry.is_verified = true;
     entry.placed_in = state_.listings;
     account_for_blanks(entry);
@@ -418,6 +423,9 @@ void reconciliation::admit(candidate& unknown) {
     const bool is_wanted = file.kind == selection::matched || unknown.blank != nullptr;
     if (!is_wanted && (original == nullptr || file.kind == selection::excluded)) return;
     const std::string origin = unknown.blank != nullptr ? unknown.blank->origin : original != nullptr ? original->path : file.path;
+    // Until a file has had the matching name, this one may be an upload under a temporary name.
+    const auto is_followed = [](const tracked_file* entry) { return entry->role == file_role::followed; };
+    if (!is_wanted && rules_.is_pattern && !state_.baseline && std::ranges::none_of(entries_of(origin), is_followed)) return;
     const bool is_eligible = is_wanted || may_have_had_name(unknown, *original);
     const bool has_content = unknown.head.head.size > 0;
     const bool is_held = file.path != origin && state_.held_origins.contains(origin) && (!state_.baseline || state_.baseline->saved_at);
@@ -436,6 +444,8 @@ void reconciliation::admit(candidate& unknown) {
         entry.is_denied = unknown.status == candidate::denied;
         if (state_.copies.contains(file.id) && entry.end != end_state::seen) {
             account_for_blanks(entry);
+            tracked_file* const copied = table_.find(state_.copies.at(file.id).original);
+            if (copied != nullptr && copied->end == end_state::doubtful) copied->end = end_state::unknown;
             entry.end = end_state::seen;
             table_.touch(entry);
         }
@@ -481,8 +491,7 @@ bool reconciliation::may_have_had_name(const candidate& unknown, const original_
         const tracked_file* const current = living_at(original.path);
         if ((current != nullptr && current->is_saved && current->settled.position > 0) || file.changed < last_read.value_or(*state_.baseline->saved_at)) return false;
     }
-    if (is_steady(original.path)) return false;
-    if (rules_.is_pattern && entries.empty()) return false;
+    if (is_steady(original.path) || (rules_.is_pattern && followed.empty())) return false;
     if (file.kind == selection::elsewhere) {
         if (const candidate* const twin = twin_of(unknown); twin != nullptr && twin->blank == nullptr) return false;
         const auto is_there = [&](const tracked_file* entry) { return directory_of(entry->path) == directory_of(file.path); };

@@ -230,6 +230,9 @@ private:
         sync();
         for (int count = 10 + below(50); count > 0; --count) take_step();
         close_all_in(nullptr);
+        // A pattern takes a file for a rotation only once it has seen the name of the log.
+        for (const std::string& log : logs_)
+            if (!result_.has_births) write_file(log, "");
         if (is_running_) switch_input();
         for (const std::string& record : files_.records())
             if (!result_.forbidden.contains(record)) result_.expected.insert(record);

@@ -297,6 +297,8 @@ private:
         }
         reading_->position = given.end;
         const auto count = static_cast<std::uint32_t>(given.records.size());
+        if (tracker_.table().find(given.number)->read_print.head.size < fingerprint::head_bytes)
+            tracker_.note_written(given.number, reading_->file->changed);
         tracker_.note_given(given.number, count, {given.end}, reading_->file->bytes);
         if (world_.fault == planted_fault::saved_early) {
             tracker_.settle(given.number, 0, {given.end}, std::nullopt);
