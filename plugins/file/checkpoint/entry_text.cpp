@@ -37,7 +37,8 @@ private:
     }
     void put(const std::optional<std::uint64_t>& number) { text_.append(number ? std::to_string(*number) : "-") += ' '; }
     void put(const std::string& name) {
-        base::append_percent_encoded(text_, name, [](char byte) { return static_cast<unsigned char>(byte) > ' ' && byte != 0x7f && byte != '%'; });
+        base::append_percent_encoded(text_, name,
+                                     [](char byte) { return static_cast<unsigned char>(byte) > ' ' && byte != 0x7f && byte != '%'; });
         text_ += ' ';
     }
 
@@ -62,7 +63,8 @@ private:
         std::conditional_t<std::is_same_v<Number, std::int64_t>, std::int64_t, std::uint64_t> value = 0;
         const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), value);
         constexpr int max_enumerator = 3;
-        is_valid_ = is_valid_ && error == std::errc{} && end == word.data() + word.size() && (!std::is_enum_v<Number> || value <= max_enumerator);
+        is_valid_ =
+            is_valid_ && error == std::errc{} && end == word.data() + word.size() && (!std::is_enum_v<Number> || value <= max_enumerator);
         if (is_valid_) number = static_cast<Number>(value);
     }
     void take(std::optional<std::uint64_t>& number) {
@@ -83,8 +85,9 @@ constexpr int entry_line = 4, erased_line = 5, mirror_line = 6;
 bool is_plausible(const saved_file& file) {
     const fingerprint& print = file.print;
     return file.number > 0 && file.role <= file_role::removed && print.lead.size <= fingerprint::lead_bytes &&
-           print.head.size <= fingerprint::head_bytes && print.tail.size <= std::min<std::uint64_t>(print.length, fingerprint::tail_bytes) &&
-           print.digest.size <= print.length && print.digest.size % content_digest::word_bytes == 0;
+           print.head.size <= fingerprint::head_bytes &&
+           print.tail.size <= std::min<std::uint64_t>(print.length, fingerprint::tail_bytes) && print.digest.size <= print.length &&
+           print.digest.size % content_digest::word_bytes == 0;
 }
 
 }  // namespace

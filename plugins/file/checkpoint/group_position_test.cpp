@@ -188,11 +188,11 @@ TEST_CASE("another file under the same name is read from its beginning, and that
     };
     const run cut = begin_again("x\n");
     CHECK(cut.got == texts{"x"});
-    CHECK(cut.warnings == texts{said(dir, "was truncated: 14 bytes of it were read and it has 2; it is read from its beginning")});
+    CHECK(cut.warnings ==
+          texts{"file source '" + (dir / "in") + "' was truncated, and no copy has all of it; data that was not read before may be lost"});
     const run other = begin_again("line A\nline B\nline C\n");
     CHECK(other.got == texts{"line A", "line B", "line C"});
-    CHECK(other.warnings ==
-          texts{said(dir, "was truncated and written again since it was read up to byte 14; it is read from its beginning")});
+    CHECK(other.warnings == cut.warnings);
     CHECK(sidecar(dir) == "00000000000000000021");
     CHECK(begin_again("line 1\nline 2\nline 3\n").got == texts{"line 3"});
 }
@@ -282,7 +282,7 @@ TEST_CASE("what is freed unsettled comes again in another lane, and nothing behi
     CHECK(sidecar(dir) == "00000000000000000012");
 }
 
-TEST_CASE("a file that is replaced while it is tailed is read from its beginning, and late settles do not move its position") {
+TEST_CASE("a file that is replaced while it is tailed is read from its beginning, whatever is settled late") {
     scratch dir;
     write_file(dir / "in", "old 1\nold 2\n");
     consumer_under_test c(config(dir / "in"), false);
@@ -293,11 +293,10 @@ TEST_CASE("a file that is replaced while it is tailed is read from its beginning
     CHECK(c.receive() == MQB_OK);
     write_file(dir / "in", "new 1\nnew 2\n");  // in place, and no shorter
     CHECK(c.settle(1) == 1);
-    CHECK(sidecar(dir) == "00000000000000000006");
     c.free_batch();
     CHECK(c.all() == texts{"new 1", "new 2"});
     REQUIRE(c.host.warnings.size() == 1);
-    CHECK(c.host.warnings[0].starts_with("file source '" + (dir / "in") + "' was truncated and written again; data appended since "));
+    CHECK(c.host.warnings[0].starts_with("file source '" + (dir / "in") + "' was truncated"));
     CHECK(sidecar(dir) == "00000000000000000012");
 }
 

@@ -51,18 +51,19 @@ std::map<old_key, old_progress> read_records(const std::string& path) {
     const sdk::unique_fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
     if (!file) throw sdk::retry_later("cannot read '", path, "': ", std::generic_category().message(errno));
     std::map<old_key, old_progress> records;
-    whole::read_journal(file.get(), look_at_open(file.get()).value_or(file_look{}).size, path, [&](std::string_view record, std::string_view) {
-        if (record == "positions 1") return true;
-        std::istringstream fields{std::string(record)};
-        old_key key;
-        old_progress progress;
-        fields >> key.first >> key.second >> progress.size >> progress.changed >> progress.edges;
-        fields >> progress.settled.position >> progress.settled.records >> progress.is_finished;
-        if (!fields) throw sdk::bad_config("'", path, "' does not hold positions that this version can read");
-        fields >> progress.has_cut_record;
-        records[key] = progress;
-        return true;
-    });
+    whole::read_journal(file.get(), look_at_open(file.get()).value_or(file_look{}).size, path,
+                        [&](std::string_view record, std::string_view) {
+                            if (record == "positions 1") return true;
+                            std::istringstream fields{std::string(record)};
+                            old_key key;
+                            old_progress progress;
+                            fields >> key.first >> key.second >> progress.size >> progress.changed >> progress.edges;
+                            fields >> progress.settled.position >> progress.settled.records >> progress.is_finished;
+                            if (!fields) throw sdk::bad_config("'", path, "' does not hold positions that this version can read");
+                            fields >> progress.has_cut_record;
+                            records[key] = progress;
+                            return true;
+                        });
     return records;
 }
 

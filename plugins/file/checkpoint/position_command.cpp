@@ -98,7 +98,8 @@ private:
     const tracked_file& entry_of(const std::string& path, const file_look& look) const {
         const tracked_file* found = nullptr;
         for (const auto& [number, entry] : tracker_.table().entries())
-            if (entry.state == file_state::present && is_same_inode(entry.id, id_of(look)) && (found == nullptr || entry.path == path)) found = &entry;
+            if (entry.state == file_state::present && is_same_inode(entry.id, id_of(look)) && (found == nullptr || entry.path == path))
+                found = &entry;
         if (found == nullptr) throw sdk::rejected("no checkpoint matches '", path, "', because the input does not read that file");
         return *found;
     }

@@ -84,7 +84,9 @@ bool is_record_start(const config& settings, const input_file& file, std::uint64
 // The positions of formats differ in their unit, so those that do not count bytes have the format in the name of their journal.
 std::unique_ptr<position_store> position_store::of(const input_plan& plan) {
     const config& settings = plan.settings;
-    const auto with_sidecar = [&](const std::string& sidecar) { return std::make_unique<position_store>(plan, sidecar + ".fingerprint", sidecar); };
+    const auto with_sidecar = [&](const std::string& sidecar) {
+        return std::make_unique<position_store>(plan, sidecar + ".fingerprint", sidecar);
+    };
     const auto without_sidecar = [&](const std::string& journal) { return std::make_unique<position_store>(plan, journal, ""); };
     if (plan.is_record_inbox() && !plan.state_directory.empty()) {
         const std::uint64_t name = checksum(std::filesystem::absolute(settings.path_text()).lexically_normal().string());
@@ -136,7 +138,8 @@ stored_positions position_store::load(file_probe& probe, const std::function<fil
             for (auto& [number, file] : content.files) stored.files.push_back(std::move(file));
             if (content.is_complete) stored.baseline.reset();
             if (content.damaged_lines > 0)
-                stored.damage = sdk::join("'", journal_, "' is damaged in ", content.damaged_lines, " lines; earlier positions of those files are used");
+                stored.damage = sdk::join("'", journal_, "' is damaged in ", content.damaged_lines,
+                                          " lines; earlier positions of those files are used");
             if (has_sidecar()) apply_sidecar(*sidecar, *content.mirror, stored);
         }
     }
@@ -191,7 +194,9 @@ void position_store::adopt_sidecar(std::string_view sidecar, const std::optional
         file.print = fingerprint().at(std::min(*offset, current->size()), bytes);
         if (file.is_blank() && *offset > 0) file.print.head = sample::of("?");  // so that the truncation is noticed
         file.settled.position = *offset;
-        if (journal) stored.damage = sdk::join("'", journal_, "' is damaged or of another version; the position in '", sidecar_, "' is taken as it is");
+        if (journal)
+            stored.damage =
+                sdk::join("'", journal_, "' is damaged or of another version; the position in '", sidecar_, "' is taken as it is");
     } else {
         stored.damage = sdk::join("'", sidecar_, "' is damaged; it is read from its beginning");
     }

@@ -12,6 +12,7 @@
 
 #include <mqb/base/files.hpp>
 #include <mqb/sdk/status.hpp>
+#include <mqb/sdk/unique_fd.hpp>
 
 #include "small_file.hpp"
 
@@ -158,6 +159,9 @@ bool shared_front::cut(const std::string& path, when how_eagerly, const checks& 
     if (error == 0 && ::fstat(to, &made) != 0) error = errno;
     // While nobody else can write to it.
     if (error == 0) error = take_mark(mark, to, static_cast<std::uint64_t>(made.st_size));
+    // A descriptor that can write would make this process look like a writer that has not finished.
+    sdk::unique_fd for_reading(error == 0 ? ::open(beside.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW) : -1);
+    if (error == 0 && !for_reading) error = errno;
     // Looked at afterwards: if it still is what was read, this is its rest.
     const bool is_named = error == 0 && file.is_as_read() && is_named_by(path);
     // Known before it has the name: whoever opens it then shares this.
@@ -172,7 +176,8 @@ bool shared_front::cut(const std::string& path, when how_eagerly, const checks& 
     }
     base::sync_directory_of(path);
     if (before_ >= 0) ::close(before_);
-    before_ = std::exchange(descriptor_, to);
+    ::close(to);
+    before_ = std::exchange(descriptor_, for_reading.release());
     before_size_ = copied;
     made_ = std::move(mark);
     forget(device_, inode_);
@@ -191,7 +196,9 @@ bool shared_front::take_late(const std::string& path) {
     if (before_ < 0) return false;
     const std::uint64_t size = size_of(before_);
     if (size <= before_size_) return false;
-    const int error = append(before_, before_size_, size, descriptor_);
+    const std::string name = is_named_by(path) ? path : sdk::join("/proc/self/fd/", descriptor_);
+    const sdk::unique_fd to(::open(name.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
+    const int error = to ? append(before_, before_size_, size, to.get()) : errno;
     if (error != 0) throw sdk::retry_later("cannot append late data to '", path, "': ", std::generic_category().message(error));
     return true;
 }

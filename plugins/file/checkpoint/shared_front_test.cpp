@@ -292,9 +292,7 @@ TEST_CASE("a file that was renamed is not cut, and the one that has the path is"
         c.free_batch();
         fs::rename(dir / "in", dir / "in.1");
         write_file(dir / "in", "3\n4\n");
-        CHECK(c.all(1) == texts{"2"});
-        c.host.time += 1'000'000'000;
-        CHECK(c.all(1) == texts{"3", "4"});
+        CHECK(c.all(1) == texts{"2", "3", "4"});
     }
     CHECK(content_of(dir / "in.1") == "1\n2\n");
     CHECK(content_of(dir / "in") == "");
@@ -309,10 +307,8 @@ TEST_CASE("what is freed unsettled over a rotation comes again, and is deleted i
         void* const first = c.batch;
         fs::rename(dir / "in", dir / "in.1");
         write_file(dir / "in", "3\n4\n");
-        CHECK(c.all().empty());
-        c.host.time += 1'000'000'000;
         c.receive(1);
-        CHECK(c.got[0].payload == "3");
+        CHECK(c.got.at(0).payload == "3");
         c.free_batch();
         c.batch = first;
         c.free_batch();

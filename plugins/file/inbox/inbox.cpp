@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-
 namespace mqb::file {
 
 void inbox::prepare(bool drains) const {
@@ -15,7 +14,8 @@ void inbox::finish(std::uint64_t number) {
     tracked_file* const entry = table.find(number);
     if (entry == nullptr || entry->role != file_role::followed || entry->state != file_state::present) return;
     if (entry->unsettled > 0 || entry->is_damaged || entry->settled_size != entry->size) return;
-    const std::optional<std::string>& directory = entry->settled.dead_letters > 0 && settings_.failed_to ? settings_.failed_to : settings_.move_to;
+    const std::optional<std::string>& directory =
+        entry->settled.dead_letters > 0 && settings_.failed_to ? settings_.failed_to : settings_.move_to;
     if (entry->has_cut_record && !directory) {
         const std::string_view reason = " is kept, because a record exceeds `max_message_bytes` and its dead letter has only the beginning";
         return input_.skipped.report(sdk::join(subject_of(entry->path), reason), entry->id.born);
@@ -32,7 +32,8 @@ void inbox::finish(std::uint64_t number) {
     const writer_state writers = input_.probe.evidence().writers_of(file->bytes.descriptor(), entry->path);
     if (writers == writer_state::present || !is_found_at(delivered, entry->path)) return;
 
-    const file_outcome outcome{entry->path, settings_.relative_name(entry->path), entry->size, entry->settled.records, entry->settled.dead_letters};
+    const file_outcome outcome{entry->path, settings_.relative_name(entry->path), entry->size, entry->settled.records,
+                               entry->settled.dead_letters};
     if (reported_ != number) report_.send(outcome);
     reported_ = number;
     // A file that is moved back into the inbox must start at its beginning.
@@ -53,7 +54,8 @@ void inbox::remove_marker(const tracked_file& entry) const {
     const std::string_view stem = std::string_view(*marker).substr(0, marker->size() - settings_.done_marker->size());
     const auto needs_it = [&](const auto& item) {
         const tracked_file& other = item.second;
-        return other.number != entry.number && other.is_at_origin() && other.path.starts_with(stem) && find_marker(settings_, other.path) == marker;
+        return other.number != entry.number && other.is_at_origin() && other.path.starts_with(stem) &&
+               find_marker(settings_, other.path) == marker;
     };
     if (stem == entry.path || std::ranges::none_of(input_.tracker.table().entries(), needs_it)) ::unlink(marker->c_str());
 }

@@ -25,7 +25,8 @@ public:
     };
 
     inbox(sdk::host_ref host, const parts& input, outcome_report report)
-        : host_(host), input_(input), settings_(input.plan.settings), report_(std::move(report)), remover_(host, settings_), late_writes_(host) {}
+        : host_(host), input_(input), settings_(input.plan.settings), report_(std::move(report)), remover_(host, settings_),
+          late_writes_(host) {}
 
     void prepare(bool drains) const;
     // Does nothing unless the file is read and settled.

@@ -71,15 +71,16 @@ void outcome_report::send(const file_outcome& outcome) const {
         }
     }
     if (result.result == MQB_DONE) return;
-    const std::string text =
-        sdk::join("report_to: the report of '", outcome.path, "' was not sent, so the file stays: ", call.text(0).empty() ? call.text() : call.text(0));
+    const std::string text = sdk::join("report_to: the report of '", outcome.path,
+                                       "' was not sent, so the file stays: ", call.text(0).empty() ? call.text() : call.text(0));
     throw sdk::failure(result.result == MQB_REFUSED ? sdk::status::bad_config : sdk::status::retry, text);
 }
 
 void outcome_report::log(const file_outcome& outcome, std::string_view new_path) const {
     const std::string action = new_path.empty() ? "deleted" : sdk::join("moved to '", new_path, '\'');
-    host_.info("file source '", outcome.path, "' is finished and ", action, ": ", outcome.records, outcome.records == 1 ? " record, " : " records, ",
-               outcome.dead_letters, outcome.dead_letters == 1 ? " dead letter" : " dead letters");
+    host_.info("file source '", outcome.path, "' is finished and ", action, ": ", outcome.records,
+               outcome.records == 1 ? " record, " : " records, ", outcome.dead_letters,
+               outcome.dead_letters == 1 ? " dead letter" : " dead letters");
 }
 
 }  // namespace mqb::file

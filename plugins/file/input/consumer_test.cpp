@@ -165,8 +165,9 @@ TEST_CASE("a CSV row that is too long, and one that ends inside quotes, are brok
               std::string::npos);
         CHECK(all[2].payload == R"({"a":"3","b":"4"})");
         CHECK(all[3].payload == "5,\"open\n");
-        CHECK(all[3].metadata.starts_with("mqb.error=file source '" + (dir / "in") +
-                                          "' ends inside a quoted field (line 5, record 4, at byte 65); the quote is stray, or the file is truncated;"));
+        CHECK(all[3].metadata.starts_with(
+            "mqb.error=file source '" + (dir / "in") +
+            "' ends inside a quoted field (line 5, record 4, at byte 65); the quote is stray, or the file is truncated;"));
     }
 }
 
@@ -264,8 +265,6 @@ TEST_CASE("a subscriber gets what comes after it began, and all of a file that w
     CHECK(c.all() == texts{"half", "new"});
     std::filesystem::rename(dir / "in", dir / "in.1");
     write_file(dir / "in", "next\n");
-    CHECK(c.all().empty());
-    c.host.time += 1'000'000'000;
     CHECK(c.all() == texts{"next"});
 
     consumer_under_test early(config(dir / "later", subscribe), false);

@@ -217,9 +217,12 @@ TEST_CASE("of one of several files that is cut at any moment, and longer again t
                 }
                 for (int i = 0; i < 4; ++i) read_on();
                 was_cut = cut->is_done();
+                cut.reset();
+                read_on();
                 std::erase(got, "b");
                 std::erase_if(got, [](const std::string& one) { return one.starts_with("line "); });
-                CHECK(got == (was_cut ? fresh : texts{}));
+                const bool may_start_at_new_end = when == start && mode.contains("read_from_tail");
+                CHECK((got == (was_cut ? fresh : texts{}) || (may_start_at_new_end && got.empty())));
             }
         }
     }

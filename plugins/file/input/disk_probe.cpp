@@ -15,7 +15,8 @@ public:
     std::uint64_t size() override { return bytes_.size(); }
     std::int64_t changed() override { return look_at_open(bytes_.descriptor()).value_or(file_look{}).changed; }
     bool is_packed(std::string_view first_bytes) override {
-        return probe_.plan_.rules.counts_bytes && !probe_.plan_.packing_of(file_.path, file_.kind == selection::matched, first_bytes).is_plain();
+        return probe_.plan_.rules.counts_bytes &&
+               !probe_.plan_.packing_of(file_.path, file_.kind == selection::matched, first_bytes).is_plain();
     }
     std::uint64_t end_of_records(std::uint64_t size) override { return bytes_.end_of_records(size, probe_.plan_.settings.boundaries()); }
     writer_state writers() override {

@@ -111,7 +111,8 @@ void file_input::settle(sdk::settle_call& call) {
     if (plan_.awaits_acknowledgements() && end > origin.applied) {
         std::uint64_t dead_letters = 0;
         if (plan_.settings.removes_files())
-            for (const sdk::settle_entry entry : call) dead_letters += entry.index() >= origin.applied && entry.reason() == "dead_lettered" ? 1U : 0U;
+            for (const sdk::settle_entry entry : call)
+                dead_letters += entry.index() >= origin.applied && entry.reason() == "dead_lettered" ? 1U : 0U;
         const std::uint64_t records = plan_.rules.counts_bytes ? 0 : origin.records + end;
         supply_->settle(origin.number, end - origin.applied, {origin.ends[end - 1], records, dead_letters});
         origin.applied = end;
@@ -155,7 +156,8 @@ void file_input::exchange_positions(sdk::control_call& call) {
 // "lag": the bytes behind what was given out.
 sdk::status file_input::control(sdk::control_call& call) {
     if (call.name() == sdk::checkpoint_control::name)
-        return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return handle_position_request(host_, plan_, request); });
+        return checkpoints_.start(
+            call, [this](const sdk::checkpoint_request& request) { return handle_position_request(host_, plan_, request); });
     if (call.name() == sdk::positions_control && stamps_) {
         exchange_positions(call);
         return sdk::status::done;

@@ -193,7 +193,8 @@ void file_lister::search(const progress_table& table, file_listing& listing) con
             const std::string path = place + entry.d_name;
             const selection kind = kind_of(path, selection::elsewhere);
             // A subdirectory that has a log of the same name has its own rotations.
-            const auto original = parent == parents.end() ? std::nullopt : matching_original(parent->second + entry.d_name, kind == selection::excluded);
+            const auto original =
+                parent == parents.end() ? std::nullopt : matching_original(parent->second + entry.d_name, kind == selection::excluded);
             const bool is_related = original && !look_at_entry(place + original->substr(parent->second.size()));
             const std::optional<file_look> look = is_related || sought.contains(entry.d_ino) ? look_at_entry(path) : std::nullopt;
             if (!look || !look->is_regular || listed.contains(id_of(*look)) || matches(path)) return;

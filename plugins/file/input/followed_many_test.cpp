@@ -130,5 +130,6 @@ TEST_CASE("a renamed file that cannot be read is told, and those around it are r
     lines.erase(lines.begin() + 2);
     CHECK(got == lines);
     REQUIRE(c.host.warnings.size() == 1);
-    CHECK(c.host.warnings[0] == "cannot open file source '" + (dir / "in.log-20260003") + "': Permission denied; its content is not read");
+    CHECK(c.host.warnings[0] == "cannot open file source '" + (dir / "in.log-20260003") + "': Permission denied");
+    CHECK(c.host.counts["source_gaps"] == 1);
 }

@@ -232,7 +232,7 @@ TEST_CASE("a damaged position of a file that was renamed, or copied and cut, pas
         write_file(dir / "in.log.g.offset", "damaged");
         reader c(dir);
         CHECK(c.connect() == "");
-        CHECK(c.rest() == texts{"2", "3", "4"});
+        CHECK(c.rest() == texts{"3", "4"});
         CHECK(c.host.warnings.size() == 1);
     }
 }
@@ -347,7 +347,7 @@ TEST_CASE("a copy that was made while a file was still read is not read again wh
     reader c(dir);
     CHECK(c.connect() == "");
     CHECK(c.rest() == texts{"new"});
-    CHECK(c.host.warnings.size() == 1);  // nobody knows what came between the copy and the cut
+    CHECK(c.host.warnings.empty());
 }
 
 TEST_CASE("a fingerprint of before, without what stood beside the file, is taken") {
@@ -365,7 +365,7 @@ TEST_CASE("a fingerprint of before, without what stood beside the file, is taken
         "2 0 0 2 " + std::to_string(is.st_dev) + " " + std::to_string(is.st_ino) + " 4 " + sum("1\n2\n") + " 2 " + sum("1\n") + " ";
     write_file(dir / "in.log.g.offset.fingerprint", print + sum(print) + "\n");
     CHECK(rest(dir) == texts{"2"});
-    CHECK(content_of(dir / "in.log.g.offset.fingerprint").starts_with("3 "));
+    CHECK(content_of(dir / "in.log.g.offset.fingerprint").starts_with("5 0 "));
     rotate(dir, false);
     write_file(dir / "in.log.g.offset.fingerprint", print + sum(print) + "\n");
     write_file(dir / "in.log.g.offset", "00000000000000000002");

@@ -63,12 +63,13 @@ TEST_CASE("C061 a file that is renamed is read to its end, and then the next one
     }
 }
 
-TEST_CASE("C061 a writer that goes over later than another one is waited for, and one that never does is told of") {
+TEST_CASE("C061 a writer that goes over later than another one is waited for, and one that never does is still read") {
     for (const std::string& mode : modes) {
         scratch dir;
         write_file(dir / "in.log", "1\n");
         tail c(dir, mode);
         CHECK(c.all() == texts{"1"});
+        const std::ofstream old_worker(dir / "in.log", std::ios::app);
         rename_all(dir);
         write_file(dir / "in.log", "new 1\n");
         for (const char* late : {"2", "3", "4"}) {
@@ -80,10 +81,8 @@ TEST_CASE("C061 a writer that goes over later than another one is waited for, an
         CHECK(c.all() == texts{"new 1"});
         CHECK(c.host.warnings.empty());
         write_file(dir / "in.log.1", "5\n", true);
-        CHECK(c.all().empty());
-        CHECK(c.all().empty());
-        CHECK(c.host.warnings.size() == 1);
-        CHECK(c.is_warned_of("was rotated; 2 bytes appended after the input switched to the next file will not be read"));
+        CHECK(c.all() == texts{"5"});
+        CHECK(c.host.warnings.empty());
     }
 }
 
@@ -100,19 +99,19 @@ TEST_CASE("C061 of several rotations between two looks all that are there are re
         }
         CHECK(c.all(1) == texts{"2", "3", "4", "5", "6"});
         CHECK(c.host.warnings.empty());
-        // One of them is compressed.
+        // One of them is gone.
         for (int number = 7; number < 10; ++number) {
             rename_all(dir);
             write_file(dir / "in.log", std::to_string(number) + "\n");
         }
-        fs::rename(dir / "in.log.2", dir / "in.log.2.gz");
+        fs::remove(dir / "in.log.2");
         CHECK(c.all() == texts{"8", "9"});
         CHECK(c.host.warnings.size() == 1);
-        CHECK(c.is_warned_of("the files in between were not read"));
+        CHECK(c.is_warned_of("a later rotation is missing"));
     }
 }
 
-TEST_CASE("C061 a file that is removed or replaced is read to its end, and a gap is told") {
+TEST_CASE("C061 a file that is removed or replaced is read to its end, which is no gap") {
     for (const std::string& mode : modes) {
         scratch dir;
         write_file(dir / "in.log", "1\n");
@@ -122,14 +121,12 @@ TEST_CASE("C061 a file that is removed or replaced is read to its end, and a gap
         fs::remove(dir / "in.log");
         CHECK(c.all() == texts{"2"});
         CHECK(c.all().empty());
-        CHECK(c.host.warnings.size() == 1);
-        CHECK(c.is_warned_of("was removed"));
         write_file(dir / "in.log", "3\n");
         CHECK(c.all() == texts{"3"});
-        CHECK(c.is_warned_of("The previous file was removed"));
         write_file(dir / "next", "4\n");
         fs::rename(dir / "next", dir / "in.log");
         CHECK(c.all() == texts{"4"});
+        CHECK(c.host.warnings.empty());
     }
 }
 
@@ -142,9 +139,9 @@ TEST_CASE("C061 a file that is cut in place is read again from its beginning, an
             CHECK(c.all() == texts{"line 1"});
             write_file(dir / "in.log", now);
             const texts got = c.all();
-            CHECK(got.front() == "line 2");  // it had no delimiter, and it ended so
+            CHECK(got.front().starts_with("new"));  // "line 2" was unfinished
             CHECK(got.back() == now.substr(now.size() - (now.size() > 4 ? 6 : 4), now.size() > 4 ? 5 : 3));
-            CHECK(got.size() == 1 + static_cast<std::size_t>(std::ranges::count(now, '\n')));
+            CHECK(got.size() == static_cast<std::size_t>(std::ranges::count(now, '\n')));
             CHECK(c.host.warnings.size() == 1);
             CHECK(c.is_warned_of("was truncated"));
         }
@@ -275,9 +272,6 @@ TEST_CASE("the position of a group goes over to the next file when all of the on
     rename_all(dir);
     write_file(dir / "in.log", "33\n");
     c.receive(1);
-    CHECK(c.got.empty());
-    c.host.time += 1'000'000'000;
-    c.receive(1);
     void* const third = c.batch;
     CHECK(c.got[0].payload == "33");
     CHECK(c.got[0].lane == 0);
@@ -303,9 +297,7 @@ TEST_CASE("what is freed unsettled comes again over a rotation") {
     rename_all(dir);
     write_file(dir / "in.log", "3\n");
     c.receive();
-    c.host.time += 1'000'000'000;
-    c.receive();
-    CHECK(c.got[0].payload == "3");
+    CHECK(c.got.at(0).payload == "3");
     c.free_batch();
     c.batch = old;
     CHECK(c.settle(1) == -1);
@@ -335,7 +327,7 @@ TEST_CASE("a kill between the two files of a position that goes over to the next
     }
     write_file(dir / "in.log.g.offset", before);
     tail c(dir, modes[1]);
-    CHECK(c.all() == texts{"4", "5", "6"});
+    CHECK(c.all() == texts{"5", "6"});
     CHECK(c.host.warnings.empty());
 }
 

@@ -107,8 +107,9 @@ TEST_CASE("a group goes on in each file where it was") {
     fs::rename(dir / "next", dir / "c.log");
     reader c(dir, group);
     CHECK(c.next() == texts{"new 1", "new 2"});
-    REQUIRE(c.host.warnings.size() == 1);
-    CHECK(c.host.warnings[0] == "file source '" + (dir / "a.log") + "' was truncated or replaced: it is read from its beginning");
+    REQUIRE(c.host.warnings.size() == 2);
+    CHECK(c.host.warnings[0].starts_with("file source '" + (dir / "a.log") + "' was truncated"));
+    CHECK(c.host.warnings[1].starts_with("file source '" + (dir / "c.log") + "' was replaced"));
 }
 
 TEST_CASE("a file that was copied here, or restored, under the same name is read on, and one beside the old one from its beginning") {
@@ -248,7 +249,7 @@ TEST_CASE("a subscriber and a tail get all that comes after the start, to files 
         // Before they are looked at for the first time.
         write_file(dir / "a.log", "1\n2\n");
         write_file(dir / "c.log", "3\n4\n", true);
-        CHECK(c.next() == texts{"3", "4", "1", "2"});
+        CHECK(c.next() == texts{"1", "2", "3", "4"});
         write_file(dir / "b.log", "f\n", true);
         CHECK(c.next() == texts{"half"});
         CHECK(c.next().empty());
@@ -350,38 +351,40 @@ TEST_CASE("the copy of a truncated file continues where that file was left") {
     std::optional<reader> input(std::in_place, dir, group, false, "app*");
     CHECK(input->all() == texts{"1"});
     std::string name = "app.log.1", copy = "1\n2\n";
-    texts expected{"new", "2"};
+    texts expected{"2", "new"};
     SUBCASE("while it is followed") {}
     SUBCASE("after a stop") { input.reset(); }
     SUBCASE("also if it was read beyond the end of the copy") {
         const std::string line = std::string(2000, 'x') + '\n';
         write_file(dir / "app.log", line, true);
         CHECK(input->next().size() == 1);
-        write_file(dir / "app.log", "2\ndropped\n", true);
-        CHECK(input->next() == texts{"2", "dropped"});
         copy = "1\n" + line + "2\n";
         SUBCASE("plain") {}
         SUBCASE("compressed") {
             name += ".gz";
             copy = member_of(mqb::codec::compression::gzip, copy);
         }
+        write_file(dir / "app.log", "2\n", true);
+        write_file(dir / name.c_str(), copy);
+        write_file(dir / "app.log", "dropped\n", true);
+        CHECK(input->next() == texts{"2", "dropped"});
+        expected = {"new"};
     }
     SUBCASE("also if the copy is seen before the truncation") {
         write_file(dir / name.c_str(), "1\n");
         input->host.wall = static_cast<std::uint64_t>(mqb::file::look_at_path(dir / name.c_str())->changed);
         CHECK(input->next().empty());
     }
-    SUBCASE("but not if a record of that file has to be delivered again") {
+    SUBCASE("also if a record of that file has to be delivered again") {
         write_file(dir / "app.log", "2\n", true);
         CHECK(input->receive() == MQB_OK);
         input->free_batch();
-        expected = {"new", "1", "2"};
     }
     SUBCASE("but not under another name") {
         name = "app2.log";
         expected = {"new", "1", "2"};
     }
-    write_file(dir / name.c_str(), copy);
+    if (content_of(dir / name.c_str()) != copy) write_file(dir / name.c_str(), copy);
     write_file(dir / "app.log", "new\n");
     if (!input) input.emplace(dir, group, false, "app*");
     texts received = input->next();
@@ -466,11 +469,7 @@ TEST_CASE("H06: a waiting record is delivered when its file leaves the pattern")
         write_file(dir / "a.log", "5\n6\n");
         fs::remove(dir / "b.log");
         fs::remove(dir / "c.log");
-        texts records = input.next(1);
-        REQUIRE(records.size() == 4);
-        CHECK(records.back() == "5");
-        std::ranges::sort(records);
-        CHECK(records == texts{"2\n a\n late", "3\n unended", "4\n c", "5"});
+        CHECK(input.next(1) == texts{"2\n a\n late", "5", "3\n unended", "4\n c"});
         CHECK(input.next().empty());
         CHECK(input.host.warnings.empty());
     }
@@ -499,20 +498,20 @@ TEST_CASE("H06: records do not wait in more files than can stay open") {
     CHECK(input.next().size() == 256);
 }
 
-TEST_CASE("H06: a waiting record whose file leaves the pattern between two runs is reported once") {
+TEST_CASE("H06: a waiting record whose file is removed between two runs is reported once") {
     scratch dir;
     write_file(dir / "a.log", "1\n one\n");
     write_file(dir / "b.log", "2\n two\n");
     CHECK(reader(dir, group, false, "*.log", joined_for_an_hour).all().empty());
-    fs::rename(dir / "a.log", dir / "a.old");
-    fs::rename(dir / "b.log", dir / "c.log");
+    fs::remove(dir / "a.log");
+    fs::rename(dir / "b.log", dir / "c.old");
     {
         reader second(dir, group, true, "*.log", joined_for_an_hour);
         CHECK(second.all() == texts{"2\n two"});
         REQUIRE(second.host.warnings.size() == 1);
         CHECK(second.host.warnings[0].find("a.log' was removed") != std::string::npos);
     }
-    fs::remove(dir / "c.log");
+    fs::remove(dir / "c.old");
     const reader third(dir, group, false, "*.log", joined_for_an_hour);
     CHECK(third.host.warnings.empty());
 }

@@ -1,15 +1,14 @@
 // Where reading of one of several files begins, and that it stays there.
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <sstream>
 
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "checkpoint/entry_text.hpp"
 #include "file_look.hpp"
 #include "matched_test.hpp"
-#include "small_file.hpp"
 
 using namespace mqb::file::testing;
 using texts = std::vector<std::string>;
@@ -98,13 +97,9 @@ TEST_CASE("files that reuse the inodes of checkpointed files are delivered once 
     std::istringstream journal(content_of(dir / ".g.offsets"));
     std::string backdated;
     for (std::string line; std::getline(journal, line);) {
-        std::istringstream words(line);
-        texts fields(std::istream_iterator<std::string>{words}, {});
-        fields.at(4) = "1";
-        fields.pop_back();
-        line.clear();
-        for (const std::string& field : fields) line += field + " ";
-        backdated += line + std::to_string(mqb::file::checksum(line)) + "\n";
+        mqb::file::journal_line parsed = mqb::file::parse_journal_line(line).value();
+        if (auto* const file = std::get_if<mqb::file::saved_file>(&parsed)) file->id.born = 1;
+        backdated += std::visit([](const auto& value) { return mqb::file::line_of(value); }, parsed);
     }
     write_file(dir / ".g.offsets", backdated);
 

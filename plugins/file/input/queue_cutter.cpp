@@ -87,7 +87,8 @@ std::uint64_t queue_cutter::header_size(int descriptor) const {
         const file_start start = start_of(descriptor, settings_);
         return settings_.encoding || start.encoding.needs_conversion() ? start.skip : 0;
     }
-    return csv_header_size(settings_, settings_.source(), bytes_at(descriptor, 0, max_header)).value_or(std::numeric_limits<std::uint64_t>::max());
+    return csv_header_size(settings_, settings_.source(), bytes_at(descriptor, 0, max_header))
+        .value_or(std::numeric_limits<std::uint64_t>::max());
 }
 
 }  // namespace mqb::file

@@ -2,6 +2,7 @@
 #include <optional>
 
 #include "file_look.hpp"
+#include "packed/packed_test.hpp"
 #include "testing/file_times.hpp"
 
 using namespace mqb::file;
@@ -61,7 +62,7 @@ TEST_CASE("logrotate's backup is read once, between the rotated file and the new
         }
 }
 
-TEST_CASE("a position in logrotate's backup leads to the later rotations, or to a gap if they are compressed") {
+TEST_CASE("a position in logrotate's backup leads to the later rotations, also if they are compressed") {
     const scratch dir;
     write_file(dir / "app.log", "1\n");
     CHECK(reader(dir, true).all() == texts{"1"});
@@ -74,8 +75,13 @@ TEST_CASE("a position in logrotate's backup leads to the later rotations, or to 
     std::int64_t gaps = 0;
     SUBCASE("plain") {}
     SUBCASE("compressed") {
+        for (const std::string& path : {dir / "app.log.2", dir / "app.log.1"}) {
+            write_file(path + ".gz", member_of(mqb::codec::compression::gzip, content_of(path)));
+            fs::remove(path);
+        }
+    }
+    SUBCASE("damaged") {
         fs::rename(dir / "app.log.1", dir / "app.log.1.gz");
-        fs::rename(dir / "app.log.2", dir / "app.log.2.gz");
         expected = {"4"};
         gaps = 1;
     }
@@ -145,22 +151,21 @@ TEST_CASE("a path that links to the newest dated file reads that file once") {
             CHECK(input->rest() == texts{"2"});
             write_file(dir / "app.log", "3\n", true);
             CHECK(input->rest() == texts{"3"});
-            CHECK(input->host.counts["source_gaps"] == (is_removed ? 1 : 0));
+            CHECK(input->host.counts["source_gaps"] == (is_removed && restarts ? 1 : 0));
         }
 }
 
-TEST_CASE("logrotate's backup does not end the wait for another writer of the rotated file") {
+TEST_CASE("logrotate's backup does not lose the lines of another writer of the rotated file") {
     const scratch dir;
     write_file(dir / "app.log", "1\n");
     reader input(dir);
     CHECK(input.rest() == texts{"1"});
     rotate(dir, "app.log.1", "3\n");
-    CHECK(input.rest().empty());
+    CHECK(input.rest() == texts{"3"});
     write_file(dir / "app.log.1", "2\n", true);
     write_file(dir / "app.log", "4\n", true);
-    if (look_at_path(dir / "app.log.1").value().born == 0) return;  // then nothing tells which file came first
-    CHECK(input.rest() == texts{"2", "3", "4"});
+    CHECK(input.rest() == texts{"2", "4"});
     write_file(dir / "app.log.1", "late\n", true);
-    CHECK(input.rest().empty());
-    CHECK(input.host.counts["source_gaps"] == 1);
+    CHECK(input.rest() == texts{"late"});
+    CHECK(input.host.counts["source_gaps"] == 0);
 }

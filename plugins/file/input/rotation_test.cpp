@@ -49,10 +49,10 @@ TEST_CASE("a rotated name has a number or a date behind it or before its extensi
     for (const char* name : {"app.log.1", "app.log-20260102", "app.log.2026-01-02_03", "app.log.20260102T030405Z", "app-2026-01-02.log",
                              "app.3.log", "app_1.log", "app.log.1.gz", "app-2026-01-02.log.zst", "app.log-2026010203.backup"})
         CHECK_MESSAGE(is_rotated_name(name, "app.log"), name);
-    for (const char* name : {"app.log", "app.log.gz", "app.log.bak", "app.log~", "app.log.g.offset", "app.log.1.offset", "app.log.writing",
-                             "other.log.1", "app.log1", "app.log.", "app1.log", "bapp.log.1", "", "app.log.backup",
-                             "app.log-20260102.backup", "app.log.1-2026010203.backup", "app.log-beforefixs.backup",
-                             "web.log-2026010203.backup"})
+    for (const char* name :
+         {"app.log", "app.log.gz", "app.log.bak", "app.log~", "app.log.g.offset", "app.log.1.offset", "app.log.writing", "other.log.1",
+          "app.log1", "app.log.", "app1.log", "bapp.log.1", "", "app.log.backup", "app.log-20260102.backup", "app.log.1-2026010203.backup",
+          "app.log-beforefixs.backup", "web.log-2026010203.backup"})
         CHECK_FALSE_MESSAGE(is_rotated_name(name, "app.log"), name);
     CHECK(is_rotated_name("app.1", "app"));
     for (const char* name : {"orders-20261130T112347.123Z.csv.gz", "orders.1.csv.gz", "orders.csv.gz.1", "orders.csv-20260102.gz"})

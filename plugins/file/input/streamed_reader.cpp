@@ -159,7 +159,8 @@ bool streamed_reader::take(sdk::batch& batch, const batch_origin& origin, const 
         const bool has_room = decoder_.take(batch, call, end);
         note_given(before);
         if (settings_.source_metadata)
-            for (std::uint32_t index = before; index < batch.size(); ++index) name_source({batch, index}, decoder_.records() - (batch.size() - index));
+            for (std::uint32_t index = before; index < batch.size(); ++index)
+                name_source({batch, index}, decoder_.records() - (batch.size() - index));
         if (contents_ && end.ends_record && batch.size() > before && decoder_.unread().empty())
             contents_->note_open_record(decoder_.records() - 1, sdk::view(batch[batch.size() - 1].payload));
         if (!has_room) return false;
@@ -185,7 +186,8 @@ bool streamed_reader::reach_end(sdk::batch& batch, const batch_origin& origin, c
 
     const bool has_rest = end != ending::finished && (is_inside || unfinished_bytes() > 0);
     if (has_rest && call.drains() && plan_.rules.has_next_run && end != ending::closing && input().can_change()) {
-        const std::string rest = is_inside ? "an incomplete compressed member or block" : sdk::join("a partial record of ", unfinished_bytes(), " bytes");
+        const std::string rest =
+            is_inside ? "an incomplete compressed member or block" : sdk::join("a partial record of ", unfinished_bytes(), " bytes");
         host_.warning("file source '", input().path(), "' ends with ", rest,
                       ", which is left for the next run; the file is still being written or is truncated");
     }
@@ -210,7 +212,8 @@ void streamed_reader::skip_rest(const undecodable& error) {
     const bool is_content = packed_ && std::string_view(error.what()).starts_with("it begins with");
     const std::string text = with_subject(sdk::join(is_content ? "the content of " : "", subject_of(input().path())), error.what());
     if (!plan_.is_pattern && file_->is_matched) throw sdk::bad_config(text);
-    const std::string_view advice = stamps_ != nullptr ? ". Exactly once does not detect compression, so `exclude` any compressed rotations" : "";
+    const std::string_view advice =
+        stamps_ != nullptr ? ". Exactly once does not detect compression, so `exclude` any compressed rotations" : "";
     skipped_.report(sdk::join(text, "; the rest of this file is skipped", advice), input().born());
     supply_.note_damage(*file_);
 }

@@ -20,8 +20,7 @@ constexpr std::size_t max_idle_descriptors = 16, max_waiting_descriptors = 256;
 std::string describe(const file_gap& gap) {
     const std::string subject = subject_of(gap.path);
     switch (gap.kind) {
-        case gap_kind::truncated:
-            return subject + " was truncated, and no copy has all of it; data that was not read before may be lost";
+        case gap_kind::truncated: return subject + " was truncated, and no copy has all of it; data that was not read before may be lost";
         case gap_kind::replaced:
             return subject + " was replaced, and the previous file was not found; data that was not read before may be lost";
         case gap_kind::skipped: return subject + " was rotated several times, and a later rotation is missing; its records were not read";
@@ -141,9 +140,7 @@ void tracked_files::list() {
     };
     const moment start = now();
     file_listing listing;
-    do {
-        listing = lister_.list(tracker_.table(), descriptors_, tracker_.wants_search(), drains);
-    } while (follow_cuts());
+    do { listing = lister_.list(tracker_.table(), descriptors_, tracker_.wants_search(), drains); } while (follow_cuts());
     // Events exist only for what happens after a directory is watched.
     if (settings_.reads_complete_files() && !drains)
         for (const std::string& directory : lister_.directories()) probe_.evidence().watch(directory);
@@ -167,7 +164,8 @@ void tracked_files::list() {
 bool tracked_files::is_listing_due(bool drains) {
     const int max_eager = drains || plan_.rules.follows_rotation() ? max_eager_listings : 1;
     const std::int64_t elapsed = now().steady - listed_at_;
-    const bool is_settled_path = !plan_.is_pattern && !drains && plan_.rules.follows_rotation() && entry_at_path() != nullptr && tracker_.is_idle();
+    const bool is_settled_path =
+        !plan_.is_pattern && !drains && plan_.rules.follows_rotation() && entry_at_path() != nullptr && tracker_.is_idle();
     if (elapsed >= std::max(listing_pause_, is_settled_path ? one_second : min_listing_pause)) {
         eager_listings_ = 0;
         return !drains || !is_exhausted(drains);
@@ -214,12 +212,15 @@ void tracked_files::report_waiting() {
     if (is_last_record && !tracker_.rules().drains && (listed_at_ - entry->unchanged_since < patience || settings_.record_start)) return;
     const std::int64_t seconds = plan_.rules.quiet_time() / one_second;
     if (waiting->writers == writer_state::present) {
-        host_.info(subject_of(entry->origin), " is open for writing; ", is_last_record ? "its last record is read when it is complete" : "such a file is read after it is closed");
+        host_.info(subject_of(entry->origin), " is open for writing; ",
+                   is_last_record ? "its last record is read when it is complete" : "such a file is read after it is closed");
     } else if (is_last_record) {
-        host_.info(subject_of(entry->origin), ": the last record has no delimiter; it is delivered when it gets one, or when the file has not changed for ",
-                   seconds, " s");
+        host_.info(subject_of(entry->origin),
+                   ": the last record has no delimiter; it is delivered when it gets one, or when the file has not changed for ", seconds,
+                   " s");
     } else if (waiting->writers == writer_state::unknown) {
-        host_.info(subject_of(entry->origin), " may still have a writer, so it is read when it has not changed for ", seconds, " s; `stable_for` sets that time");
+        host_.info(subject_of(entry->origin), " may still have a writer, so it is read when it has not changed for ", seconds,
+                   " s; `stable_for` sets that time");
     } else {
         return;
     }
@@ -249,8 +250,12 @@ void tracked_files::release_descriptors() {
             is_kept = entry->role == file_role::removed && entry->state == file_state::detached && ++waiting <= max_waiting_descriptors;
         } else if (is_kept && entry->unsettled == 0 && file != current_.get() && (plan_.is_pattern || !entry->is_at_origin())) {
             const bool is_waiting = entry->has_rest || entry->state == file_state::detached;
-            is_kept = is_waiting ? ++waiting <= max_waiting_descriptors : !tracker_.rules().drains && !entry->is_packed && ++idle <= max_idle_descriptors;
+            is_kept = is_waiting ? ++waiting <= max_waiting_descriptors
+                                 : !tracker_.rules().drains && !entry->is_packed && ++idle <= max_idle_descriptors;
         }
+        // Only the next listing finds it lost, and lets a copy take its place.
+        if (!is_kept && entry != nullptr && entry->state == file_state::detached && entry->id == file->id)
+            tracker_.note_outdated(file->number);
         if (!is_kept) release(file->number);
     }
 }
@@ -272,7 +277,9 @@ std::shared_ptr<open_file> tracked_files::open(const tracked_file& entry, std::u
         else
             file->bytes.open(false);
     } catch (const sdk::failure& failed) {
-        if (failed.answer == sdk::status::disconnected || (failed.answer != sdk::status::retry && !plan_.is_pattern && entry.is_at_origin())) throw;
+        if (failed.answer == sdk::status::disconnected ||
+            (failed.answer != sdk::status::retry && !plan_.is_pattern && entry.is_at_origin()))
+            throw;
         if (failed.answer == sdk::status::retry)
             tracker_.note_outdated(entry.number);
         else
@@ -301,6 +308,7 @@ std::shared_ptr<open_file> tracked_files::open(const tracked_file& entry, std::u
 // ---- Reading ----
 
 std::shared_ptr<open_file> tracked_files::next(bool drains) {
+    if (phase_ < phase::connected) connect();
     tracker_.set_drains(drains);
     if (std::exchange(phase_, phase::reading) != phase::reading && inbox_) has_read_since_listing_ = true;
     if (queue_)
@@ -310,7 +318,7 @@ std::shared_ptr<open_file> tracked_files::next(bool drains) {
         if (must_await_acknowledgements()) return nullptr;
         if (std::shared_ptr<open_file> file = open_next()) return file;
         report_waiting();
-        if (!drains && has_grown()) return current_;
+        if (has_grown()) return current_;
         const bool was_comparing = probe_.is_comparing();
         if (was_comparing) probe_.continue_comparison();
         if (probe_.is_comparing() || listings == max_eager_listings || (!was_comparing && !is_listing_due(drains))) return nullptr;
@@ -344,7 +352,7 @@ bool tracked_files::must_await_acknowledgements() const {
 
 bool tracked_files::has_grown() {
     const tracked_file* const entry = current_ ? tracker_.table().find(current_->number) : nullptr;
-    if (entry == nullptr || entry->kind == selection::excluded || (entry->is_blank() && !queue_)) return false;
+    if (entry == nullptr || entry->is_drained || entry->kind == selection::excluded || (entry->is_blank() && !queue_)) return false;
     return current_->bytes.size() != current_->bytes.position() || current_->bytes.is_cut();
 }
 
@@ -414,7 +422,8 @@ void tracked_files::note_end(open_file& file, std::uint64_t position, bool has_r
     const bool is_final = !plan_.awaits_acknowledgements();
     const std::int64_t changed = look_at_open(file.bytes.descriptor()).value_or(file_look{}).changed;
     const bool digests = is_final && !entry->is_packed && !tracker_.rules().drains;
-    const std::optional<fingerprint> print = print_at(file, entry->read_print, entry->is_packed ? file.bytes.position() : position, digests);
+    const std::optional<fingerprint> print =
+        print_at(file, entry->read_print, entry->is_packed ? file.bytes.position() : position, digests);
     if (!print) return note_cut(file);
     tracker_.note_end(file.number, {file.bytes.position(), changed, position, *print}, has_rest, now());
     if (is_final) tracker_.settle(file.number, 0, entry->read, print);
@@ -460,7 +469,8 @@ void tracked_files::settle(std::uint64_t number, std::uint32_t messages, const r
                                 entry->settled.dead_letters + progress.dead_letters};
     std::optional<fingerprint> print;
     try {
-        const std::uint64_t length = entry->is_packed ? (file != nullptr ? file->bytes.position() : 0) : std::min(settled.position, entry->read.position);
+        const std::uint64_t length =
+            entry->is_packed ? (file != nullptr ? file->bytes.position() : 0) : std::min(settled.position, entry->read.position);
         if (file != nullptr && length > 0) print = print_at(*file, entry->print, length, !entry->is_packed && !queue_);
         if (file != nullptr) tracker_.note_written(number, look_at_open(file->bytes.descriptor()).value_or(file_look{}).changed);
         if (file != nullptr && length > 0 && !print) tracker_.note_cut(number, entry->written);
@@ -510,7 +520,8 @@ void tracked_files::go_back(std::span<const lost_records> lost) {
     };
     for (const lost_records& records : lost) {
         const auto entries = table.entries() | std::views::values;
-        const auto found = std::ranges::find_if(entries, [&](const tracked_file& entry) { return entry.id == records.id && !entry.is_lost(); });
+        const auto found =
+            std::ranges::find_if(entries, [&](const tracked_file& entry) { return entry.id == records.id && !entry.is_lost(); });
         if (found == entries.end()) continue;
         set_back(*found, settings_.is_group() ? records.position : 0);
         for (const tracked_file& later : entries)
@@ -558,7 +569,8 @@ std::optional<std::uint64_t> tracked_files::lag(const open_file* reading, std::u
         if (!is_followed || entry.is_damaged || (entry.is_blank() && entry.end == end_state::seen)) continue;
         const std::uint64_t size = held != descriptors_.end() ? held->second->bytes.size() : entry.size;
         std::uint64_t done = entry.has_rest || !entry.read_size ? (entry.is_packed ? 0 : entry.read.position) : *entry.read_size;
-        if (reading != nullptr && reading->number == number) done = entry.is_packed ? reading->bytes.position() : position - reading->removed;
+        if (reading != nullptr && reading->number == number)
+            done = entry.is_packed ? reading->bytes.position() : position - reading->removed;
         bytes += std::max(size, done) - done;
     }
     return bytes;

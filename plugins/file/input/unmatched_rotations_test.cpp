@@ -1,4 +1,3 @@
-#include <chrono>
 #include <functional>
 #include <optional>
 
@@ -21,7 +20,7 @@ void rotate(const scratch& dir, const std::string& name, compression packing = c
 
 }  // namespace
 
-TEST_CASE("a rotation that leaves the pattern is reported once if it has unread records") {
+TEST_CASE("a rotation that leaves the pattern is finished") {
     for (const auto& [name, packing] : {std::pair("a.log.1", compression::none), std::pair("a.log-20260102.gz", compression::gzip),
                                         std::pair("a.log.1.zst", compression::zstd)})
         for (const bool has_unread : {false, true})
@@ -40,17 +39,16 @@ TEST_CASE("a rotation that leaves the pattern is reported once if it has unread 
                 rotate(dir, name, packing);
                 fs::rename(dir / "next", dir / "a.log");
                 if (restarts) input.emplace(dir, group);
-                CHECK(input->next() == texts{"a3"});
+                CHECK(input->next() == (has_unread ? texts{"a2", "a3"} : texts{"a3"}));
                 write_file(dir / "a.log", "a4\n", true);
                 CHECK(input->next() == texts{"a4"});
-                CHECK(input->host.counts["source_gaps"] == (has_unread ? 1 : 0));
-                if (has_unread) CHECK(input->host.warnings.at(0).find(name) != std::string::npos);
+                CHECK(input->host.warnings.empty());
                 input.reset();
                 CHECK(reader(dir, group).host.warnings.empty());
             }
 }
 
-TEST_CASE("a file that the pattern never saw is reported after its rotation") {
+TEST_CASE("a file that the pattern never saw is read after its rotation") {
     for (const char* name : {"a.log.1", "a.log-2026010203.backup"}) {
         const scratch dir;
         write_file(dir / "a.log", "1\n");
@@ -59,19 +57,23 @@ TEST_CASE("a file that the pattern never saw is reported after its rotation") {
         write_file(dir / name, "2\n");
         write_file(dir / "a.log", "3\n");
         reader input(dir, group, true);
-        CHECK(input.all() == texts{"3"});
-        CHECK(input.host.counts["source_gaps"] == 1);
+        CHECK(input.all() == texts{"2", "3"});
+        CHECK(input.host.warnings.empty());
     }
 }
 
-TEST_CASE("a rotation is no gap if it is matched, excluded, empty, being compressed or older than the file that was read") {
+TEST_CASE("a rotation is no gap if it is matched, excluded, empty, being compressed or older than the input") {
     const scratch dir;
     std::string pattern = "*.log", options = R"("format":"lines")";
     std::function<void()> rotation = [&] {
         write_file(dir / "a.log", "2\n", true);
         rotate(dir, "a.log.1");
     };
-    SUBCASE("matched") { pattern = "*.log*"; }
+    texts expected{"3"};
+    SUBCASE("matched") {
+        pattern = "*.log*";
+        expected = {"2", "3"};
+    }
     SUBCASE("excluded") { options += R"(,"exclude":["*.1"])"; }
     SUBCASE("empty") {
         rotation = [&] {
@@ -87,23 +89,19 @@ TEST_CASE("a rotation is no gap if it is matched, excluded, empty, being compres
         };
     }
     SUBCASE("older") {
-        if (mqb::file::look_at_path(dir.path).value().born == 0) return;  // then its age cannot be compared
-        rotation = [&] {
-            write_file(dir / "a.log.1", "last year\n");
-            fs::last_write_time(dir / "a.log.1", fs::file_time_type::clock::now() - std::chrono::hours(1));
-            rotate(dir, "elsewhere");
-        };
+        write_file(dir / "a.log.1", "last year\n");
+        rotation = [&] { rotate(dir, "elsewhere"); };
     }
     write_file(dir / "a.log", "1\n");
     CHECK(reader(dir, group, true, pattern, options).all() == texts{"1"});
     rotation();
     write_file(dir / "a.log", "3\n");
     reader input(dir, group, true, pattern, options);
-    CHECK(input.all().at(0) == "3");
+    CHECK(input.all() == expected);
     CHECK(input.host.warnings.empty());
 }
 
-TEST_CASE("an unread rotation is reported although the new file begins with all that was read of it") {
+TEST_CASE("an unread rotation is finished although the new file begins with all that was read of it") {
     const scratch dir;
     const std::string header = "#Fields: date time method uri status\n";
     write_file(dir / "a.log", header);
@@ -113,8 +111,25 @@ TEST_CASE("an unread rotation is reported although the new file begins with all 
     rotate(dir, "a.log.1");
     write_file(dir / "a.log", header + "2\n");
     reader input(dir, group, true);
-    CHECK(input.all().back() == "2");
-    CHECK(input.host.counts["source_gaps"] == 1);
+    CHECK(input.all() == texts{"1", header.substr(0, header.size() - 1), "2"});
+    CHECK(input.host.warnings.empty());
+}
+
+TEST_CASE("a file that was begun is finished in a subdirectory, and reported if it has left for good") {
+    const scratch dir;
+    const scratch other_place;
+    fs::create_directory(dir / "old");
+    write_file(dir / "a.log", "1\n");
+    CHECK(reader(dir, group, true, "*.log*").all() == texts{"1"});
+    write_file(dir / "a.log", "2\n", true);
+    bool stays_near = true;
+    SUBCASE("in a subdirectory") {}
+    SUBCASE("elsewhere") { stays_near = false; }
+    fs::rename(dir / "a.log", stays_near ? dir / "old/a.log.1" : other_place / "a.log.1");
+    write_file(dir / "a.log", "3\n");
+    reader input(dir, group, true, "*.log*");
+    CHECK(input.all() == (stays_near ? texts{"2", "3"} : texts{"3"}));
+    CHECK(input.host.counts["source_gaps"] == (stays_near ? 0 : 1));
 }
 
 TEST_CASE("what follows the last record of a rotation is no gap") {

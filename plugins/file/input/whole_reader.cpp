@@ -56,7 +56,8 @@ read_progress whole_reader::start_of(const open_file& file) const {
     if (!is_text || file.earlier_size == 0 || start.position == 0 || start.records == 0) return start;
     const std::string last_byte = bytes_at(file.bytes.descriptor(), file.earlier_size - 1, 1);
     if (last_byte.find_first_of(settings_.stored_bytes_of(settings_.delimiter_byte())) == 0) return start;
-    host_.warning(subject_of(file.origin), " has grown after record ", start.records, " was delivered, so that record is delivered again in full");
+    host_.warning(subject_of(file.origin), " has grown after record ", start.records,
+                  " was delivered, so that record is delivered again in full");
     --start.position;
     --start.records;
     return start;

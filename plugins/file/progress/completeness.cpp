@@ -58,7 +58,8 @@ ending ending_of(const tracked_file& entry, bool is_superseded, const tracking_r
         const writer_state state = writers();
         const bool is_unwritten = state == writer_state::absent || (state == writer_state::closed && (entry.is_packed || !is_superseded));
         if (has_waited && is_unwritten) return ending::finished;
-        if (state != writer_state::present && quiet >= std::max(rules.quiet_time(), rules.record_timeout.value_or(0))) return ending::finished;
+        if (state != writer_state::present && quiet >= std::max(rules.quiet_time(), rules.record_timeout.value_or(0)))
+            return ending::finished;
     }
     if (rules.record_timeout && (rules.drains ? quiet : observed_quiet(entry, now)) >= *rules.record_timeout) return ending::idle;
     return rules.last_record_time && !has_waited ? ending::closing : ending::open;

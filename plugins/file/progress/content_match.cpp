@@ -50,11 +50,11 @@ likeness is_shorter_copy(const tracked_file& entry, probed_file& file, bool is_p
     return same_if(text_size < known_size);
 }
 
-likeness is_prefix(probed_file& copy, bool is_packed, probed_file& original) {
+likeness is_prefix(probed_file& copy, bool is_packed, probed_file& original, bool may_be_empty) {
     if (!is_packed) return same_if(fingerprint().at(copy.size(), copy).is_in(original));
     std::optional<text_outline> text = unpacked_head(copy);
     if (!text) return likeness::undecided;
-    if (original.read(0, text->head().size()) != text->head()) return likeness::different;
+    if ((text->head().empty() && !may_be_empty) || original.read(0, text->head().size()) != text->head()) return likeness::different;
     text = copy.outline({std::numeric_limits<std::uint64_t>::max(), 0}, true);
     return text ? same_if(text->print().is_in(original)) : likeness::undecided;
 }

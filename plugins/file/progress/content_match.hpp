@@ -21,7 +21,8 @@ text_match has_packed_text(const tracked_file& entry, probed_file& packed);
 // Whether the file begins like the entry, but ends before the position that was read. `text_size` gets its size.
 likeness is_shorter_copy(const tracked_file& entry, probed_file& file, bool is_packed, std::uint64_t& text_size);
 
-// Whether the plain file `original` begins with all the text of `copy`.
-likeness is_prefix(probed_file& copy, bool is_packed, probed_file& original);
+// Whether the plain file `original` begins with all the text of `copy`. A packed file without text may be damaged, so it counts only
+// with `may_be_empty`.
+likeness is_prefix(probed_file& copy, bool is_packed, probed_file& original, bool may_be_empty);
 
 }  // namespace mqb::file

@@ -35,8 +35,8 @@ bool lacks_later_rotation(const tracked_file& entry, unsigned number, const file
 std::optional<gap_kind> gap_of(const tracked_file& entry, const tracking_rules& rules, file_probe& probe) {
     if (entry.role != file_role::followed || entry.end == end_state::reported || entry.kind == selection::excluded) return std::nullopt;
     if (entry.is_blank() && entry.end == end_state::seen) return std::nullopt;
-    const bool is_rotated_name =
-        rules.is_pattern && std::ranges::any_of(originals_of(entry.path), [&](const original_name& one) { return probe.matches(one.path); });
+    const bool is_rotated_name = rules.is_pattern && std::ranges::any_of(originals_of(entry.path),
+                                                                         [&](const original_name& one) { return probe.matches(one.path); });
     const bool has_own_name = entry.path == entry.origin && !is_rotated_name;
     if (entry.state == file_state::overwritten && has_own_name && entry.end != end_state::seen) return gap_kind::truncated;
     const std::uint64_t read_size = entry.read_size.value_or(entry.is_packed || !rules.counts_bytes ? 0 : entry.read.position);
@@ -350,7 +350,8 @@ void file_tracker::settle(std::uint64_t number, std::uint32_t messages, const re
     entry->settled_size.reset();
     if (rules_.counts_bytes) entry->settled.position = std::min(progress.position, entry->read.position);  // a copy can be shorter
     if (print) entry->print = *print;
-    if (!print && rules_.counts_bytes && !entry->is_packed && entry->read_print.length == entry->settled.position) entry->print = entry->read_print;
+    if (!print && rules_.counts_bytes && !entry->is_packed && entry->read_print.length == entry->settled.position)
+        entry->print = entry->read_print;
     if (print && print->length >= entry->read_print.length) entry->read_print = *print;
     state_.table.touch(*entry);
     save_if_finished(*entry);

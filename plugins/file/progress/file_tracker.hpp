@@ -112,7 +112,7 @@ private:
     tracking_state state_;
     moment listed_at_;
     std::deque<std::uint64_t> queue_;
-    std::set<std::string> written_origins_;                // a file with data has that name
+    std::set<std::string> written_origins_;              // a file with data has that name
     std::multimap<std::string, std::uint64_t> rotated_;  // recently, by origin
     std::vector<file_gap> gaps_;
     std::optional<waiting_file> waiting_;

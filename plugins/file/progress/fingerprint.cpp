@@ -86,7 +86,9 @@ bool text_outline::add(std::string_view bytes) {
     return !has_more_ || head_.size() < fingerprint::head_bytes;
 }
 
-bool text_outline::has_tail(const sample& tail) const noexcept { return tail.size == 0 || sample::of(last_bytes(tail_, tail.size)) == tail; }
+bool text_outline::has_tail(const sample& tail) const noexcept {
+    return tail.size == 0 || sample::of(last_bytes(tail_, tail.size)) == tail;
+}
 
 fingerprint text_outline::print() const {
     fingerprint print = fingerprint::of_head(head_);

@@ -49,9 +49,9 @@ struct saved_file {
     file_id id;
     std::uint64_t size = 0;
     std::int64_t changed = 0;
-    std::int64_t begun = 0;  // `changed` when the entry was made
+    std::int64_t begun = 0;    // `changed` when the entry was made
     std::int64_t written = 0;  // no byte that was read is newer; it can be ahead of `changed`
-    fingerprint print;       // of the stored bytes
+    fingerprint print;         // of the stored bytes
     read_progress settled;
     std::optional<std::uint64_t> settled_size;  // at this size, the file has nothing left to deliver
 

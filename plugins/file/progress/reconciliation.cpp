@@ -18,6 +18,10 @@ bool is_rotation_of(const std::vector<original_name>& originals, const std::stri
     return std::ranges::any_of(originals, [&](const original_name& one) { return one.kind != renaming::compression && one.path == path; });
 }
 
+bool is_compressed_name_of(std::string_view path, std::string_view plain) {
+    return has_compressed_name(path) && path.substr(0, path.rfind('.')) == plain;
+}
+
 bool has_infix_name(const tracked_file& entry) {
     const auto is_it = [&](const original_name& one) { return one.kind == renaming::infix && one.path == entry.origin; };
     return std::ranges::any_of(originals_of(entry.path), is_it);
@@ -87,7 +91,8 @@ const listed_file* reconciliation::find_listed(const tracked_file& entry) const 
     if (entry.was_listed || entry.was_sought) return nullptr;
     for (auto other = listed_.lower_bound({entry.id.inode}); other != listed_.end() && other->first.inode == entry.id.inode; ++other) {
         const file_id& id = other->first;
-        if (id.name == entry.id.name && (entry.id.born == 0 ? id.device == entry.id.device : id.born == entry.id.born)) return other->second;
+        if (id.name == entry.id.name && (entry.id.born == 0 ? id.device == entry.id.device : id.born == entry.id.born))
+            return other->second;
     }
     return nullptr;
 }
@@ -148,7 +153,8 @@ void reconciliation::move(tracked_file& entry, const listed_file& file) {
         if (was_at_origin && (file.path != entry.origin || state == file_state::detached)) entry.rotated_at = now_.steady;
         if (state == file_state::detached && entry.state != state) entry.placed_in = state_.listings;
         // While nobody looked, further files can have had the name, and be gone too.
-        if (state == file_state::detached && was_at_origin && now_.steady - entry.listed_at >= default_quiet_time) entry.end = end_state::doubtful;
+        if (state == file_state::detached && was_at_origin && now_.steady - entry.listed_at >= default_quiet_time)
+            entry.end = end_state::doubtful;
         const bool is_rotated = family_of(file.path) == family_of(entry.origin) || is_rotation_of(originals_of(file.path), entry.origin);
         const bool has_own_name = !is_rotated || !rules_.follows_rotation() || family_of(file.path) == file.path;
         if (file.kind == selection::matched && has_own_name) entry.origin = file.path;
@@ -186,7 +192,8 @@ likeness reconciliation::verify(tracked_file& entry, const listed_file& file) {
     const bool may_learn = counts_stored_bytes && entry.read_print.head.size < std::min<std::uint64_t>(file.size, fingerprint::head_bytes);
     const std::string head = may_learn ? lasting_head((*opened)->read(0, fingerprint::head_bytes)) : "";
     const likeness result = has_stored_bytes(entry, **opened, is_rewritten && file.size <= max_rewritten_bytes);
-    if (result == likeness::same && head.size() > entry.read_print.head.size && entry.read_print.head.begins(head)) lengthen_head(entry, head, (*opened)->changed());
+    if (result == likeness::same && head.size() > entry.read_print.head.size && entry.read_print.head.begins(head))
+        lengthen_head(entry, head, (*opened)->changed());
     return result;
 }
 
@@ -237,9 +244,12 @@ void reconciliation::collect_candidates() {
         const auto claim = claimed_.find(id);
         tracked_file* const entry = claim == claimed_.end() ? nullptr : claim->second;
         if (entry != nullptr && (!entry->is_blank() || entry->role == file_role::ignored || file->size == 0)) continue;
-        if (entry == nullptr && (file->kind == selection::detached || (file->kind != selection::matched && rules_.way != reading_way::follow))) continue;
+        if (entry == nullptr &&
+            (file->kind == selection::detached || (file->kind != selection::matched && rules_.way != reading_way::follow)))
+            continue;
         candidate& unknown = candidates_.emplace_back(candidate{file, entry, home_of(*file), {}, {}});
-        if (rules_.follows_rotation() && (rules_.is_pattern || file->kind != selection::matched)) unknown.originals = originals_of(unknown.home);
+        if (rules_.follows_rotation() && (rules_.is_pattern || file->kind != selection::matched))
+            unknown.originals = originals_of(unknown.home);
         if (file->size > 0) inspect(unknown);
     }
     std::erase_if(state_.copies, [this](const auto& copy) { return !listed_.contains(copy.first); });
@@ -295,8 +305,11 @@ std::vector<tracked_file*> reconciliation::possible_originals(const candidate& u
                                         entry.is_packed == unknown.is_packed && (!entry.was_listed || is_telling);
             const bool has_evidence = entry.state == file_state::overwritten || is_telling;
             const bool may_be_older = entry.read.position == 0 && entry.role == file_role::followed && unknown.file->changed < entry.begun;
-            const bool may_be_copied = !entry.is_packed || (unknown.is_packed && (entry.state == file_state::overwritten || unknown.file->kind != selection::matched));
-            const bool is_rotation = entry.is_lost() && !may_be_older && !entry.is_vague() && may_be_copied && unknown.file->path != entry.origin &&
+            const bool may_be_copied =
+                !entry.is_packed ||
+                (unknown.is_packed && (entry.state == file_state::overwritten || unknown.file->kind != selection::matched));
+            const bool is_rotation = entry.is_lost() && !may_be_older && !entry.is_vague() && may_be_copied &&
+                                     unknown.file->path != entry.origin &&
                                      (unknown.is_packed || unknown.file->kind != selection::matched ||
                                       (has_evidence && is_rotation_of(unknown.originals, entry.origin)));
             const bool may_be_ignored = entry.role == file_role::followed || unknown.file->kind != selection::matched;
@@ -345,10 +358,11 @@ likeness reconciliation::is_copy_of_replacement(const candidate& unknown, probed
     const auto other = candidate_at_.find(entry.path);
     if (entry.state == file_state::overwritten || other == candidate_at_.end() || other->second == &unknown) return likeness::different;
     const candidate& replacement = *other->second;
-    if (replacement.status == candidate::decided || replacement.status == candidate::denied || entry.was_replaced) return likeness::different;
+    if (replacement.status == candidate::decided || replacement.status == candidate::denied || entry.was_replaced)
+        return likeness::different;
     const auto opened = probe_.open(*replacement.file);
     if (!opened) return likeness::undecided;
-    const likeness result = is_prefix(file, unknown.is_packed, **opened);
+    const likeness result = is_prefix(file, unknown.is_packed, **opened, false);
     return replacement.head.is_in(**opened) ? result : likeness::undecided;
 }
 
@@ -487,9 +501,12 @@ bool reconciliation::may_have_had_name(const candidate& unknown, const original_
         if (!state_.baseline->saved_at) return false;
         std::optional<std::int64_t> last_read;
         for (const tracked_file* entry : followed)
-            if (!entry->is_lost() && entry->is_saved && entry->settled.position > 0) last_read = std::max(last_read.value_or(entry->changed), entry->changed);
+            if (!entry->is_lost() && entry->is_saved && entry->settled.position > 0)
+                last_read = std::max(last_read.value_or(entry->changed), entry->changed);
         const tracked_file* const current = living_at(original.path);
-        if ((current != nullptr && current->is_saved && current->settled.position > 0) || file.changed < last_read.value_or(*state_.baseline->saved_at)) return false;
+        if ((current != nullptr && current->is_saved && current->settled.position > 0) ||
+            file.changed < last_read.value_or(*state_.baseline->saved_at))
+            return false;
     }
     if (is_steady(original.path) || (rules_.is_pattern && followed.empty())) return false;
     if (file.kind == selection::elsewhere) {
@@ -527,19 +544,23 @@ likeness reconciliation::compare_with_living(const candidate& unknown) {
         const tracked_file* const entry = living_at(path);
         const bool may_be_copied = is_twin || (!is_first_listing && (original.kind != renaming::infix || file.kind != selection::matched));
         if (entry != nullptr && may_be_copied && entry->id != file.id) originals.push_back(entry);
-        for (const tracked_file* other : entries_of(original.path))
-            if (other->state == file_state::detached) originals.push_back(other);
+        // logrotate's `renamecopy` copies the log from a temporary name.
+        for (const tracked_file* other : entries_of(original.path)) {
+            const bool is_aside = other->state == file_state::present && other->kind == selection::elsewhere &&
+                                  !is_rotation_of(originals_of(home_of(other->as_listed())), other->origin);
+            if ((other->state == file_state::detached || is_aside) && other->id != file.id) originals.push_back(other);
+        }
     }
     for (auto [next, last] = departed_.equal_range(family_of(unknown.home)); next != last && unknown.is_packed; ++next)
-        if (next->second->state == file_state::detached && !std::ranges::contains(originals, next->second)) originals.push_back(next->second);
+        if (next->second->state == file_state::detached && !std::ranges::contains(originals, next->second))
+            originals.push_back(next->second);
 
     const auto known = state_.copies.find(file.id);
     if (known != state_.copies.end() && known->second.size == file.size && known->second.changed == file.changed) {
         const auto original = std::ranges::find(originals, known->second.original, &saved_file::number);
         if (original != originals.end() && (*original)->id == known->second.original_id) {
-            const bool is_twin = unknown.is_packed && file.path.substr(0, file.path.rfind('.')) == (*original)->path;
-            if ((*original)->is_at_origin() && !is_twin && now_.steady - known->second.since >= max_copy_time)
-                state_.copies.erase(known);
+            const bool is_twin = is_compressed_name_of(file.path, (*original)->path);
+            if ((*original)->is_at_origin() && !is_twin && now_.steady - known->second.since >= max_copy_time) state_.copies.erase(known);
             return likeness::same;
         }
     }
@@ -554,9 +575,11 @@ likeness reconciliation::compare_with_living(const candidate& unknown) {
     for (const tracked_file* const entry : originals) {
         if (entry->is_denied || (entry->is_packed && !unknown.is_packed)) continue;
         const auto original = probe_.open(entry->as_listed());
-        likeness result = original ? is_prefix(**copy, unknown.is_packed && !entry->is_packed, **original) : likeness::undecided;
+        const bool is_twin = is_compressed_name_of(file.path, entry->path);
+        likeness result = original ? is_prefix(**copy, unknown.is_packed && !entry->is_packed, **original, is_twin) : likeness::undecided;
         if (result == likeness::different && entry->state == file_state::detached && !entry->is_blank())
-            result = unknown.is_packed && !entry->is_packed ? has_packed_text(*entry, **copy).result : has_stored_bytes(*entry, **copy, false);
+            result =
+                unknown.is_packed && !entry->is_packed ? has_packed_text(*entry, **copy).result : has_stored_bytes(*entry, **copy, false);
         if (result == likeness::same) state_.copies[file.id] = {file.size, file.changed, entry->number, entry->id, now_.steady};
         // The comparison says nothing if the original was truncated or rotated meanwhile.
         if (result == likeness::different && !is_intact(*entry)) result = likeness::undecided;
@@ -630,7 +653,8 @@ void reconciliation::ignore(candidate& unknown, const std::string& origin, bool 
     if (!state_.baseline && current != nullptr && !current->is_denied && !is_intact(*current)) return hold(origin);
     if (!state_.baseline && state_.held_origins.contains(origin)) return;
     const auto opened = probe_.open(*unknown.file);
-    if (!state_.baseline && current != nullptr && current->is_confirmed && may_be_truncated_copy && unknown.file->changed >= current->begun) {
+    if (!state_.baseline && current != nullptr && current->is_confirmed && may_be_truncated_copy &&
+        unknown.file->changed >= current->begun) {
         // If all that is known of a log is a header, which the next one repeats, only such a copy reveals its truncation.
         const bool is_packed_text = unknown.is_packed && !current->is_packed;
         likeness copy = likeness::undecided;
@@ -647,15 +671,16 @@ void reconciliation::ignore(candidate& unknown, const std::string& origin, bool 
     table_.touch(entry);
 }
 
-// What is appended after the listing is read, and so is the record that is being written.
+// The record that is being written is read.
 void reconciliation::skip_existing(tracked_file& entry) {
     const auto opened = probe_.open(entry.as_listed());
     if (!opened) return;
     probed_file& file = **opened;
     const bool has_offsets = rules_.counts_bytes && !entry.is_packed;
-    const std::uint64_t end = has_offsets ? file.end_of_records(entry.size) : entry.size;
+    const std::uint64_t size = has_offsets ? file.size() : entry.size;
+    const std::uint64_t end = has_offsets ? file.end_of_records(size) : size;
     const fingerprint print = entry.print.at(end, file);
-    if (!entry.print.is_in(file) || file.size() < entry.size) return;
+    if (!entry.print.is_in(file) || file.size() < size) return;
     entry.print = entry.read_print = print;
     entry.settled.position = entry.read.position = has_offsets ? end : 0;
     entry.settled_size = entry.read_size = end;

@@ -33,7 +33,7 @@ struct tracking_rules {
     bool trusts_file_times = true;      // they come from this machine's clock
     std::string_view trailer;           // bytes at the end of a file that appending may replace
     std::optional<std::int64_t> stated_quiet_time;
-    std::optional<std::int64_t> record_timeout;   // of a record of several lines
+    std::optional<std::int64_t> record_timeout;    // of a record of several lines
     std::optional<std::int64_t> last_record_time;  // replaces the quiet time for the last record of a file without a writer
 
     [[nodiscard]] bool follows_rotation() const noexcept { return way == reading_way::follow || way == reading_way::queue; }

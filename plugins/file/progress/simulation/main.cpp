@@ -26,15 +26,16 @@ void print_records(std::string_view name, const std::set<std::string>& records) 
 void print_script(const scenario& history) {
     constexpr std::array names{"open",      "write", "pack",  "close", "rename", "remove", "truncate",
                                "copy_time", "sleep", "start", "stop",  "kill",   "drain",  "sync"};
-    std::cout << "{\"path\":" << quoted(history.path) << ",\"is_inbox\":" << history.is_inbox << ",\"max_gaps\":" << history.max_gaps << ',';
+    std::cout << "{\"path\":" << quoted(history.path) << ",\"is_inbox\":" << history.is_inbox << ",\"max_gaps\":" << history.max_gaps
+              << ',';
     print_records("written", history.written);
     print_records("expected", history.expected);
     print_records("forbidden", history.forbidden);
     print_records("watched", history.watched);
     std::cout << "\"steps\":[";
     for (const step& one : history.steps)
-        std::cout << (&one == history.steps.data() ? "[" : ",[") << quoted(names.at(static_cast<std::size_t>(one.what))) << ',' << one.handle
-                  << ',' << quoted(one.path) << ',' << quoted(one.text) << ',' << one.number << ']';
+        std::cout << (&one == history.steps.data() ? "[" : ",[") << quoted(names.at(static_cast<std::size_t>(one.what))) << ','
+                  << one.handle << ',' << quoted(one.path) << ',' << quoted(one.text) << ',' << one.number << ']';
     std::cout << "]}\n";
 }
 
@@ -54,7 +55,8 @@ bool is_found(planted_fault fault) {
     for (std::uint64_t seed = 1; seed <= max_seeds; ++seed) {
         const std::string violation = simulate(generate(seed), seed, fault);
         if (violation.empty()) continue;
-        std::cout << "planted fault " << static_cast<int>(fault) << " was found by seed " << seed << ": " << violation.substr(0, 60) << '\n';
+        std::cout << "planted fault " << static_cast<int>(fault) << " was found by seed " << seed << ": " << violation.substr(0, 60)
+                  << '\n';
         return true;
     }
     std::cout << "planted fault " << static_cast<int>(fault) << " was not found\n";

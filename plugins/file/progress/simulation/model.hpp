@@ -93,7 +93,9 @@ inline void model::apply(const step& one) {
             ++handles[one.handle]->writers;
             break;
         case action::write: append(one.text); break;
-        case action::pack: append(one.number == 0 ? '\x1f' + one.text.substr(0, one.text.size() / 2) : one.text.substr(one.text.size() / 2) + '\x1e'); break;
+        case action::pack:
+            append(one.number == 0 ? '\x1f' + one.text.substr(0, one.text.size() / 2) : one.text.substr(one.text.size() / 2) + '\x1e');
+            break;
         case action::close:
             --handles.at(one.handle)->writers;
             handles.erase(one.handle);

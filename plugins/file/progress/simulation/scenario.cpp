@@ -107,7 +107,8 @@ private:
     // ---- Rotation ----
 
     [[nodiscard]] std::string rotated_name(const std::string& log, int number) const {
-        return rotations_ + log.substr(log.find('/') + 1) + (is_dated_ ? "-" + std::to_string(20'260'000 + number) : "." + std::to_string(number));
+        return rotations_ + log.substr(log.find('/') + 1) +
+               (is_dated_ ? "-" + std::to_string(20'260'000 + number) : "." + std::to_string(number));
     }
     void shift_numbers(const std::string& log) {
         for (int number = counts_[log]; number > 0; --number) {
@@ -293,8 +294,8 @@ private:
     std::vector<std::string> logs_;
     std::map<std::string, int> counts_;  // of the rotations of each log
     std::set<std::string> rotated_logs_;
-    std::string rotations_;              // their directory
-    int compression_ = 0;                // never, at once, or with the next rotation
+    std::string rotations_;  // their directory
+    int compression_ = 0;    // never, at once, or with the next rotation
     bool copies_ = false, is_dated_ = false, is_lossy_ = false;
     bool is_running_ = false, is_rotating_ = false;
 };

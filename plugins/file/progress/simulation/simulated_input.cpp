@@ -167,7 +167,9 @@ private:
         const file_handle named = world_.disk.at(file.path);
         return named && world_.id_of(*named) == file.id;
     }
-    bool matches(const std::string& path) override { return ::fnmatch(world_.history.path.c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0; }
+    bool matches(const std::string& path) override {
+        return ::fnmatch(world_.history.path.c_str(), path.c_str(), FNM_PATHNAME | FNM_PERIOD) == 0;
+    }
 
     std::optional<selection> select(const std::string& path, const file_id& id, bool is_wide) {
         if (matches(path)) return selection::matched;
@@ -196,7 +198,8 @@ private:
         for (const auto& [number, held] : descriptors_) {
             const tracked_file* const entry = tracker_.table().find(number);
             if (entry != nullptr && !std::ranges::contains(listed, held.file))
-                listing.files.push_back({entry->path, world_.id_of(*held.file), held.file->bytes.size(), held.file->changed, selection::detached});
+                listing.files.push_back(
+                    {entry->path, world_.id_of(*held.file), held.file->bytes.size(), held.file->changed, selection::detached});
         }
         listed.clear();
         listed_at_ = now.steady;
@@ -257,7 +260,8 @@ private:
         const std::string text = at.file->text();
         const reached_end end{at.file->bytes.size(), at.file->changed, 0, {}};
         batch given{at.number, at.position, {}};
-        for (std::size_t next = 0; (next = text.find('\n', given.end)) != std::string::npos && (given.records.empty() || world_.chance(70));) {
+        for (std::size_t next = 0;
+             (next = text.find('\n', given.end)) != std::string::npos && (given.records.empty() || world_.chance(70));) {
             given.records.push_back(text.substr(given.end, next - given.end));
             given.end = next + 1;
         }

@@ -29,7 +29,7 @@ private:
     unpacked_stream stream_;
     record_decoder decoder_;
     std::uint64_t position_ = 0;
-    std::vector<std::uint64_t> ends_;  // of the current batch, to number its lines
+    std::vector<std::uint64_t> ends_;          // of the current batch, to number its lines
     std::vector<std::uint32_t> skipped_rows_;  // the size of the batch at each one that position_ does not count yet
     bool is_at_end_ = false;
 };

@@ -192,7 +192,8 @@ void record_decoder::convert_ends(std::size_t first) {
 
 // From 1. It is 0 if the records are bytes, whose lines are not counted.
 std::uint64_t record_decoder::line_of(std::size_t index) const {
-    if (is_binary(options_.format) || (options_.format == record_format::raw && !text_.encoding().is_stated() && line_key_.empty())) return 0;
+    if (is_binary(options_.format) || (options_.format == record_format::raw && !text_.encoding().is_stated() && line_key_.empty()))
+        return 0;
     return 1 + lines_ + count_lines(unread().substr(0, index), intake_->line_end());
 }
 
