@@ -13,7 +13,7 @@ mqb_add_python_test(e2e.file_csv_output file_csv_output_test.py PLUGINS file TIM
 mqb_add_python_test(e2e.file_disk_full file_disk_full_test.py PLUGINS file dir_spool TIMEOUT 600)
 mqb_add_python_test(e2e.file_defaults file_defaults_test.py PLUGINS file)
 mqb_add_python_test(e2e.file_idle file_idle_test.py PLUGINS file)
-mqb_add_python_test(e2e.file_inbox file_inbox_test.py Inbox Detection PLUGINS file)
+mqb_add_python_test(e2e.file_inbox file_inbox_test.py Inbox InboxOfAnotherUser Detection PLUGINS file)
 mqb_add_python_test(chaos.kill_inbox file_inbox_test.py Kills PLUGINS file TIMEOUT 900)
 mqb_add_python_test(chaos.kill_logrotate kill_logrotate_test.py PLUGINS file TIMEOUT 600)
 mqb_add_python_test(e2e.file_modes file_modes_test.py PLUGINS file TIMEOUT 600)

@@ -392,7 +392,15 @@ std::optional<fingerprint> tracked_files::print_at(open_file& file, const finger
 
 ending tracked_files::judge_end(open_file& file) {
     const std::int64_t changed = look_at_open(file.bytes.descriptor()).value_or(file_look{}).changed;
-    return tracker_.judge_end(file.number, {file.bytes.position(), changed, 0, {}}, now());
+    const ending end = tracker_.judge_end(file.number, {file.bytes.position(), changed, 0, {}}, now());
+    if (end != ending::open || !settings_.record_start || descriptors_.size() <= max_waiting_descriptors) return end;
+    // A record of complete lines does not wait in a file that cannot stay open.
+    const auto is_waiting = [&](std::uint64_t number) {
+        const tracked_file* const entry = tracker_.table().find(number);
+        return number != file.number && entry != nullptr && entry->has_rest;
+    };
+    const auto waiting = std::ranges::count_if(descriptors_ | std::views::keys, is_waiting);
+    return std::cmp_less(waiting, max_waiting_descriptors) ? ending::open : ending::idle;
 }
 
 void tracked_files::note_given(open_file& file, std::uint32_t messages, const read_progress& progress) {

@@ -12,6 +12,7 @@ import subprocess
 from typing import Any
 
 import bridge
+from other_user import OtherUser
 from routes import LONG, Case, file, numbers, route
 
 OUT = file("out")
@@ -136,6 +137,10 @@ class Inbox(Directories):
                 done = self.check(source, OUT)
                 self.assertEqual(done.returncode, 2)
                 self.assertIn(text, done.stderr)
+
+
+class InboxOfAnotherUser(OtherUser, Inbox):
+    """The kernel then does not show the writers of the files."""
 
 
 class Detection(Directories):

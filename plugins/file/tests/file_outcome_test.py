@@ -33,7 +33,7 @@ class Outcomes(Files):
         self.put("inbox/acme/good.csv", b"qty\n1\n2\n")
         self.put("inbox/zenith/bad.csv", b'qty,note\n3,"two\nlines"\n\nmany,x\n4,y,z\n')
         source = {"path": "inbox/*/*.csv", "move_to": "archive", "failed_to": "failed", "report_to": {"file": {"path": "reports.jsonl"}}}
-        log = self.drain_again(source, 3, steps=[{"filter": "int(qty) > 0"}])
+        log = self.drain_again(source, 3, steps=[{"filter": "number(qty) + 1 > 0"}])
         self.assertEqual((self.names("inbox"), self.names("archive"), self.names("failed")), ([], ["acme/good.csv"], ["zenith/bad.csv"]))
         reports = [json.loads(line) for line in self.lines("reports.jsonl")]
         self.assertEqual(

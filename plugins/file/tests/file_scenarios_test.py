@@ -99,7 +99,7 @@ class Player:
         target = {"path": f"out-{len(self.runs)}", "format": "lines"}
         route = {"batch_size": 2, "input": {"file": source}, "output": {"file": target}}
         (self.folder / "routes.json").write_text(json.dumps({"routes": {"r": route}}))
-        self.runs.append(self.case.start_as_other("run", "routes.json", *options, folder=self.folder))
+        self.runs.append(self.case.start("run", "routes.json", *options, folder=self.folder))
         return self.runs[-1]
 
     def stored(self) -> set[str]:
@@ -137,9 +137,8 @@ class Scenarios(OtherUser):
         for seed in range(FIRST_SEED, FIRST_SEED + SEEDS):
             with self.subTest(seed=seed):
                 script = json.loads(subprocess.check_output([bridge.BUILD / "tests/file_simulation", "script", str(seed)]))
-                folder = self.shared_directory(str(seed))
-                self.shared_directory(f"{seed}/in")
-                self.shared_directory(f"{seed}/in/old")
+                folder = self.folder / str(seed)
+                (folder / "in/old").mkdir(parents=True)
                 player = Player(self, folder, script)
                 try:
                     player.play()

@@ -4,6 +4,7 @@ import gzip
 import json
 import os
 import time
+from typing import Any
 
 import bridge
 from other_user import OtherUser
@@ -17,7 +18,11 @@ INSIDE_A_ROW = ROWS.index("1000,101") + len("1000,101")
 class Unfinished(OtherUser):
     def setUp(self) -> None:
         super().setUp()
-        self.inbox = self.shared_directory("in")
+        self.inbox = self.folder / "in"
+        self.inbox.mkdir()
+
+    def run_routes(self, *options: str, **routes: Any) -> bridge.Running:
+        return self.start("run", self.write("routes.json", json.dumps({"routes": routes})), *options)
 
     def amounts(self, name: str = "out.jsonl") -> list[str]:
         return [json.loads(line)["amount"] for line in self.lines(name)]
@@ -29,7 +34,7 @@ class Unfinished(OtherUser):
     def test_an_inbox_waits_for_the_end_of_an_upload(self) -> None:
         packed = gzip.compress(ROWS.encode())
         uploads = {"a.csv": (ROWS.encode(), INSIDE_A_ROW), "b.csv": (ROWS.encode(), 0), "c.csv.gz": (packed, len(packed) // 2)}
-        running = self.run_as_other(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
+        running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
         self.assertTrue(running.wait_for("waits for new files"), running.text)
         writers = {name: self.enterContext(open(self.inbox / name, "wb", buffering=0)) for name in uploads}
         for name, (content, pause) in uploads.items():
@@ -49,7 +54,7 @@ class Unfinished(OtherUser):
     def test_without_evidence_only_a_file_that_has_been_quiet_for_a_minute_is_taken(self) -> None:
         self.write("in/fresh.csv", "n,amount\n1,12")
         self.put_old("old.csv", "n,amount\n1,1000\n")
-        running = self.run_as_other(r={"input": {"file": {"path": "in/*.csv", "move_to": "done"}}, "output": OUT})
+        running = self.run_routes(r={"input": {"file": {"path": "in/*.csv", "move_to": "done"}}, "output": OUT})
         self.assertTrue(running.wait_for("'in/fresh.csv' may still have a writer, so it is read when it has not changed for 60 s"))
         self.until((self.folder / "done/old.csv").exists)
         self.stop(running)
@@ -60,24 +65,34 @@ class Unfinished(OtherUser):
             with self.subTest(name), open(self.inbox / "a.csv", "w") as writer:
                 print("n,amount\n1,1000\n2,12", end="", file=writer, flush=True)
                 source = {"file": {"path": "in/*.csv", "stable_for": "20ms"} | options}
-                running = self.run_as_other(r={"input": source, "output": {"file": {"path": f"{name}.jsonl"}}})
+                running = self.run_routes(r={"input": source, "output": {"file": {"path": f"{name}.jsonl"}}})
                 self.assertTrue(running.wait_for(f"is finished and {name}"), running.text)
                 print("50\n3,3000", file=writer, flush=True)
                 self.until(lambda name=name: "3000" in self.amounts(f"{name}.jsonl"))
                 self.stop(running)
                 self.assertEqual((self.amounts(f"{name}.jsonl"), self.counts(running)), (["1000", "12", "1250", "3000"], {}))
 
+    def test_a_whole_file_that_is_written_after_its_removal_is_delivered_again(self) -> None:
+        for name, options in (("deleted", {"delete": True}), ("moved", {"move_to": "done"})):
+            with self.subTest(name), open(self.inbox / "a", "wb", buffering=0) as writer:
+                writer.write(b"first")
+                running = self.run_routes(r={"input": file("in/", format="whole", stable_for="20ms", **options), "output": file(name)})
+                self.assertTrue(running.wait_for(f"is finished and {name}"), running.text)
+                writer.write(b" second")
+                self.until(lambda name=name: self.lines(name) == ["first", "first second"])
+                self.stop(running)
+
     def test_a_drain_leaves_an_unfinished_record_for_the_next_run(self) -> None:
         route = {"input": {"file": {"path": "in/*.csv"}}, "output": OUT}
         self.write("in/a.csv", "id,amount\n1,1000\n2,12")
-        self.assertEqual((self.run_as_other("--drain", r=route).end(), self.amounts()), (0, ["1000"]))
+        self.assertEqual((self.run_routes("--drain", r=route).end(), self.amounts()), (0, ["1000"]))
         self.put_old("a.csv", "id,amount\n1,1000\n2,1250\n3,3000")
-        self.assertEqual((self.run_as_other("--drain", r=route).end(), self.amounts()), (0, ["1000", "1250", "3000"]))
+        self.assertEqual((self.run_routes("--drain", r=route).end(), self.amounts()), (0, ["1000", "1250", "3000"]))
 
     def test_a_transfer_waits_until_the_writer_closes_the_file(self) -> None:
         with open(self.inbox / "a.csv", "w") as writer:
             print("id,amount\n1,1000\n2,12", end="", file=writer, flush=True)
-            running = self.start_as_other("transfer", "in/a.csv", "out.jsonl", "--log-level", "info")
+            running = self.start("transfer", "in/a.csv", "out.jsonl", "--log-level", "info")
             self.assertTrue(running.wait_for("the last record has no delimiter"), running.text)
             writer.write("50")
         self.assertEqual((running.end(), self.amounts()), (0, ["1000", "1250"]))
@@ -86,7 +101,7 @@ class Unfinished(OtherUser):
         for name, text in (("a.csv", "amount\n1"), ("a.csv.done", ""), ("b.csv", "amount\n2"), ("b.done", ""), ("c.csv", "amount\n3")):
             self.write(f"in/{name}", text)
         source = file("in/", format="csv", delete=True, done_marker=".done")
-        self.assertEqual(self.run_as_other("--drain", r={"input": source, "output": OUT}).end(), 0)
+        self.assertEqual(self.run_routes("--drain", r={"input": source, "output": OUT}).end(), 0)
         self.assertEqual((self.amounts(), os.listdir(self.inbox)), (["1", "2"], ["c.csv"]))
 
 

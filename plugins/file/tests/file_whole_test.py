@@ -5,7 +5,6 @@ import hashlib
 import json
 import os
 import random
-import shutil
 
 import bridge
 import deletions
@@ -136,27 +135,6 @@ class Whole(Directories):
         self.assertEqual(kept.read_bytes(), b"old")
         self.assertIn(kept.name, running.text)
 
-    def test_a_late_write_to_another_users_file_is_reported(self):
-        if os.geteuid() != 0 or not shutil.which("setpriv"):
-            self.skipTest("only root can give a file to another user")
-        path = self.folder / "inbox/a"
-        for options, event in (({"delete": True}, "deletion"), ({"move_to": "done"}, "move")):
-            self.put({"a": b"first"})
-            os.chown(path, 1, 1)
-            routes = self.write("late.json", json.dumps({"routes": {"r": route(inbox(**options), file("out"))}}))
-            arguments = ["--bounding-set=-lease", "--inh-caps=-lease", bridge.BINARY, "run", routes]
-            with open(path, "ab") as writer:
-                running = bridge.Running(self.folder, arguments, binary="setpriv")
-                self.addCleanup(running.close)
-                if event == "move":
-                    self.until((self.folder / "done/a").exists)
-                else:
-                    self.assertTrue(running.wait_for("while a process has it open"), running.text)
-                writer.write(b" second")
-            self.assertTrue(running.wait_for(f"was written after its {event}"), running.text)
-            self.stop(running)
-            self.assertEqual(self.counts(running)["source_gaps"], 1)
-
     def test_a_plugin_named_whole_takes_precedence(self):
         """The plugin is the test format `counted`, which puts a length before each record."""
         plugin = ("--plugin", bridge.BUILD / "whole-format/libmqb_whole.so")
@@ -173,7 +151,6 @@ class Whole(Directories):
             (inbox(delete=True, group="g"), "needs no position"),
             (inbox(format_options={}), "only to a format from a plugin"),
             (inbox(compression="gzip"), "one unchanged payload"),
-            (file("in", stable_for="1ms"), "needs `format: whole`"),
         ):
             with self.subTest(text):
                 self.assertIn(text, self.check(source, OUTBOX).stderr)

@@ -13,6 +13,7 @@ import time
 import unittest
 
 import bridge
+from other_user import OtherUser
 from routes import LONG, Case
 
 LOGROTATE = shutil.which("logrotate", path="/usr/sbin:/usr/bin:/sbin")
@@ -48,7 +49,7 @@ class Logrotate(Case):
         blocks = []
         for mode in modes:
             (self.folder / mode).mkdir(mode=0o755)
-            (self.folder / mode / "app.log").touch()
+            (self.folder / mode / "app.log").touch(0o644)
             directives = "\n".join(["rotate 100", *MODES[mode], "postrotate", f"flock {self.folder}/writer true", "endscript"])
             blocks.append(f"{self.folder}/{mode}/app.log {{\n{directives}\n}}\n")
         self.write("logrotate.conf", "".join(blocks)).chmod(0o644)
@@ -74,6 +75,11 @@ class Logrotate(Case):
             for name, path in paths.items()
         }
         self.write("routes.json", json.dumps({"routes": routes}))
+
+    def readers(self) -> dict[str, tuple[str, str]]:
+        """The mode and the path of each route."""
+        spellings = {"path": "app.log", "extension": "*.log", "prefix": "app.log*"}
+        return {f"{mode}_{name}": (mode, path) for mode in self.modes for name, path in spellings.items()}
 
     def stored_lines(self, mode: str) -> set[str]:
         """The complete ones. `copytruncate` drops what is written between its copy and its truncation."""
@@ -101,15 +107,6 @@ class Logrotate(Case):
         self.assertEqual(self.bridge("run", "--drain", "routes.json").returncode, 0)
         for name in paths:
             self.assertEqual(sorted(self.lines(f"{name}.txt")), sorted(self.stored_lines(name)), name)
-
-    def test_a_plain_path_names_the_pattern_that_reads_its_compressed_rotation(self) -> None:
-        self.prepare_logs(["compress"])
-        self.write_routes({"r": "compress/app.log"})
-        self.write_lines(10)
-        self.assertNotIn("compressed rotation", self.bridge("run", "--drain", "routes.json").stderr)
-        self.rotate()
-        self.write_lines(20)
-        self.assertIn("only a pattern such as 'compress/app.log*' reads", self.bridge("run", "--drain", "routes.json").stderr)
 
     def test_a_writer_that_creates_the_log_during_a_rotation_loses_no_line(self) -> None:
         self.prepare_logs(["create"])
@@ -142,24 +139,24 @@ class Logrotate(Case):
         if not list(self.folder.glob("create/*.backup")):
             self.skipTest("the writer never ran in the middle of a rotation")
 
-    def test_a_pattern_that_misses_the_rotated_names_reports_only_unread_lines(self) -> None:
-        modes = ["create", "compress", "delaycompress"]
-        self.prepare_logs(modes)
-        self.write_routes({mode: f"{mode}/*.log" for mode in modes})
-        self.write_lines(10)
-        self.assertEqual(self.bridge("run", "--drain", "routes.json").returncode, 0)
-        for unread in (0, 3, 0):
-            self.write_lines(unread)
-            self.rotate()
+    def test_each_spelling_finishes_the_rotated_files_without_a_gap(self) -> None:
+        self.prepare_logs(list(MODES))
+        readers = self.readers()
+        self.write_routes({name: f"{mode}/{path}" for name, (mode, path) in readers.items()})
+        for rotations in (0, 1, 2):
+            for _ in range(rotations):
+                self.write_lines(3)
+                self.rotate()
             self.write_lines(10)
-            log = self.bridge("run", "--drain", "routes.json").stderr
-            self.assertEqual(log.count("let `path` match rotated names"), len(modes) if unread else 0, log)
+            drained = self.bridge("run", "--drain", "routes.json")
+            self.assertEqual((drained.returncode, "warning" in drained.stderr), (0, False), drained.stderr)
+        for name, (mode, _) in readers.items():
+            self.assertEqual(self.lines(f"{name}.txt"), sorted(self.stored_lines(mode)), name)
 
     def test_no_line_is_missing_after_rotations_and_kills(self) -> None:
         self.prepare_logs(list(MODES))
-        readers = {f"{mode}.pattern": (mode, "app.log*") for mode in MODES}
-        readers |= {f"{mode}.path": (mode, "app.log") for mode in MODES if "compress" not in MODES[mode]}
-        self.write_routes({name.replace(".", "_"): f"{mode}/{path}" for name, (mode, path) in readers.items()})
+        readers = self.readers()
+        self.write_routes({name: f"{mode}/{path}" for name, (mode, path) in readers.items()})
         is_done = threading.Event()
 
         def keep_writing() -> None:
@@ -172,7 +169,7 @@ class Logrotate(Case):
         self.addCleanup(is_done.set)
         generator = random.Random(97)
         running = self.start("run", "routes.json")
-        self.until(lambda: all(self.lines(name.replace(".", "_") + ".txt") for name in readers))
+        self.until(lambda: all(self.lines(f"{name}.txt") for name in readers))
         kills = 0
         for turn in range(ROTATIONS):
             running.wait_a_moment()
@@ -194,13 +191,17 @@ class Logrotate(Case):
         self.assertEqual(drained.returncode, 0, drained.stderr)
         for name, (mode, _) in readers.items():
             with self.subTest(name):
-                stored, delivered = self.stored_lines(mode), self.lines(name.replace(".", "_") + ".txt")
+                stored, delivered = self.stored_lines(mode), self.lines(f"{name}.txt")
                 repeats = len(delivered) - len(set(delivered))
                 print(f"{name}: {kills + 1} kills, {self.count} lines written, {len(stored)} stored, {repeats} repeated")
                 self.assertEqual(sorted(stored - set(delivered)), [])
+                self.assertLessEqual(repeats, (kills + 1) * 10 * BATCH)
                 if "copytruncate" not in MODES[mode]:
                     self.assertEqual((len(stored), len(set(delivered))), (self.count, self.count))
-                    self.assertLessEqual(repeats, (kills + 1) * 10 * BATCH)
+
+
+class LogrotateOfAnotherUser(OtherUser, Logrotate):
+    """As the packaged service reads logs."""
 
 
 if __name__ == "__main__":

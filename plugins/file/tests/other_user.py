@@ -1,9 +1,9 @@
 """Runs the host as a user that owns none of the files, as the packaged service does."""
 
-import json
 import os
 import pathlib
 import shutil
+import subprocess
 import tempfile
 import unittest
 from typing import Any
@@ -11,7 +11,7 @@ from typing import Any
 import bridge
 from routes import Case
 
-NOBODY = 65534
+NOBODY: dict[str, Any] = {"user": 65534, "group": 65534, "extra_groups": []}
 
 
 @unittest.skipUnless(os.geteuid() == 0, "only root can start a process as another user")
@@ -25,7 +25,7 @@ class OtherUser(Case):
         super().setUpClass()
         cls.programs = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         cls.programs.chmod(0o755)
-        shutil.copy(bridge.BINARY, cls.programs)
+        shutil.copy(bridge.BINARY, cls.programs / "mqbridge")
         for plugin in ("file", "sqlite"):
             for path in bridge.PLUGINS.glob(f"libmqb_{plugin}.*"):
                 shutil.copy(path, cls.programs)
@@ -33,20 +33,15 @@ class OtherUser(Case):
     def setUp(self) -> None:
         super().setUp()
         self.folder.chmod(0o777)
-        self.addCleanup(os.umask, os.umask(0o022))
+        self.addCleanup(os.umask, os.umask(0))
 
-    def shared_directory(self, name: str) -> pathlib.Path:
-        path = self.folder / name
-        path.mkdir(parents=True)
-        path.chmod(0o777)
-        return path
-
-    def start_as_other(self, *arguments: Any, folder: pathlib.Path | None = None) -> bridge.Running:
-        binary = self.programs / pathlib.Path(bridge.BINARY).name
-        identity = {"user": NOBODY, "group": NOBODY, "extra_groups": []}
-        running = bridge.Running(folder or self.folder, arguments, binary=binary, plugins=self.programs, **identity)
+    def start(self, *arguments: Any, folder: pathlib.Path | None = None) -> bridge.Running:
+        running = bridge.Running(folder or self.folder, arguments, binary=self.programs / "mqbridge", plugins=self.programs, **NOBODY)
         self.addCleanup(running.close)
         return running
 
-    def run_as_other(self, *options: str, **routes: Any) -> bridge.Running:
-        return self.start_as_other("run", self.write("routes.json", json.dumps({"routes": routes})), *options)
+    def bridge(self, *arguments: Any) -> subprocess.CompletedProcess[str]:
+        command = [self.programs / "mqbridge", *map(str, arguments)]
+        environment = bridge.environment() | {"MQB_PLUGIN_PATH": str(self.programs)}
+        options = {"stdin": subprocess.DEVNULL, "capture_output": True, "text": True, "timeout": bridge.PATIENCE}
+        return subprocess.run(command, cwd=self.folder, env=environment, check=False, **options, **NOBODY)
