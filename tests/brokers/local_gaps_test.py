@@ -1,7 +1,5 @@
 """The file and dir_spool inputs count each gap once."""
 
-import re
-
 import bridge
 from routes import Case, file, route
 
@@ -30,15 +28,15 @@ class File(Gaps):
             self.assertEqual(self.counts(self.drain(source, file("out"))), counts)
         self.assertEqual(self.lines(), list("abcd"))
 
-    def test_a_longer_copy_that_replaces_a_match_is_reported(self):
+    def test_a_longer_copy_that_replaces_a_match_is_continued(self):
         self.write("a.log", "a\n" * 8)
         running = self.host(r=route(file("*.log"), file("out")))
         for count, text in ((8, "b\nc\n" * 4), (16, "b\nc\n" * 4 + "d\n")):
             self.until(lambda count=count: len(self.lines()) == count)
             self.write("next", text).rename(self.folder / "a.log")
-        self.until(lambda: self.lines() == list("a" * 8 + "bc" * 8 + "d"))
+        self.until(lambda: "d" in self.lines())
         self.stop(running)
-        self.assertEqual(re.findall(r"begins with the (\d+) bytes already read", running.text), ["16"])
+        self.assertEqual(self.lines(), list("a" * 8 + "bc" * 4 + "d"))
 
 
 class Spool(Gaps):

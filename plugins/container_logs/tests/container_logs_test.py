@@ -144,6 +144,27 @@ class ContainerLogs(web.Case):
                 self.drained(path="logs/a.log")
                 self.assertEqual(self.payloads(), ["first", "seen", "seen", "ab"])
 
+    def test_a_line_is_joined_across_rotations_that_precede_the_start(self):
+        for names in (("a.log.2", "a.log.1", "a.log"), ("0.log.20260131-100000", "0.log.20260131-110000", "0.log")):
+            with self.subTest(names[0]):
+                self.setUp()
+                self.log(cri("first", True), cri("a", False), name=names[0])
+                self.log(cri("b", True), cri("c", False), name=names[1])
+                self.log(cri("d", True), name=names[2])
+                self.drained()
+                self.assertEqual(self.marked(), [("first", False), ("ab", False), ("cd", False)])
+
+    def test_a_pattern_joins_a_line_across_a_kill_with_a_rotation(self):
+        self.log(docker("a", False), docker("seen", True, "stderr"))
+        running = self.host_with_files(self.plan(options=PATIENT))
+        self.until_delivered(running, "seen")
+        running.process.kill()
+        running.end()
+        (self.folder / "logs/a.log").rename(self.folder / "logs/a.log.1")
+        self.log(docker("b", True))
+        self.drained()
+        self.assertEqual(self.payloads(), ["seen", "seen", "ab"])
+
     def test_a_restart_does_not_begin_inside_a_line_that_overlaps_an_open_one(self):
         self.log(cri("a", False), cri("x", False, "stderr"), cri("b", True))
         running = self.host_with_files(self.plan(options=PATIENT))

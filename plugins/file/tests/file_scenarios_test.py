@@ -16,7 +16,7 @@ from other_user import OtherUser
 from routes import LONG
 
 FIRST_SEED = int(os.environ.get("MQB_SEED", "1"))
-SEEDS = int(os.environ.get("MQB_SEEDS", 200 if LONG else 8))
+SEEDS = int(os.environ.get("MQB_SEEDS", "200" if LONG else "8"))
 GAP = re.compile(r"was truncated|was replaced|removed before the input|rotation is missing|after its deletion")
 
 
