@@ -121,14 +121,14 @@ void incarnation_table::link(const incarnation& latest) const {
 
 void incarnation_table::save(incarnation& changed) const { changed.save(directory_); }
 
-incarnation_table::entry incarnation_table::identify(const input_file& input, std::uint64_t position, bool is_rotation) {
+incarnation_table::entry incarnation_table::identify(const input_file& input, std::uint64_t position, const std::string& origin) {
     entry known = find_current(input);
     if (known && holds_content_of(*known, input, position)) return known;
     if (known) {
         known->is_truncated = true;
         save(*known);
     }
-    known = find_original(input, position, is_rotation);
+    known = find_original(input, position, origin);
     if (!known) return create(input, position);
     known->refresh(directory_);
     known->file = file_key(input);
@@ -168,8 +168,8 @@ incarnation_table::entry incarnation_table::find_current(const input_file& input
 }
 
 // Equal content alone does not make a copy. The input must have resumed inside it, or have found it beside a truncated file.
-incarnation_table::entry incarnation_table::find_original(const input_file& copy, std::uint64_t position, bool is_rotation) const {
-    const bool is_rotated = is_rotation && (position > 0 || !followed_path_.empty());
+incarnation_table::entry incarnation_table::find_original(const input_file& copy, std::uint64_t position, const std::string& origin) const {
+    const bool is_rotated = origin != copy.path() && (position > 0 || !followed_path_.empty());
     if (position == 0 && !is_rotated) {
         const entry namesake = find_namesake(copy);
         return namesake && was_truncated_in_place(*namesake) ? namesake : nullptr;
@@ -180,10 +180,16 @@ incarnation_table::entry incarnation_table::find_original(const input_file& copy
         if (!candidate.has_same_content(copy.descriptor(), position)) return false;
         return file_key_at(candidate.path) == candidate.file ? is_rotated : position > 0;
     };
+    // Another log can have the same content. Its incarnations count only if this log has none, as after a change of the mount point.
+    const auto is_of_log = [path = absolute_path(origin), file = file_key_at(origin)](const auto& item) {
+        return item.second->path == path || has_rotated_name(item.second->path, path) || item.first == file;
+    };
+    const bool is_known_log = std::ranges::any_of(by_file_, is_of_log);
     entry latest;
-    for (const auto& [key, candidate] : by_file_) {
+    for (const auto& item : by_file_) {
+        const entry& candidate = item.second;
         const bool is_later = !latest || candidate->sequence > latest->sequence;
-        if (is_later && is_original(*candidate)) latest = candidate;
+        if (is_later && (!is_known_log || is_of_log(item)) && is_original(*candidate)) latest = candidate;
     }
     return latest;
 }

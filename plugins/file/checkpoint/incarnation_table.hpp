@@ -26,8 +26,8 @@ public:
 
     // Excludes the file's other readers until the result is closed, and loads what they have saved.
     [[nodiscard]] sdk::unique_fd lock(const input_file& input);
-    // The incarnation of a file whose reading began at `position`. The caller saves a new one.
-    entry identify(const input_file& input, std::uint64_t position, bool is_rotation);
+    // The incarnation of a file that was written as `origin`, and whose reading began at `position`. The caller saves a new one.
+    entry identify(const input_file& input, std::uint64_t position, const std::string& origin);
     // Whatever the file holds from now on is new.
     void note_truncation(const input_file& input);
     void save(incarnation& changed) const;
@@ -40,7 +40,7 @@ private:
     void link(const incarnation& latest) const;
     [[nodiscard]] std::filesystem::path link_path(std::uint64_t file) const;
     [[nodiscard]] entry find_current(const input_file& input) const;
-    [[nodiscard]] entry find_original(const input_file& copy, std::uint64_t position, bool is_rotation) const;
+    [[nodiscard]] entry find_original(const input_file& copy, std::uint64_t position, const std::string& origin) const;
     entry create(const input_file& input, std::uint64_t position);
     void remove_obsolete();
 

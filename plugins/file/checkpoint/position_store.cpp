@@ -32,6 +32,7 @@ struct journal_content {
     old_pattern_journal old;
     std::optional<sidecar_mirror> mirror;
     bool is_complete = false;
+    bool is_torn = false;
     std::uint64_t damaged_lines = 0;
 };
 
@@ -52,6 +53,7 @@ journal_content parse_journal(std::string_view text, bool may_be_old) {
             content.mirror = std::get<sidecar_mirror>(*line);
         }
     }
+    content.is_torn = !text.empty();
     return content;
 }
 
@@ -77,6 +79,15 @@ std::unique_ptr<input_file> try_open(const std::string& path) try {
 
 bool is_record_start(const config& settings, const input_file& file, std::uint64_t offset) {
     return offset == 0 || offset == file.size() || bytes_at(file.descriptor(), offset - 1, 1) == std::string(1, settings.delimiter_byte());
+}
+
+// The sidecar is written after the journal, so a kill never leaves it ahead.
+bool has_lost_its_end(const journal_content& journal, std::string_view sidecar, const std::string& path) {
+    if (!journal.mirror) return true;
+    if (!journal.is_torn && journal.damaged_lines == 0) return false;
+    const std::optional<std::uint64_t> offset = position_from(sidecar);
+    if (offset <= journal.mirror->position || offset == journal.mirror->before || journal.files.size() > 1) return false;
+    return journal.files.empty() || journal.files.begin()->second.id.inode == id_of(look_at_path(path).value_or(file_look{})).inode;
 }
 
 }  // namespace
@@ -131,7 +142,7 @@ stored_positions position_store::load(file_probe& probe, const std::function<fil
         stored.files = read_old_binary_journal(journal_, list(), probe, plan_.rules.way == reading_way::growing);
     } else {
         journal_content content = parse_journal(text.value_or(""), !has_sidecar());
-        if (has_sidecar() && !content.mirror) {
+        if (has_sidecar() && has_lost_its_end(content, *sidecar, plan_.settings.path_text())) {
             adopt_sidecar(*sidecar, text, stored);
         } else {
             stored.files = content.old.files();

@@ -515,3 +515,17 @@ TEST_CASE("H06: a waiting record whose file is removed between two runs is repor
     const reader third(dir, group, false, "*.log", joined_for_an_hour);
     CHECK(third.host.warnings.empty());
 }
+
+TEST_CASE("a drain leaves the copy of an intact log to the next run, until the copy is a minute old") {
+    const scratch dir;
+    write_file(dir / "app.log", "1\n");
+    CHECK(reader(dir, group, true, "app.log*").all() == texts{"1"});
+    fs::copy_file(dir / "app.log", dir / "app.log.1");
+    const auto copied = static_cast<std::uint64_t>(mqb::file::look_at_path(dir / "app.log.1")->changed);
+    for (const std::uint64_t age : {50U, 70U}) {
+        consumer_under_test input(R"({"format":"lines","path":")" + (dir / "app.log*") + "\"," + group + "}", true);
+        input.host.wall = copied + (age * 1'000'000'000);
+        REQUIRE(input.connect() == "");
+        CHECK(input.all() == (age < 60 ? texts{} : texts{"1"}));
+    }
+}

@@ -33,8 +33,8 @@ incarnation_table& record_stamps::table() {
     return table_.emplace(directory_, reads_pattern(settings_) ? std::string() : path);
 }
 
-void record_stamps::begin_file(std::uint64_t position, bool is_rotation) noexcept {
-    is_rotation_ = is_rotation;
+void record_stamps::begin_file(std::uint64_t position, const std::string& origin) {
+    origin_ = origin;
     current_.reset();
     previous_end_ = position;
 }
@@ -65,7 +65,7 @@ std::shared_ptr<incarnation> record_stamps::stamp(sdk::batch& batch, std::span<c
 }
 
 void record_stamps::identify(const input_file& input) {
-    current_ = table().identify(input, previous_end_, is_rotation_);
+    current_ = table().identify(input, previous_end_, origin_);
     current_->is_read_here = true;
     log_ = "file/" + current_->path;
     if (current_->is_saved) return;

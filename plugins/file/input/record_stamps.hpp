@@ -19,8 +19,8 @@ public:
     // `settings` must outlive it.
     record_stamps(const sdk::context& context, const config& settings);
 
-    // `is_rotation`: the content was written under another name.
-    void begin_file(std::uint64_t position, bool is_rotation) noexcept;
+    // `origin` is the path under which the content was written.
+    void begin_file(std::uint64_t position, const std::string& origin);
     void note_truncation(const input_file& input);
     // `ends` has the position after each record. Returns the incarnation whose floor the caller raises as they are settled.
     std::shared_ptr<incarnation> stamp(sdk::batch& batch, std::span<const std::uint64_t> ends, input_file& input);
@@ -40,9 +40,8 @@ private:
     std::filesystem::path directory_;
     std::optional<incarnation_table> table_;  // loaded once the group is locked
     std::shared_ptr<incarnation> current_;    // null until the first record of a reading
-    std::string log_, failure_;
+    std::string origin_, log_, failure_;
     std::uint64_t previous_end_ = 0;
-    bool is_rotation_ = false;
     sdk::stamp_writer writer_;
 };
 

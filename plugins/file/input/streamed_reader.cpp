@@ -62,10 +62,7 @@ void streamed_reader::begin(const std::shared_ptr<open_file>& file) {
     if (!file->stored.is_plain()) packed_.emplace(input(), settings_, file->stored.compression);
     choose_epoch();
     start_decoding();
-    if (stamps_ != nullptr) {
-        const bool is_rotation = file->origin != input().path();
-        stamps_->begin_file(is_binary(settings_.format) && !packed_ ? input().position() : position_, is_rotation);
-    }
+    if (stamps_ != nullptr) stamps_->begin_file(is_binary(settings_.format) && !packed_ ? input().position() : position_, file->origin);
     reading_ = file->reading;
 }
 

@@ -580,13 +580,21 @@ likeness reconciliation::compare_with_living(const candidate& unknown) {
         if (result == likeness::different && entry->state == file_state::detached && !entry->is_blank())
             result =
                 unknown.is_packed && !entry->is_packed ? has_packed_text(*entry, **copy).result : has_stored_bytes(*entry, **copy, false);
-        if (result == likeness::same) state_.copies[file.id] = {file.size, file.changed, entry->number, entry->id, now_.steady};
+        if (result == likeness::same && !is_old_copy(file, *entry))
+            state_.copies[file.id] = {file.size, file.changed, entry->number, entry->id, now_.steady};
         // The comparison says nothing if the original was truncated or rotated meanwhile.
         if (result == likeness::different && !is_intact(*entry)) result = likeness::undecided;
         if (result == likeness::undecided) hold(entry->origin);
         if (result != likeness::different) return result;
     }
     return likeness::different;
+}
+
+// A drain does not run long enough to see that the original stays intact.
+bool reconciliation::is_old_copy(const listed_file& copy, const tracked_file& original) {
+    if (!rules_.drains || copy.kind != selection::matched || !original.is_at_origin() || is_compressed_name_of(copy.path, original.path))
+        return false;
+    return now_.wall - std::max(copy.changed, static_cast<std::int64_t>(copy.id.born)) >= max_copy_time && is_intact(original);
 }
 
 bool reconciliation::is_intact(const tracked_file& entry) {

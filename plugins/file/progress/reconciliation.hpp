@@ -87,6 +87,7 @@ private:
     [[nodiscard]] bool is_steady(const std::string& origin) const;
     likeness compare_with_living(const candidate& unknown);
     bool is_intact(const tracked_file& entry);
+    bool is_old_copy(const listed_file& copy, const tracked_file& original);
     tracked_file& enter(candidate& unknown, const std::string& origin);
     void begin(candidate& unknown, const std::string& origin);
     void ignore(candidate& unknown, const std::string& origin, bool may_be_truncated_copy);

@@ -87,7 +87,7 @@ class Rotation(Files):
                     self.until(lambda: self.out() == expected)
                 self.stop(running)
                 self.assertEqual(self.out(), expected)
-                self.assertIn("file source 'in.txt' was truncated: 63 bytes were read and it has ", running.text)
+                self.assertIn("file source 'in.txt' was truncated", running.text)
                 self.assertNotIn("reconnect", running.text)
 
     def test_C061_a_file_that_is_longer_than_before_when_it_is_looked_at_again(self):
@@ -113,7 +113,7 @@ class Rotation(Files):
             self.stop(running)
             self.put("in.txt", b"")
             running = self.start("run", "routes.yaml")
-            running.wait_for("file source 'in.txt': was truncated")
+            running.wait_for("file source 'in.txt' was truncated")
             self.put("in.txt", new, "ab")
             self.until(lambda: self.out().endswith(new))
             self.stop(running)

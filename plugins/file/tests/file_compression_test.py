@@ -127,11 +127,11 @@ class Compression(Packed):
         self.assertEqual((code, state, self.get("c.gz")), (1, "failed", before))
         self.assertIn("file target 'c.gz' begins with a gzip magic header, and not with one of lz4", text)
 
-    def test_positions_in_such_a_file_are_refused_at_load(self):
-        self.write("routes.yaml", "routes: {flow: {input: {file: {path: c.log.gz, group: g}}, output: {null: {}}}}\n")
+    def test_such_a_file_is_refused_as_a_queue(self):
+        self.write("routes.yaml", "routes: {flow: {input: {file: {path: c.log.gz, delete: true}}, output: {null: {}}}}\n")
         done = self.bridge("check", "routes.yaml")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("compression: a compressed or encrypted input requires `resume: false` without `delete`", done.stderr)
+        self.assertIn("a single compressed or encrypted file cannot be read from its end or with `delete`", done.stderr)
 
     def test_members_that_come_later_are_read_while_it_runs(self):
         self.put("c.gz", gzip.compress(b"a\n"))

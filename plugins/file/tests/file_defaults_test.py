@@ -43,7 +43,7 @@ class Defaults(Case):
             ("input", file("a.JSON"), saved | {"format": "json_array"}),
             ("input", file("a.json", start="latest"), {"format": "jsonl"}),
             ("input", file("a.tsv", group="g"), saved | {"format": "tsv", "group": "g"}),
-            ("input", file("a.ndjson.zst"), unsaved | {"format": "jsonl", "compression": "auto"}),
+            ("input", file("a.ndjson.zst"), saved | {"format": "jsonl", "compression": "auto"}),
             ("input", file("a.txt", delete=True), unsaved),
             ("input", file("a.txt", resume=False), unsaved),
             ("input", {"stdin": {}}, unsaved | {"format": "lines"}),

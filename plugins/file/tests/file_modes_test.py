@@ -177,8 +177,7 @@ class Modes(Case):
                 if cell.mode == "move_to" or (cell.mode == "delete" and not cell.appends):
                     self.assertEqual(list((self.folder / cell.name).iterdir()), [])
                 if cell.mode == "move_to":
-                    replaces = cell.format == "whole" and not cell.is_pattern
-                    self.assertEqual(len(list((self.folder / f"{cell.name}.done").iterdir())), 1 if replaces else 2)
+                    self.assertEqual(len(list((self.folder / f"{cell.name}.done").iterdir())), 2)
 
     def test_each_cell_works_or_is_refused_with_the_alternative(self) -> None:
         cells = all_cells()

@@ -114,7 +114,7 @@ class ChangingFiles(bridge.Case):
             self.assert_drain_adds()
 
     def test_a_matching_copy_of_an_intact_file_is_written_with_a_warning(self):
-        self.configure(path="in.log*")
+        self.configure(path="in.log*", resume=False)  # with a position, the input first waits for the truncation
         self.append(lines(1))
         self.assert_drain_adds(1)
         shutil.copy(self.file, f"{self.file}.1")
@@ -165,7 +165,7 @@ class ChangingFiles(bridge.Case):
         host = self.launch()
         self.until(lambda: self.rows() == [1, 2])
         self.file.write_text("")
-        host.wait_for("continuing with")
+        host.wait_for("was truncated")
         self.append(lines(1, 2))
         self.until(lambda: self.rows() == [1, 2, 1, 2])
         host.process.kill()
