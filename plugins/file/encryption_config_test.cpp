@@ -51,13 +51,12 @@ TEST_CASE("what is wrong with a key is said without the key") {
     CHECK(refused(R"({"key":")" + good + R"(","authenticate_metadata":["a"]})") == "encryption/authenticate_metadata: unknown key");
 }
 
-TEST_CASE("a packed input is read from its beginning only") {
+TEST_CASE("a single packed input can have a position, but is no queue") {
     const std::string block = R"({"key":")" + std::string(key_a) + "\"}";
-    const std::string only =
-        ": a compressed or encrypted input requires `resume: false` without `delete`, unless `path` is a pattern; "
-        "use one such as `in/*.gz`, or `move_to`";
-    CHECK(refused(block, MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g")") == "encryption" + only);
-    CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g","compression":"gzip")") == "compression" + only);
+    const std::string refusal = ": a single compressed or encrypted file cannot be read from its end or with `delete`";
+    CHECK(refused(block, MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g")") == "");
+    CHECK(refused(block, MQB_SIDE_CONSUMER, R"(,"delete":true)").starts_with("encryption" + refusal));
+    CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"delete":true,"compression":"gzip")").starts_with("compression" + refusal));
     CHECK(refused("null", MQB_SIDE_CONSUMER, R"(,"resume":true,"group":"g","compression":"auto")") == "");
     CHECK(refused(block, MQB_SIDE_PUBLISHER) == "");
 }

@@ -43,21 +43,25 @@ void inbox::finish(std::uint64_t number) {
     if (!new_path) return table.touch(*entry);
     report_.log(outcome, *new_path);
     remove_marker(*entry);
-    if (writers == writer_state::unknown && !settings_.done_marker) return keep_following(*entry, *new_path, std::move(file));
+    if (writers != writer_state::absent && !settings_.done_marker) return keep_following(*entry, *new_path, std::move(file));
     table.erase(number);
 }
 
 // The marker `a.done` stays as long as another file such as `a.xml` needs it.
-void inbox::remove_marker(const tracked_file& entry) const {
+void inbox::remove_marker(const tracked_file& entry) {
     const std::optional<std::string> marker = settings_.done_marker ? find_marker(settings_, entry.path) : std::nullopt;
     if (!marker) return;
     const std::string_view stem = std::string_view(*marker).substr(0, marker->size() - settings_.done_marker->size());
-    const auto needs_it = [&](const auto& item) {
-        const tracked_file& other = item.second;
-        return other.number != entry.number && other.is_at_origin() && other.path.starts_with(stem) &&
-               find_marker(settings_, other.path) == marker;
-    };
-    if (stem == entry.path || std::ranges::none_of(input_.tracker.table().entries(), needs_it)) ::unlink(marker->c_str());
+    progress_table& table = input_.tracker.table();
+    if (stem != entry.path && numbers_by_path_.empty())
+        for (const auto& [number, other] : table.entries())
+            if (other.is_at_origin()) numbers_by_path_[other.path] = number;
+    auto next = stem == entry.path ? numbers_by_path_.end() : numbers_by_path_.lower_bound(std::string(stem));
+    for (; next != numbers_by_path_.end() && next->first.starts_with(stem); ++next) {
+        const tracked_file* const other = table.find(next->second);
+        if (other != nullptr && other != &entry && other->is_at_origin() && find_marker(settings_, other->path) == marker) return;
+    }
+    ::unlink(marker->c_str());
 }
 
 void inbox::keep_following(tracked_file& entry, const std::string& new_path, std::shared_ptr<open_file> file) {

@@ -10,7 +10,7 @@
 
 namespace mqb::file {
 
-// A file that is removed without evidence that its writer had finished keeps its entry, so that what arrives later is still read:
+// A file that is removed without proof that it has no writer keeps its entry, so that what arrives later is still read:
 // from its new place, or through a descriptor. Failures are thrown as sdk::failure. Threads: one at a time.
 class inbox {
 public:
@@ -31,12 +31,13 @@ public:
     void prepare(bool drains) const;
     // Does nothing unless the file is read and settled.
     void finish(std::uint64_t number);
+    void note_listing() noexcept { numbers_by_path_.clear(); }
     // The input no longer holds this file open.
     void note_released(const open_file& file) { late_writes_.watch(file.bytes.descriptor(), file.origin); }
     void report_late_writes() { late_writes_.report(); }
 
 private:
-    void remove_marker(const tracked_file& entry) const;
+    void remove_marker(const tracked_file& entry);
     void keep_following(tracked_file& entry, const std::string& new_path, std::shared_ptr<open_file> file);
 
     sdk::host_ref host_;
@@ -45,7 +46,8 @@ private:
     outcome_report report_;
     file_remover remover_;
     late_writes late_writes_;
-    std::uint64_t reported_ = 0;  // the entry, so that a removal that is tried again does not repeat its report
+    std::map<std::string, std::uint64_t> numbers_by_path_;  // made when a marker first needs it
+    std::uint64_t reported_ = 0;                            // the entry, so that a removal that is tried again does not repeat its report
 };
 
 }  // namespace mqb::file

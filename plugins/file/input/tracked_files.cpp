@@ -148,6 +148,7 @@ void tracked_files::list() {
     has_read_since_listing_ = false;
     listed_at_ = start.steady;
     tracker_.update(listing, start);
+    if (inbox_) inbox_->note_listing();
     listing_pause_ = pause_factor * (now().steady - start.steady);
     if (!tracker_.wants_listing()) probe_.forget_comparisons();
     release_descriptors();
@@ -257,6 +258,17 @@ void tracked_files::release_descriptors() {
         if (!is_kept && entry != nullptr && entry->state == file_state::detached && entry->id == file->id)
             tracker_.note_outdated(file->number);
         if (!is_kept) release(file->number);
+    }
+}
+
+// An inbox deletes many files between two listings. This does not ask for the writers of each.
+void tracked_files::release_oldest_descriptors() {
+    for (auto next = descriptors_.begin(); next != descriptors_.end() && descriptors_.size() > max_waiting_descriptors;) {
+        const std::uint64_t number = (next++)->first;
+        const tracked_file* const entry = tracker_.table().find(number);
+        if (entry != nullptr && (entry->unsettled > 0 || entry->has_unread())) continue;
+        tracker_.note_outdated(number);
+        release(number);
     }
 }
 
@@ -506,7 +518,7 @@ void tracked_files::save() {
         queue_->note_settled(*descriptors_.at(settled->first), settled->second);
         write();
     }
-    if (inbox_ && descriptors_.size() > max_waiting_descriptors && !current_) release_descriptors();
+    if (inbox_ && !current_) release_oldest_descriptors();
 }
 
 void tracked_files::rewind() {

@@ -56,6 +56,7 @@ private:
     void report_gaps();
     void report_waiting();
     void release_descriptors();
+    void release_oldest_descriptors();
     void release(std::uint64_t number);
     void hold_path();
     std::shared_ptr<open_file> open(const tracked_file& entry, std::uint64_t position);

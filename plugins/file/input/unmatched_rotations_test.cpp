@@ -175,3 +175,37 @@ TEST_CASE("after a restart, a rotation is compared with the last file that was r
         await_next_file_time(dir);
     }
 }
+
+TEST_CASE("the log of a second instance is no rotation, although both put the date before the extension") {
+    const scratch dir;
+    for (const char* name : {"a.log", "a-2.log"}) write_file(dir / name, std::string(name) + " 1\n");
+    CHECK(reader(dir, group, true, "a.log").all() == texts{"a.log 1"});
+    rotate(dir, "a-2027-01-01.log");
+    fs::rename(dir / "a-2.log", dir / "a-2-2027-01-01.log");
+    write_file(dir / "a-2027-01-02.log", "a.log 2\n");
+    for (const char* name : {"a.log", "a-2.log"}) write_file(dir / name, std::string(name) + " 3\n");
+    CHECK(reader(dir, group, true, "a.log").all() == texts{"a.log 2", "a.log 3"});
+}
+
+TEST_CASE("the positions of many files outlast a run without their volume") {
+    const scratch dir;
+    fs::create_directory(dir / "in");
+    for (int number = 0; number < 1100; ++number) write_file(dir / "in" + "/f" + std::to_string(number) + ".log", "1\n");
+    CHECK(reader(dir, group, true, "*/*.log").all().size() == 1100);
+    fs::rename(dir / "in", dir / ".away");
+    CHECK(reader(dir, group, true, "*/*.log").all().empty());
+    fs::rename(dir / ".away", dir / "in");
+    CHECK(reader(dir, group, true, "*/*.log").all().empty());
+}
+
+TEST_CASE("a new file with the name of one that an earlier run has found removed is no gap") {
+    const scratch dir;
+    write_file(dir / "a.log", "1\n");
+    CHECK(reader(dir, group, true).all() == texts{"1"});
+    fs::remove(dir / "a.log");
+    CHECK(reader(dir, group, true).all().empty());
+    write_file(dir / "a.log", "2\n");
+    reader input(dir, group, true);
+    CHECK(input.all() == texts{"2"});
+    CHECK(input.host.warnings.empty());
+}

@@ -25,7 +25,7 @@ writer_state ask_kernel_for_writers(int descriptor) {
 }
 
 void writer_evidence::watch(const std::string& directory) {
-    constexpr std::uint32_t mask = IN_CREATE | IN_OPEN | IN_MODIFY | IN_CLOSE_WRITE | IN_MOVE | IN_DELETE | IN_EXCL_UNLINK | IN_ONLYDIR;
+    constexpr std::uint32_t mask = IN_CREATE | IN_OPEN | IN_MODIFY | IN_CLOSE | IN_MOVE | IN_DELETE | IN_EXCL_UNLINK | IN_ONLYDIR;
     constexpr std::size_t max_directories = 10'000;
     if (watches_.contains(directory) || watches_.size() >= max_directories) return;
     const std::string path = directory.empty() ? "." : directory;
@@ -59,35 +59,33 @@ void writer_evidence::read_events() {
         if (renamed_.size() > max_renamed) renamed_.erase(renamed_.begin(), std::prev(renamed_.end()));
         // A closing counts only if no later event is left unread.
         if (reads < max_reads) continue;
-        std::erase_if(files_, [](const auto& file) { return file.second == activity::closed; });
+        std::erase_if(files_, [](const auto& file) { return file.second.last == activity::closed; });
         return;
     }
 }
 
 // A link is created without being opened, and truncate() modifies a file that is not open. No closing follows those.
 void writer_evidence::note(const inotify_event& event, const std::string& path) {
-    const auto known = files_.find(path);
-    const std::optional<activity> before = known == files_.end() ? std::nullopt : std::optional(known->second);
+    file_events& file = files_[path];
     if ((event.mask & IN_CREATE) != 0) {
-        files_[path] = activity::created;
+        file = {activity::created};
     } else if ((event.mask & IN_OPEN) != 0) {
-        if (before == activity::created) known->second = activity::opened;
+        ++file.open_count;
+        if (file.last == activity::created) file.last = activity::opened;
     } else if ((event.mask & IN_MODIFY) != 0) {
-        files_[path] = before == activity::opened || before == activity::written ? activity::written : activity::modified;
-    } else if ((event.mask & IN_CLOSE_WRITE) != 0) {
-        files_[path] = activity::closed;
+        file.last = file.last == activity::opened || file.last == activity::written ? activity::written : activity::modified;
+    } else if ((event.mask & IN_CLOSE) != 0) {
+        if (file.open_count > 0) --file.open_count;
+        if ((event.mask & IN_CLOSE_WRITE) != 0) file.last = activity::closed;
     } else if ((event.mask & IN_MOVED_TO) != 0) {
         // A file that comes from another directory was renamed into place.
         const auto renamed = renamed_.extract(event.cookie);
-        const std::optional<activity> state = renamed ? renamed.mapped() : activity::closed;
-        if (state)
-            files_[path] = *state;
-        else
-            files_.erase(path);
+        file = renamed ? renamed.mapped() : file_events{activity::closed};
     } else {
-        if ((event.mask & IN_MOVED_FROM) != 0) renamed_[event.cookie] = before;
-        files_.erase(path);
+        if ((event.mask & IN_MOVED_FROM) != 0) renamed_[event.cookie] = file;
+        file = {};
     }
+    if (file.last == activity::none && file.open_count == 0) files_.erase(path);
 }
 
 writer_state writer_evidence::writers_of(int descriptor, const std::string& path) {
@@ -97,8 +95,9 @@ writer_state writer_evidence::writers_of(int descriptor, const std::string& path
     read_events();
     const auto known = files_.find(path);
     if (known == files_.end()) return writer_state::unknown;
-    if (known->second == activity::closed) return writer_state::closed;
-    return known->second == activity::written ? writer_state::present : writer_state::unknown;
+    // One opening is that of `descriptor`. Another one can be a second writer, or one that has come back.
+    if (known->second.last == activity::closed && known->second.open_count <= 1) return writer_state::closed;
+    return known->second.last == activity::written ? writer_state::present : writer_state::unknown;
 }
 
 }  // namespace mqb::file

@@ -29,15 +29,20 @@ public:
     writer_state writers_of(int descriptor, const std::string& path);
 
 private:
-    enum class activity { created, opened, written, modified, closed };
+    enum class activity { none, created, opened, written, modified, closed };
+    struct file_events {
+        activity last = activity::none;
+        // Of readers and writers. The kernel merges equal events that follow each other, so this is only evidence.
+        unsigned open_count = 0;
+    };
 
     void note(const inotify_event& event, const std::string& path);
 
     sdk::unique_fd events_;
     std::map<std::string, int> watches_;  // by directory; -1 if it cannot be watched
     std::multimap<int, std::string> directories_;
-    std::map<std::string, activity> files_;
-    std::map<std::uint32_t, std::optional<activity>> renamed_;  // by the cookie of the event
+    std::map<std::string, file_events> files_;
+    std::map<std::uint32_t, file_events> renamed_;  // by the cookie of the event
 };
 
 }  // namespace mqb::file

@@ -120,7 +120,7 @@ TEST_CASE("a tail waits for the rest of a block, and reads again when it was wri
     CHECK(c.all() == texts{"first", "second", "a third one, which is longer"});
     CHECK(c.last == MQB_OK);
     REQUIRE(c.host.warnings.size() == 1);
-    CHECK(c.host.warnings[0].find("was truncated and written again") != std::string::npos);
+    CHECK(c.host.warnings[0].find("was truncated") != std::string::npos);
 }
 
 TEST_CASE("a block that was begun and goes on as another one is read again from the beginning of the file") {

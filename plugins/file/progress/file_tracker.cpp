@@ -65,10 +65,12 @@ void file_tracker::update(const file_listing& listing, moment now) {
     is_waiting_ = false;
     waiting_.reset();
     state_.wants_listing = true;
+    const auto& entries = state_.table.entries();
+    const std::uint64_t last_number = entries.empty() ? 0 : entries.rbegin()->first;
     reconciliation(state_, rules_, probe_, listing, now).run();
     if (!has_baseline()) return;
     if (rules_.follows_rotation()) check_numbers(listing);
-    forget_old_entries();
+    forget_old_entries(static_cast<std::size_t>(std::distance(entries.upper_bound(last_number), entries.end())));
     schedule();
 }
 
@@ -91,7 +93,8 @@ void file_tracker::check_numbers(const file_listing& listing) {
 }
 
 // Entries of files that are gone stay for a while, because a file can return, also as a copy.
-void file_tracker::forget_old_entries() {
+// Only new files displace them, so a volume that is not mounted for some time costs no position.
+void file_tracker::forget_old_entries(std::size_t new_entries) {
     constexpr std::size_t spare_entries = 1000;
     std::vector<std::uint64_t> old;
     for (const auto& [number, entry] : state_.table.entries()) {
@@ -109,7 +112,8 @@ void file_tracker::forget_old_entries() {
         if (is_expired) state_.table.erase(number);
         return is_expired;
     });
-    for (std::size_t index = 0; index + spare_entries < old.size(); ++index) state_.table.erase(old[index]);
+    for (std::size_t index = 0; index + spare_entries < old.size(); ++index)
+        if (index < 2 * new_entries || state_.table.find(old[index])->role == file_role::removed) state_.table.erase(old[index]);
 }
 
 // A scan can miss a file that is created meanwhile and still return a later one. So the files that this listing has brought wait for

@@ -99,7 +99,7 @@ public:
 private:
     void schedule();
     void check_numbers(const file_listing& listing);
-    void forget_old_entries();
+    void forget_old_entries(std::size_t new_entries);
     bool is_due(const tracked_file& entry);
     [[nodiscard]] bool is_superseded(const tracked_file& entry) const;
     [[nodiscard]] writer_query writers_of(const tracked_file& entry) const;

@@ -27,6 +27,19 @@ bool has_infix_name(const tracked_file& entry) {
     return std::ranges::any_of(originals_of(entry.path), is_it);
 }
 
+// The file's name without the extension of a compression, with 0 for each number and 1 for each that is long enough to be a date.
+std::string shape_of(std::string_view path) {
+    constexpr std::size_t min_date_digits = 6;
+    if (has_compressed_name(path)) path = path.substr(0, path.rfind('.'));
+    std::string shape;
+    for (path.remove_prefix(directory_of(path).size()); !path.empty();) {
+        const std::size_t digits = std::min(path.find_first_not_of("0123456789"), path.size());
+        shape += digits == 0 ? path.front() : digits < min_date_digits ? '0' : '1';
+        path.remove_prefix(std::max<std::size_t>(digits, 1));
+    }
+    return shape;
+}
+
 std::string without_last_directory(std::string_view path) {
     const std::string_view directory = directory_of(path);
     if (directory.empty()) return std::string(path);
@@ -107,7 +120,10 @@ void reconciliation::follow(tracked_file& entry, const listed_file& file) {
         return lose(entry, file_state::missing);
     }
     const bool has_changed = file.size != entry.size || file.changed != entry.changed;
-    if (has_changed && !rules_.counts_bytes && (!rules_.continues_grown_files || file.size <= entry.size)) {
+    const bool is_removed = entry.role == file_role::removed;
+    if (is_removed && file.size < entry.size) return table_.erase(entry.number);
+    const auto is_continued = [&] { return file.size > entry.size || (is_removed && verify(entry, file) != likeness::different); };
+    if (has_changed && !rules_.counts_bytes && !(rules_.continues_grown_files && is_continued())) {
         if (entry.unsettled > 0) return table_.erase(entry.number);
         if (entry.is_saved) table_.touch(entry);
         entry.print = entry.read_print = {};
@@ -520,7 +536,10 @@ bool reconciliation::may_have_had_name(const candidate& unknown, const original_
     const auto is_earlier = [this](const tracked_file* entry) { return !entry->is_blank() && entry->placed_in < state_.listings; };
     const auto has_left = [](const tracked_file* entry) { return !entry->is_at_origin(); };
     const bool is_first = std::ranges::none_of(followed, is_earlier) && std::ranges::none_of(followed, has_left);
-    return is_first || std::ranges::any_of(followed, [](const tracked_file* entry) { return has_infix_name(*entry); });
+    const std::string shape = shape_of(file.path);
+    const auto has_shape = [&](const tracked_file* entry) { return has_infix_name(*entry) && shape_of(entry->path) == shape; };
+    const bool names_instance = original.number && !shape.contains(".0.") && !has_compressed_name(file.path);
+    return (is_first && !names_instance) || std::ranges::any_of(followed, has_shape);
 }
 
 // Whether one content has had this name since before the last listing. A blank file that is lost can reappear compressed.
@@ -638,6 +657,8 @@ void reconciliation::begin(candidate& unknown, const std::string& origin) {
     for (tracked_file* const other : entries_of(origin)) {
         if (other->state == file_state::present || other->was_replaced || other->path != entry.path) continue;
         other->was_replaced = true;
+        // Under a pattern, the removal of a file that was read is no gap, and a later file of that name does not make it one.
+        if (rules_.is_pattern && other->was_sought && other->end == end_state::unknown) other->end = end_state::seen;
         table_.touch(*other);
     }
     begun_origins_.insert(origin);

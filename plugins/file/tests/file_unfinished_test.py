@@ -51,6 +51,39 @@ class Unfinished(OtherUser):
         self.assertEqual(self.amounts(), ["later"] + [str(100_000 + n) for n in range(2000)] * 3)
         self.assertEqual(self.counts(running), {})
 
+    def test_a_closing_does_not_end_an_upload_that_another_opening_continues(self) -> None:
+        running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
+        self.assertTrue(running.wait_for("waits for new files"), running.text)
+        self.write("in/reopened.csv", "n,amount\n1,12")
+        with open(self.inbox / "reopened.csv", "a") as returned, open(self.inbox / "touched.csv", "w") as first:
+            print("n,amount\n2,13", end="", file=first, flush=True)
+            open(self.inbox / "touched.csv", "a").close()
+            self.write("in/later.csv", "n,amount\n0,later\n")
+            self.until(lambda: not (self.inbox / "later.csv").exists())
+            returned.write("50\n")
+            first.write("50\n")
+        self.until(lambda: not os.listdir(self.inbox))
+        self.stop(running)
+        self.assertEqual((sorted(self.amounts()), self.counts(running)), (["1250", "1350", "later"], {}))
+
+    def test_an_open_file_that_is_moved_into_the_inbox_is_read_to_its_end(self) -> None:
+        running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
+        self.assertTrue(running.wait_for("waits for new files"), running.text)
+        with open(self.folder / "a.csv", "w") as writer:
+            print("n,amount\n1,10", file=writer, flush=True)
+            (self.folder / "a.csv").rename(self.inbox / "a.csv")
+            self.until(lambda: not os.listdir(self.inbox))
+            print("2,20", file=writer)
+        self.until(lambda: self.amounts() == ["10", "20"])
+        self.stop(running)
+
+    def test_touching_an_archived_file_repeats_nothing(self) -> None:
+        route = {"input": {"file": {"path": "in/*.csv", "move_to": "done"}}, "output": OUT}
+        self.put_old("a.csv", "n,amount\n1,10\n")
+        self.assertEqual(self.run_routes("--drain", r=route).end(), 0)
+        os.utime(self.folder / "done/a.csv", (time.time() - 100,) * 2)
+        self.assertEqual((self.run_routes("--drain", r=route).end(), self.amounts()), (0, ["10"]))
+
     def test_without_evidence_only_a_file_that_has_been_quiet_for_a_minute_is_taken(self) -> None:
         self.write("in/fresh.csv", "n,amount\n1,12")
         self.put_old("old.csv", "n,amount\n1,1000\n")
