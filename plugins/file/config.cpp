@@ -109,9 +109,8 @@ void check_inbox(const config& settings) {
 }
 
 void check_outcomes(const config& settings) {
-    if (!settings.removes_files() && (settings.failed_to || settings.report_to))
-        throw sdk::bad_config(settings.failed_to ? "failed_to" : "report_to",
-                              ": needs an inbox; set `move_to`, or `delete` with a pattern");
+    if (!settings.removes_files() && settings.failed_to)
+        throw sdk::bad_config("failed_to: needs an inbox; set `move_to`, or `delete` with a pattern");
     if (!settings.done_marker) return;
     if (!settings.reads_complete_files() || settings.path == standard_input)
         throw sdk::bad_config("done_marker: needs `move_to`, `delete` with a pattern, `format: whole` or a plugin's format");

@@ -47,6 +47,14 @@ void inbox::finish(std::uint64_t number) {
     table.erase(number);
 }
 
+void inbox::report_unread_writes() noexcept try {
+    for (const auto& [number, file] : input_.descriptors) {
+        const tracked_file* const entry = input_.tracker.table().find(number);
+        if (entry == nullptr || entry->role != file_role::removed || entry->state != file_state::detached) continue;
+        if (entry->settled_size != file->bytes.size()) late_writes_.report_loss(file->origin);
+    }
+} catch (const std::exception& failed) { host_.warning("file source '", settings_.path, "': ", failed.what()); }
+
 // The marker `a.done` stays as long as another file such as `a.xml` needs it.
 void inbox::remove_marker(const tracked_file& entry) {
     const std::optional<std::string> marker = settings_.done_marker ? find_marker(settings_, entry.path) : std::nullopt;

@@ -35,6 +35,8 @@ public:
     // The input no longer holds this file open.
     void note_released(const open_file& file) { late_writes_.watch(file.bytes.descriptor(), file.origin); }
     void report_late_writes() { late_writes_.report(); }
+    // At the end: what was added to a deleted file and is not settled goes with its descriptor.
+    void report_unread_writes() noexcept;
 
 private:
     void remove_marker(const tracked_file& entry);

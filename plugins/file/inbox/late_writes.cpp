@@ -23,10 +23,13 @@ void late_writes::report() {
     inotify_event event;
     while (events_ && ::read(events_.get(), &event, sizeof event) > 0) {
         const auto path = paths_.extract(event.wd);
-        if (!path || (event.mask & IN_MODIFY) == 0) continue;
-        sdk::broker::report_gap(host_, sdk::join("'", path.mapped(), "' was written after its deletion, and that part is lost; raise ",
-                                                 "`stable_for`, or have the writer rename the file when it is complete"));
+        if (path && (event.mask & IN_MODIFY) != 0) report_loss(path.mapped());
     }
+}
+
+void late_writes::report_loss(const std::string& path) const {
+    sdk::broker::report_gap(host_, sdk::join("'", path, "' was written after its deletion, and that part is lost; raise ",
+                                             "`stable_for`, or have the writer rename the file when it is complete"));
 }
 
 }  // namespace mqb::file

@@ -17,6 +17,7 @@ public:
     // Before the input closes this descriptor.
     void watch(int descriptor, const std::string& listed_path);
     void report();
+    void report_loss(const std::string& path) const;
 
 private:
     const sdk::host_ref host_;

@@ -40,6 +40,7 @@ tracked_files::tracked_files(sdk::host_ref host, const input_plan& plan, files::
 
 // What is settled is deleted now if that is not too much to copy. Otherwise the position tells the next start.
 tracked_files::~tracked_files() {
+    if (inbox_) inbox_->report_unread_writes();
     const tracked_file* const entry = entry_at_path();
     if (!queue_ || phase_ != phase::reading || entry == nullptr || !descriptors_.contains(entry->number)) return;
     try {
@@ -243,16 +244,19 @@ void tracked_files::release_descriptors() {
     std::vector<const open_file*> files;
     for (const auto& [number, file] : descriptors_) files.push_back(file.get());
     std::ranges::sort(files, std::greater{}, [](const open_file* file) { return std::pair(file->last_use, file->number); });
-    std::size_t idle = 0, waiting = 0;
+    std::size_t idle = 0, waiting = 0, removed = 0;
     for (const open_file* const file : files) {
         const tracked_file* const entry = tracker_.table().find(file->number);
         bool is_kept = entry != nullptr && entry->id == file->id && tracker_.needs_descriptor(file->number);
         if (is_kept && !plan_.rules.follows_rotation()) {
-            is_kept = entry->role == file_role::removed && entry->state == file_state::detached && ++waiting <= max_waiting_descriptors;
+            is_kept = entry->role == file_role::removed && entry->state == file_state::detached && ++removed <= max_waiting_descriptors;
         } else if (is_kept && entry->unsettled == 0 && file != current_.get() && (plan_.is_pattern || !entry->is_at_origin())) {
-            const bool is_waiting = entry->has_rest || entry->state == file_state::detached;
-            is_kept = is_waiting ? ++waiting <= max_waiting_descriptors
-                                 : !tracker_.rules().drains && !entry->is_packed && ++idle <= max_idle_descriptors;
+            if (entry->has_rest)
+                is_kept = ++waiting <= max_waiting_descriptors;
+            else if (entry->state == file_state::detached)
+                is_kept = ++removed <= max_waiting_descriptors;
+            else
+                is_kept = !tracker_.rules().drains && !entry->is_packed && ++idle <= max_idle_descriptors;
         }
         // Only the next listing finds it lost, and lets a copy take its place.
         if (!is_kept && entry != nullptr && entry->state == file_state::detached && entry->id == file->id)

@@ -67,7 +67,7 @@ class Unfinished(OtherUser):
         self.assertEqual((sorted(self.amounts()), self.counts(running)), (["1250", "1350", "later"], {}))
 
     def test_an_open_file_that_is_moved_into_the_inbox_is_read_to_its_end(self) -> None:
-        running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
+        running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True, "stable_for": "20ms"}}, "output": OUT})
         self.assertTrue(running.wait_for("waits for new files"), running.text)
         with open(self.folder / "a.csv", "w") as writer:
             print("n,amount\n1,10", file=writer, flush=True)
@@ -76,6 +76,17 @@ class Unfinished(OtherUser):
             print("2,20", file=writer)
         self.until(lambda: self.amounts() == ["10", "20"])
         self.stop(running)
+
+    def test_a_stop_reports_what_a_deleted_file_still_had(self) -> None:
+        with open(self.inbox / "a.csv", "w") as writer:
+            self.put_old("a.csv", "n,amount\n1,10\n")
+            running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
+            self.assertTrue(running.wait_for("is finished and deleted"), running.text)
+            writer.seek(0, os.SEEK_END)
+            print("2,20", file=writer, flush=True)
+            running.process.terminate()
+            running.end()
+        self.assertIn("'in/a.csv' was written after its deletion", running.text)
 
     def test_touching_an_archived_file_repeats_nothing(self) -> None:
         route = {"input": {"file": {"path": "in/*.csv", "move_to": "done"}}, "output": OUT}
