@@ -3,7 +3,6 @@
    MQB_DISK          the directory whose syncs it takes over, as an absolute path without links
    MQB_DISK_IMAGE    gets one file for each inode, with the content of a file or with the lines "INODE d|f NAME" of a directory
    MQB_FAILING_SYNC  the number of the sync, from 1, before which the process is killed; 0 for none */
-#define _GNU_SOURCE
 #include <dirent.h>
 #include <limits.h>
 #include <signal.h>
