@@ -96,7 +96,9 @@ std::string_view record_writer::append_json(std::string_view original, bool is_f
     const std::string_view payload = base::without_byte_order_mark(original);
     if (!is_json(payload))
         return why_ = sdk::join("the payload `", excerpt(payload), "` is not valid JSON: ", why_not_json(original),
-                                payload.empty() ? "; for tombstones, use `format: envelope` or `on_tombstone` of a `transform` step" : "");
+                                payload.empty()
+                                    ? "; for tombstones, use `format: envelope` or `on_tombstone` of a `transform` step"
+                                    : "; to write text, use `format: lines`, or wrap it with the step `transform: \"{message: $text}\"`");
     if (format_ == record_format::json_array) to.append(is_first ? "[\n " : ",");
     const std::size_t begin = to.size();
     if (payload.find('\n') == std::string_view::npos && payload.find('\r') == std::string_view::npos)
