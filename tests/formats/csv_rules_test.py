@@ -33,6 +33,7 @@ TITLES = (
     "Stock report\nMarch 2026\n",
     "Stock report\nMar 1, 2026\n",
     "# Exported: 2026-03-01\n# Source: Zürich, north\n",
+    "#TYPE System.Diagnostics.Process\n",
 )
 # Line 1 is the header, although its names are unusual.
 RECTANGLES = (
@@ -44,7 +45,11 @@ RECTANGLES = (
     "name,\nalice,admin\nbob,2nd\n",
     "#,name\nfirst,bolt\n",
     "Name, City\nAnn, Rome\n",
+    "#name,city\nAnn,Rome\nBob,Oslo\n",
+    "#id,name\n1,bolt\n2,nut\n",
 )
+ENTRIES = [["day", "text", "sum", "currency"], ["01.03.2026", "Rent", "-500,00", "EUR"]]
+STATEMENT = "Statement;Created on: 01.04.2026 10:00\n\nIBAN;DE12\nCustomer;Max\n"
 AMBIGUOUS = {
     "Report\nname;city\nAnn;Rome\n": "`csv.skip_rows: 1`",
     "tags\nred;blue;green\n1;2;3\nx;y;z\n": "`csv.skip_rows: 0`",
@@ -56,6 +61,11 @@ AMBIGUOUS = {
     "Sales by year\n2024,2025\n5,7\n": "`csv.skip_rows: 1`",
     "Stock report\n\nid\n1\n2\n": "`csv.skip_rows: 2`",
     "# exported today\nid\n1\n2\n": "`csv.comment`",
+    "Export of Mar 1, 2026\nid,name\n": "`csv.skip_rows: 1`",
+    "#exported today\nid\n1\n2\n": "`csv.comment`",
+    "#source,sensor\nid,name\n1,bolt\n": "`csv.skip_rows: 1`",
+    "# source,sensor\n# site,north\nid,name\n1,bolt\n": "`csv.skip_rows: 2`",
+    "name,city\n\nAnn,Rome\n\nBob,Oslo,x\n": "`csv.skip_rows: 0`",
     "Prices\n\nid|name\n1|bolt\n": "`csv.skip_rows: 2`",
     "id;price, EUR\n1;12,50\n": '"," or ";". Set `csv.separator`',
     "a;b|c\n1;2|3\n": '";" or "|". Set `csv.separator`',
@@ -81,6 +91,11 @@ def exports():
         yield "sep=:\n" + text_of(PAIRS, ":"), records_of(PAIRS)
     yield "tags\nred|blue|green\n1|2|3\nx|y|z\n", [{"tags": tags} for tags in ("red|blue|green", "1|2|3", "x|y|z")]
     yield "Full name\nAda Lovelace\nAlan Turing\n", [{"Full name": "Ada Lovelace"}, {"Full name": "Alan Turing"}]
+    yield '#TYPE Selected.System.ServiceProcess.ServiceController\n"Name"\n"Fax"\n"Dhcp"\n', [{"Name": "Fax"}, {"Name": "Dhcp"}]
+    for rest in ("\n", "Balance;1,00;EUR\n\nOrder;Date\n\nThese are all entries, as booked.\n\n"):
+        yield STATEMENT + rest + text_of(ENTRIES, ";"), records_of(ENTRIES)
+    yield "Sales report,,March 2026\n,,\n" + text_of(TABLE), records_of(TABLE)
+    yield text_of(PAIRS).replace("\n", "\n\n"), records_of(PAIRS)
     for text in RECTANGLES:
         yield text, records_of([line.split(",") for line in text.splitlines()])
 
@@ -158,6 +173,17 @@ class Layouts(Folder):
         self.assertEqual(self.read("Prices\n\nid|name\n1|bolt\n", csv={"separator": "|"}), records_of(PAIRS)[:1])
         self.assertEqual(self.read("# exported today\nid\n1\n", csv={"comment": "#"}), [{"id": "1"}])
 
+    def test_the_advice_for_one_column_with_commas_works(self):
+        for text in ("Betrag\n12,50\n13,00\n7\n", "Full name\nLee, Bob\nKim, Jo\n"):
+            self.assertEqual(self.read(text), [])
+            self.assertIn("`csv.skip_rows: 0` and `csv.separator: tab` for the first", self.log)
+            expected = records_of([[line] for line in text.splitlines()])
+            self.assertEqual(self.read(text, csv={"skip_rows": 0, "separator": "tab"}), expected)
+
+    def test_rows_that_are_wider_than_a_missed_title_name_skip_rows(self):
+        self.read("Statement;Giro\nIBAN;DE12\n\n" + text_of(TABLE, ";"))
+        self.assert_rejected(3, "3 fields instead of 2", "`csv.skip_rows`")
+
     def test_delete_does_not_cut_rows_from_below_detected_titles(self):
         text = "Stock report\n" + text_of(PAIRS)
         self.assertEqual((self.read(text, delete=True), self.code, (self.folder / "in").read_text()), ([], 1, text))
@@ -180,6 +206,32 @@ class Rows(Files):
         for export in (text_of(PAIRS), quoted, "\ufeffsep=;\r\nid;name\r\n1;bolt\r\n2;nut\r\n", padded):
             self.assertEqual((self.read(export * 2), self.ledger["dead_lettered"]), (records_of(PAIRS) * 2, 0))
             self.assertEqual(self.log.count("csv.keep_all_rows"), 1, self.log)
+
+    def test_the_lines_of_skip_rows_are_skipped_where_they_are_repeated(self):
+        export = "Stock report,\n,\n" + text_of(PAIRS)
+        self.assertEqual((self.read(export * 2, csv={"skip_rows": 2}), self.warnings()), (records_of(PAIRS) * 2, []))
+
+    def test_a_header_that_is_repeated_below_another_title_is_reported(self):
+        self.read("".join(f"Export of Mar {day}, 2026\n" + text_of(PAIRS) for day in (1, 2)))
+        self.assert_warns("line 6", "repeated without its first titles")
+
+    def test_a_header_that_is_repeated_in_another_order_stops_the_file(self):
+        for second in ("name,id\nnut,2\n", "\ufeffname,id\r\nnut,2\r\n"):
+            for options in ({}, {"types": {"id": "integer"}}):
+                rows = self.read("id,name\n1,bolt\n" + second, csv=options)
+                self.assertEqual(([row["name"] for row in rows], self.code, self.ledger["dead_lettered"]), (["bolt"], 1, 0))
+                self.assertIn("name,id` repeats the CSV header in another order", self.log)
+        self.assertEqual(self.read("a,b\nb,a\n", csv={"keep_all_rows": True}), [{"a": "b", "b": "a"}])
+
+    def test_an_output_marks_a_row_that_reorders_the_header_as_data(self):
+        written = self.drain('{"a":"b","b":"a"}\n', {"format": "jsonl"}, {"format": "csv"})
+        self.assertEqual(self.read(written), [{"a": "b", "b": "a"}])
+
+    def test_a_json_output_says_how_to_wrap_text(self):
+        self.drain("GET /\n", {"format": "lines"}, {"format": "jsonl"})
+        self.assert_rejected(1, 'transform: "{message: $text}"')
+        route = self.routes({"format": "lines"}, {"format": "jsonl"}, steps=[{"transform": "{message: $text}"}])
+        self.assertEqual((self.start("run", "--drain", route).end(), self.rows()), (0, [{"message": "GET /"}]))
 
     def test_keep_all_rows_delivers_empty_rows_and_repeated_headers(self):
         table = [["a", "b"], ["", ""], ["a", "b"]]
@@ -214,6 +266,13 @@ class Directives(Files):
         for options in ({}, {"separator": "space"}, {"skip_rows": 1}):
             self.assertEqual((self.read(IIS_LOG, csv=options), self.ledger["dead_lettered"], self.warnings()), ([FIRST, SECOND], 0, []))
         self.assertEqual([row["sc-status"] for row in self.read(IIS_LOG, csv={"types": {"sc-status": "integer"}})], [200, 404])
+
+    def test_quotes_between_spaces_count_only_around_a_value_on_one_line(self):
+        values = {'"x': '"x', "-": "-", 'y"': 'y"', '"a"b': '"a"b', '"a ""b"" c"': 'a "b" c', '"': '"'}
+        for line_end in ("\n", "\r\n"):
+            log = line_end.join(["#Fields: query status last", *(f"{value} 200 -" for value in values), '- 200 "z'])
+            expected = [{"query": value, "status": "200", "last": "-"} for value in values.values()]
+            self.assertEqual(self.read(log), [*expected, {"query": "-", "status": "200", "last": '"z'}])
 
     def test_cloudfront_and_zeek_separate_by_tabs_and_do_not_quote(self):
         cloudfront = '#Version: 1.0\n#Fields: time cs(User-Agent)\n10:00:00\t"a b\n'
@@ -313,7 +372,7 @@ def may_start_with_title(text):
     header = next(csv.reader(io.StringIO(text, newline="")))
     is_sentence = all(name.startswith(" ") for name in header[1:])
     is_label = header[0].rstrip().endswith(":") or (len(header) == 2 and re.match(r"[ +-]*[0-9]", header[1]) is not None)
-    return len(header) == 1 or is_sentence or is_label or header[0].startswith("# ")
+    return len(header) == 1 or is_sentence or is_label or header[0].startswith("#")
 
 
 class Python(Folder):

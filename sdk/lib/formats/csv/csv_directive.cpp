@@ -31,6 +31,11 @@ std::optional<char> declared_separator(std::string_view line) noexcept {
     return csv_byte(line.substr(4));
 }
 
+bool is_type_directive(std::string_view line) noexcept {
+    constexpr std::string_view start = "#TYPE ";
+    return line.starts_with(start) && line.find('.') < line.find_first_of(" ,;\t", start.size());
+}
+
 bool is_fields_directive(std::string_view line) noexcept { return line.starts_with(w3c_directive) || line.starts_with(zeek_directive); }
 
 char separator_of_log(std::string_view directive, std::string_view first_row) noexcept {

@@ -1,4 +1,5 @@
-// Reads the lines that are not rows and describe a table: Excel's `sep=;`, `#Fields:` of W3C extended logs, and Zeek's `#fields`.
+// Reads the lines that are not rows and describe a table: Excel's `sep=;`, PowerShell's `#TYPE`, `#Fields:` of W3C extended logs, and
+// Zeek's `#fields`.
 #pragma once
 
 #include <optional>
@@ -10,6 +11,9 @@ namespace mqb::formats {
 
 // The separator that a line such as `sep=;` declares.
 std::optional<char> declared_separator(std::string_view line) noexcept;
+
+// Whether the line is `#TYPE` and the name of a .NET type.
+bool is_type_directive(std::string_view line) noexcept;
 
 bool is_fields_directive(std::string_view line) noexcept;
 

@@ -1,5 +1,7 @@
 #include "csv_header.hpp"
 
+#include <algorithm>
+#include <ranges>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -28,6 +30,18 @@ std::vector<std::string> csv_fields(std::string_view row, const csv_dialect& dia
         if (at >= row.size()) return fields;
         ++at;
     }
+}
+
+bool reorders_header(std::string_view row, std::string_view header, char separator) {
+    if (row.size() != header.size() || row == header || !header.contains(row.substr(0, row.find(separator)))) return false;
+    const auto sorted_cells = [separator](std::string_view line) {
+        std::vector<std::string_view> cells;
+        for (const auto cell : std::views::split(line, separator)) cells.emplace_back(cell);
+        std::ranges::sort(cells);
+        return cells;
+    };
+    const std::vector<std::string_view> names = sorted_cells(header);
+    return !names.front().empty() && names.front() != R"("")" && names == sorted_cells(row);
 }
 
 bool make_unique(std::vector<std::string>& names) {

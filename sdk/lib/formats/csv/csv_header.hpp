@@ -13,6 +13,9 @@ namespace mqb::formats {
 // The fields of one whole row, without its line end. `dialect` has a separator.
 std::vector<std::string> csv_fields(std::string_view row, const csv_dialect& dialect);
 
+// Whether the row has the cells of the header, as they are written, in another order. An empty name rules that out.
+bool reorders_header(std::string_view row, std::string_view header, char separator);
+
 // Gives every name that was there before a suffix, `_2`, `_3` …, that no other column has. True when there was one.
 bool make_unique(std::vector<std::string>& names);
 

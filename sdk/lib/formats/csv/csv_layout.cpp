@@ -71,9 +71,16 @@ private:
                                           : sdk::join("`csv.skip_rows` skips only lines within the first MiB; ", left, " were not skipped");
                 return false;
             }
+            if (dialect_.header) add_title(text_.substr(layout_.skip, end - layout_.skip));
             layout_.preamble = layout_.skip = end + 1;
         }
         return true;
+    }
+
+    void add_title(std::string_view line) {
+        if (line.ends_with('\r')) line.remove_suffix(1);
+        const bool is_empty = line.find_first_not_of(candidates_ + ' ') == std::string_view::npos;
+        if (!is_empty && layout_.titles.size() < max_title_lines) layout_.titles.emplace_back(line);
     }
 
     // Looks among the first lines, as long as they start with `#`.
@@ -103,6 +110,7 @@ private:
     void find_header() {
         lines_.start_at(layout_.skip, candidates_);
         if (!detect_.skip_rows && lines_.has(0)) take_separator_line();
+        if (!detect_.skip_rows && lines_.has(0) && is_type_directive(lines_[0].text)) skip_directive();
         if (!lines_.has(0)) {
             if (!dialect_.comment.empty() && at_end_) layout_.skip = text_.size();
             return;
@@ -116,7 +124,7 @@ private:
             skip_titles(header.index);
             choice = choose_separator(header.index);
         } else if (header.what != header_choice::verdict::first_line) {
-            refuse_header(header);
+            refuse_header(header, choice.separator);
         }
         use_separator(choice);
     }
@@ -125,6 +133,10 @@ private:
         const std::optional<char> declared = declared_separator(lines_[0].text);
         if (!declared || declared == dialect_.quote) return;
         if (candidates_.size() > 1) candidates_ = *declared;
+        skip_directive();
+    }
+
+    void skip_directive() {
         layout_.titles.emplace_back(lines_[0].text);
         layout_.preamble = layout_.skip = lines_[0].end;
         lines_.start_at(layout_.skip, candidates_);
@@ -197,10 +209,19 @@ private:
                 sdk::join(skipped, ". Set `csv.skip_rows: ", count, "` to confirm this, or `csv.skip_rows: 0` to keep line 1");
     }
 
-    void refuse_header(const header_choice& header) {
+    // The advice for reading a file of one column whose values contain the separator.
+    std::string keep_one_column(std::size_t row, char separator) const {
+        if (shape(0, separator).width > 1 || shape(row, separator).width == 1) return {};
+        for (const char other : std::string_view("\t|;,"))
+            if (!lines_[0].text.contains(other) && !lines_[row].text.contains(other))
+                return sdk::join(" and `csv.separator: ", separator_name(other), "`");
+        return " and a `csv.separator` that the file does not contain";
+    }
+
+    void refuse_header(const header_choice& header, char separator) {
         const std::size_t first = lines_.count_above(lines_[0].begin), second = lines_.count_above(lines_[header.index].begin);
-        layout_.problem = sdk::join("the CSV header can be line ", first + 1, " or line ", second + 1, ". Set `csv.skip_rows: ", first,
-                                    "` for the first or `csv.skip_rows: ", second,
+        layout_.problem = sdk::join("the CSV header can be line ", first + 1, " or line ", second + 1, ". Set `csv.skip_rows: ", first, "`",
+                                    keep_one_column(header.index, separator), " for the first, or `csv.skip_rows: ", second,
                                     "` for the second; `csv.separator` and `csv.comment` can also decide it");
     }
 

@@ -86,7 +86,10 @@ void csv_reader::classify_first_bytes() {
 
 csv_row_end csv_reader::row_end() const noexcept {
     const std::string_view separators = dialect_.separator ? std::string_view(&*dialect_.separator, 1) : guessed_separators;
-    return {separators, dialect_};
+    if (!has_stray_quotes()) return {separators, dialect_};
+    csv_dialect unquoted = dialect_;
+    unquoted.quote.reset();
+    return {separators, unquoted};
 }
 
 std::size_t csv_reader::most_room(std::size_t row) const noexcept { return row * longest_escape + keys_.total_size() + 2 * chunk_padding; }
@@ -131,7 +134,7 @@ csv_reader::progress csv_reader::convert(const char* from, const char* const end
         char* const cell = o;
         if (trim) [[unlikely]]
             while (p < end && is_space_or_tab(*p) && *p != separator && *p != delimiter) ++p;
-        if (quotes && p < end && *p == quote) {
+        if (quotes && p < end && *p == quote && (!has_stray_quotes() || encloses_field({p, end}))) {
             const char* const field = p++;
             bool has_tab_separator = false;
             for (;;) {
@@ -255,6 +258,7 @@ const char* csv_reader::convert_regular(std::string_view row, output_room& out) 
                     stop = stops.next();
                     if (stop != p || *stop != '"') break;
                 } else if (*stop != separator) {
+                    if (has_stray_quotes()) return nullptr;
                     has_extra_lines_ = true;
                 } else if (separator == '\t') {
                     return nullptr;  // for check_quoted
@@ -314,6 +318,16 @@ void csv_reader::note_wrong(std::string why, std::size_t at) {
     wrong_at_ = at;
 }
 
+// Whether the quote at the start of `rest` is closed on its line, at the end of a field.
+bool csv_reader::encloses_field(std::string_view rest) const noexcept {
+    for (std::size_t at = 1; at < rest.size() && !is_line_end(rest[at]); ++at) {
+        if (rest[at] != rest.front()) continue;
+        if (++at == rest.size()) return true;
+        if (rest[at] != rest.front()) return rest[at] == separator() || rest[at] == '\r' || is_line_end(rest[at]);
+    }
+    return false;
+}
+
 // A quote that was never closed swallows rows up to the next opening quote, after which text follows.
 csv_reader::quoting csv_reader::check_quoted(std::string_view quoted, std::string_view rest, std::size_t column, std::size_t at) {
     const auto after = std::ranges::find_if(rest, [this](char byte) { return byte == separator() || !is_space_or_tab(byte); });
@@ -332,7 +346,10 @@ csv_reader::quoting csv_reader::check_quoted(std::string_view quoted, std::strin
 }
 
 void csv_reader::note_mismatch(std::size_t fields) {
-    note_wrong(sdk::join("the row has ", fields, " fields instead of ", keys_.count(), ", and `on_unknown_field` is `reject`"), 0);
+    const bool may_follow_titles = dialect_.header && fields > keys_.count();
+    note_wrong(sdk::join("the row has ", fields, " fields instead of ", keys_.count(), ", and `on_unknown_field` is `reject`",
+                         may_follow_titles ? ". If a title was taken for the header, set `csv.skip_rows`" : ""),
+               0);
 }
 
 void csv_reader::note_wrong_type(std::string_view cell, std::size_t column) {
@@ -379,8 +396,23 @@ void csv_reader::take_header(std::string_view row) {
     if (!unknown_column().empty()) oddities_ |= unknown_type;
     keys_ = csv_keys(dialect_, dropped);
     wants_header_ = false;
-    if (dialect_.header) header_lines_.emplace_back(row);
+    if (dialect_.header) keep_header(row);
     classify_first_bytes();
+}
+
+void csv_reader::keep_header(std::string_view row) {
+    header_ = row;
+    lacks_titles_ = !header_lines_.empty();
+    header_lines_.push_back(header_);
+    if (dialect_.keep_all_rows) return;
+    starts_name_.at(static_cast<unsigned char>(base::utf8_mark.bytes.front())) = true;
+    for (std::size_t at = 0; at < row.size(); ++at)
+        if (at == 0 || row[at - 1] == separator()) starts_name_.at(static_cast<unsigned char>(row[at])) = true;
+}
+
+void csv_reader::note_repetition(std::string_view line) noexcept {
+    if (line == header_ && lacks_titles_) oddities_ |= other_titles;
+    lacks_titles_ = line == header_ && header_lines_.size() > 1;
 }
 
 std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
@@ -394,12 +426,21 @@ std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
     return dialect_.header ? all - start.size() + *end + 1 : 0;
 }
 
-// `row` has its line end.
-csv_reader::row_kind csv_reader::kind_of(std::string_view row) noexcept {
+std::string_view csv_reader::without_line_end(std::string_view row) const noexcept {
     if (is_line_end(row.back())) row.remove_suffix(1);
     if (row.ends_with('\r') && dialect_.delimiter == '\n') row.remove_suffix(1);
+    return row;
+}
+
+// `row` has its line end.
+csv_reader::row_kind csv_reader::kind_of(std::string_view row) noexcept {
+    row = without_line_end(row);
     // Each of several concatenated files can start with a byte order mark.
-    if (!dialect_.keep_all_rows && std::ranges::contains(header_lines_, base::without_byte_order_mark(row))) return row_kind::repeated;
+    if (const std::string_view line = base::without_byte_order_mark(row);
+        !dialect_.keep_all_rows && std::ranges::contains(header_lines_, line)) {
+        note_repetition(line);
+        return row_kind::repeated;
+    }
     const auto is_blank = [this](char byte) { return byte == separator() || is_space_or_tab(byte) || byte == '\r'; };
     if (keys_.count() < 2 || !std::ranges::all_of(row, is_blank)) return row_kind::data;
     if (dialect_.drop_empty || !row.contains(separator())) return row_kind::blank;

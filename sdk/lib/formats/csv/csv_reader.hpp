@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include <mqb/base/byte_order_mark.hpp>
+
 #include "csv_dialect.hpp"
 #include "csv_header.hpp"
 #include "csv_row_end.hpp"
@@ -33,6 +35,7 @@ enum csv_oddity : unsigned {
     empty_parts = 64,      // a row of separators only, or a column without a name
     literal_quotes = 128,  // text after a closing quote, or a quoted TSV field that contains whole rows
     unnamed_data = 256,    // in a column that `drop_empty` drops
+    other_titles = 512,    // the header is repeated without the titles that it first had
 };
 
 class csv_reader {
@@ -48,6 +51,12 @@ public:
 
     // Lines above the header, which are skipped like the header where they appear again.
     void skip_repeats_of(const std::vector<std::string>& lines);
+    // Whether a row, with its line end, repeats the header in another order.
+    bool is_reordered_header(std::string_view row) const {
+        constexpr std::size_t mark_and_line_end = 5;
+        return starts_name_[static_cast<unsigned char>(row.front())] && row.size() - header_.size() <= mark_and_line_end &&
+               reorders_header(base::without_byte_order_mark(without_line_end(row)), header_, separator());
+    }
     // For the following rows.
     void set_columns(std::vector<std::string> names);
     void set_longest(std::size_t longest) noexcept { longest_ = longest; }
@@ -96,6 +105,12 @@ private:
     look next_unusual(std::string_view unread, bool at_end, output_room& out);
     std::optional<look> next_comment(std::string_view unread, bool at_end);
     row_kind kind_of(std::string_view row) noexcept;
+    std::string_view without_line_end(std::string_view row) const noexcept;
+    void note_repetition(std::string_view line) noexcept;
+    void keep_header(std::string_view row);
+    // IIS writes a quote as it is, and other writers of such logs put quotes around a value with spaces.
+    bool has_stray_quotes() const noexcept { return dialect_.has_directives && separator() == ' '; }
+    [[gnu::cold]] bool encloses_field(std::string_view rest) const noexcept;
     void classify_first_bytes();
     // Where every cell is quoted, only the byte behind the quote tells a row from the header.
     bool is_ordinary_row(std::string_view row) const noexcept {
@@ -121,6 +136,9 @@ private:
     bool has_invalid_header_ = false;
     std::array<bool, 256> starts_ordinary_row_{};  // by its first byte: the row is certainly not skipped
     std::vector<std::string> header_lines_;        // the header and the lines above it, as they are written
+    std::string header_;
+    std::array<bool, 256> starts_name_{};  // by its first byte: the row may be a reordered header
+    bool lacks_titles_ = false;            // the header has titles, and none was repeated since its last occurrence
     csv_keys keys_{csv_dialect{}};
     csv_row_end end_of_cut_row_;
     bool cut_ = false;         // the unread bytes begin with a row that was not whole

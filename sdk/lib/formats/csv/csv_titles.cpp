@@ -18,7 +18,8 @@ public:
           may_be_title_(looks_like_title(0, separator) && (!starts_in_lower_case() || is_phrase(0) || first_.width > 2)) {}
 
     header_choice run() {
-        if (!lines_.has(1) || is_plain_header()) return {};
+        if (!lines_.has(1)) return {};
+        if (is_plain_header()) return check_comment();
         header_choice doubt;
         std::size_t titles = 0;
         for (std::size_t index = 1; index <= max_lines_with_comments; ++index) {
@@ -35,7 +36,8 @@ public:
             }
             if (ends_search(index)) break;
         }
-        return doubt.what == verdict::first_line ? check_single_column() : doubt;
+        if (doubt.what != verdict::first_line) return doubt;
+        return first_.width == 1 ? check_single_column() : check_comment();
     }
 
 private:
@@ -47,6 +49,13 @@ private:
         return known->second;
     }
     bool is_comment(std::size_t index) const { return lines_[index].text.starts_with("# "); }
+    // `#id` can also be a name. In `#,name`, it is nothing else.
+    bool may_be_comment(std::size_t index) const {
+        const std::string_view text = lines_[index].text;
+        return text.size() > 1 && text.front() == '#' && !candidates_.contains(text[1]);
+    }
+    // Two cells above an empty row, as in `Statement;Created on 1 April`, can start a block of labels and values.
+    bool starts_with_pair() const { return first_.filled == 2 && lines_[0].text.front() != separator_ && lines_[1].follows_gap; }
     // Whether the first cell has several words.
     bool is_phrase(std::size_t index) const { return lines_[index].text.find(' ') < lines_[index].text.find_first_of(",;\t"); }
     bool is_set_apart(std::size_t index) const { return lines_[index].follows_gap || is_comment(index - 1); }
@@ -65,7 +74,7 @@ private:
     // Whether the first row confirms the first line. Above an empty row, only the name of an index column may be missing.
     bool is_plain_header() const {
         const bool has_all_names = first_.filled + (lines_[0].text.front() == separator_ ? 1 : 0) == first_.width;
-        return !may_be_title_ && is_row_of_first_line(1) && (has_all_names || !lines_[1].follows_gap);
+        return !may_be_title_ && !starts_with_pair() && is_row_of_first_line(1) && (has_all_names || !lines_[1].follows_gap);
     }
 
     // A table starts with more filled cells than any line above it has, and the line below fits it.
@@ -97,9 +106,12 @@ private:
     verdict judge_titles(std::size_t index, char separator) {
         const bool is_title = may_be_title_ && !starts_in_lower_case();
         const bool has_row = lines_.has(index + 1);
-        if (!has_other_reading(index))
-            return is_set_apart(index) || (is_title && (has_row || index == 1)) ? verdict::after_titles : verdict::ambiguous;
         const bool has_numeric_row = has_row && shape(index + 1, separator).has_number;
+        if (!has_other_reading(index)) {
+            if (starts_with_pair() && !may_be_title_ && index > 1 && !has_numeric_row) return verdict::ambiguous;
+            return is_set_apart(index) || (is_title && (has_row || index == 1)) ? verdict::after_titles : verdict::ambiguous;
+        }
+        if (starts_with_pair() && first_.width > 2 && is_phrase(0) && index == 1 && has_numeric_row) return verdict::after_titles;
         const auto is_evident_title = [&](std::size_t above) {
             const csv_shape title = shape(above, separator_);
             if (title.is_labelled && title.used == 2 && has_numeric_row) return true;
@@ -130,16 +142,28 @@ private:
             return may_be_title_ ? index == 2 && is_word(0) && is_word(1) && is_word(2) : !lines_[index].follows_gap;
         }
         const csv_shape row = shape(index, separator_);
+        if (starts_with_pair()) return row.fits(first_) && row.starts_with_number;
         const bool has_spaces_after_commas = first_.is_prose && row.is_prose && !is_phrase(0);
         if (row.fits(first_) && (!may_be_title_ || has_spaces_after_commas)) return true;
         return !looks_like_title(index, separator_) && (row.used > 2 || (row.fits(first_) && row.starts_with_number));
     }
 
+    // A comment can be as wide as the table. The sign of that is a line without numbers above one with a number.
+    header_choice check_comment() {
+        if (!may_be_comment(0)) return {};
+        std::size_t index = 1;
+        while (index < max_title_lines && lines_.has(index) && may_be_comment(index)) ++index;
+        if (!lines_.has(index)) return {};
+        const csv_shape names = shape(index, separator_);
+        if (names.has_number || names.filled < names.width || !lines_.has(index + 1) || !shape(index + 1, separator_).has_number) return {};
+        return {verdict::ambiguous, index, separator_};
+    }
+
     // A table of one column is not wider than its titles.
     header_choice check_single_column() const {
-        if (first_.width > 1 || (!is_comment(0) && !(is_phrase(0) && lines_[1].follows_gap))) return {};
+        if (!is_phrase(0) || !(may_be_comment(0) || lines_[1].follows_gap)) return {};
         std::size_t index = 1;
-        while (index + 1 < lines_.size() && is_comment(index)) ++index;
+        while (index + 1 < lines_.size() && may_be_comment(index)) ++index;
         return {verdict::ambiguous, index, separator_};
     }
 

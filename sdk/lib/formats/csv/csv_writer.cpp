@@ -10,6 +10,7 @@
 
 #include "csv_directive.hpp"
 #include "csv_formula.hpp"
+#include "csv_header.hpp"
 #include "formats/excerpt.hpp"
 #include "formats/json/json_check.hpp"
 #include "formats/json/json_string.hpp"
@@ -208,12 +209,13 @@ bool csv_writer::needs_quotes_as_name(std::string_view name, bool is_first) cons
            name.find_first_of(guessed_separators) != std::string_view::npos;
 }
 
-// Whether a reader with this dialect would skip the line or its start.
+// Whether a reader with this dialect would skip the line or its start, or stop at it.
 bool csv_writer::would_be_lost(std::string_view row) const noexcept {
     if (row.empty() || base::has_byte_order_mark(row) || (!dialect_.comment.empty() && row.starts_with(dialect_.comment))) return true;
     if (dialect_.keep_all_rows) return false;
     const auto is_blank = [this](char byte) { return byte == *dialect_.separator || byte == ' ' || byte == '\t'; };
-    return row == header_ || (columns_.size() > 1 && std::ranges::all_of(row, is_blank));
+    if (row == header_) return true;
+    return columns_.size() > 1 && (std::ranges::all_of(row, is_blank) || reorders_header(row, header_, *dialect_.separator));
 }
 
 // Whether the row looks like a comment, or makes a file of one column look like a table below titles.
@@ -230,7 +232,9 @@ bool csv_writer::protect_row(std::size_t begin, std::size_t first_cell_size, tex
     add_quotes(begin, first_cell_size, to);
     if (!would_be_lost(to.from(begin))) return true;
     if (!dialect_.quote) return refuse(why_no_quotes("the value of", columns_[0]));
-    return refuse("the row equals the header, also in its quotes, so an input would skip it; set `csv.keep_all_rows: true` on both sides");
+    return refuse(
+        "the row equals the header, also in its quotes, or only reorders it, so an input would not deliver it; set "
+        "`csv.keep_all_rows: true` on both sides");
 }
 
 // Puts the cell at `begin` in quotes, unless it has them. False: the dialect has none, and nothing has changed.

@@ -10,6 +10,7 @@
 #include "formats/csv/csv_directive.hpp"
 #include "formats/csv/csv_layout.hpp"
 #include "formats/csv/csv_reader.hpp"
+#include "formats/excerpt.hpp"
 #include "formats/reader.hpp"
 #include "line_counter.hpp"
 
@@ -144,7 +145,10 @@ private:
                 to.prepare(2 * to.room());  // more than there is, so the slab at least doubles
                 continue;
             }
-            if (seen.what != found::record) return seen;
+            if (seen.what != found::record && seen.what != found::wrong_type) return seen;
+            if (const std::string_view row(rest.data() + seen.begin, seen.size); reader_->is_reordered_header(row)) [[unlikely]]
+                return stop_at_reordered_header(row, seen.begin);
+            if (seen.what == found::wrong_type) return seen;
             const auto size = static_cast<std::size_t>(out.at - start);
             if (size == 0) [[unlikely]] {
                 if (!skip_line(rest.substr(seen.begin, seen.size), to)) return {found::no_room, 0, 0, seen.begin};
@@ -157,6 +161,13 @@ private:
             if ((odd & (long_row | unnamed_data)) != 0) ++lossy_rows_;
             return seen;
         }
+    }
+
+    [[gnu::cold]] look stop_at_reordered_header(std::string_view row, std::size_t begin) {
+        problem_ = sdk::join("the line `", excerpt(row.substr(0, row.find_first_of("\r\n"))),
+                             "` repeats the CSV header in another order, so the rows below it would get the wrong names. Split the file "
+                             "there, or set `csv.keep_all_rows: true` if it is a row");
+        return {found::no_room, 0, 0, begin};
     }
 
     // False: reading stops before this line.
@@ -180,8 +191,12 @@ private:
         warn(padded_name, nullptr,
              "a CSV column name starts or ends with a space; set `csv.trim: true` to remove spaces around names and cells");
         if ((odd & unknown_type) != 0) warn(unknown_type, nullptr, "csv.types: the file has no column '", reader_->unknown_column(), "'");
-        warn(empty_parts, nullptr,
-             "the file has empty rows or unnamed columns, which are delivered; set `csv.drop_empty: true` to drop them");
+        warn(empty_parts, nullptr, "the file has ", dialect_.keep_all_rows ? "empty rows" : "rows of spaces",
+             " or unnamed columns, which are delivered; set `csv.drop_empty: true` to drop them");
+        warn(other_titles, row,
+             "the CSV header is repeated without its first titles. If a different title is above it, that was read as a row; read such "
+             "exports as "
+             "separate files");
         warn(literal_quotes, row,
              "a field starts with a quote that may be data, so quotes may have been removed or rows merged. Set `csv.quote: none` if the "
              "file does not use quoting");
