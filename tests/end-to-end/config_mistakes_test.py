@@ -19,7 +19,8 @@ routes:
       file: {path: out, format: lines, verbatim: true}
 """
 JSON_ROUTE = json.dumps(
-    {"routes": {"r": {"input": {"static": {"count": 1, "body": "${A}\nü"}}, "output": {"file": {"path": "out", "format": "lines", "verbatim": True}}}}},
+    {"routes": {"r": {"input": {"static": {"count": 1, "body": "${A}\nü"}},
+                      "output": {"file": {"path": "out", "format": "lines", "verbatim": True}}}}},
     indent="\t", ensure_ascii=False)
 DOTENV = "# Zürich\nB=y\n\nexport A=é\t# a comment\nC=z\n"
 SAVED_AS = {
@@ -65,7 +66,8 @@ class Encodings(Case):
     def test_other_mixed_and_truncated_encodings_are_refused_with_their_place(self):
         for data, error in ((b"# \xc3\xbc\n# \xfc\n", "r.yaml:2:3: the text is not valid UTF-8; save the file as UTF-8\n"),
                             (ROUTE.encode("cp1252"), "r.yaml:1:4: the text is not valid UTF-8"),
-                            (ROUTE.encode("utf-16-le"), "r.yaml:1:2: the text has a NUL character, as UTF-16 without a byte order mark has"),
+                            (ROUTE.encode("utf-16-le"),
+                             "r.yaml:1:2: the text has a NUL character, as UTF-16 without a byte order mark has"),
                             ("a:\nb:".encode("utf-16")[:-1], "r.yaml:2:2: the text is not valid UTF-16LE")):
             (self.folder / "r.yaml").write_bytes(data)
             done = self.bridge("check", "r.yaml")

@@ -29,7 +29,8 @@ class Case(bridge.Case):
 
 class Anchors(Case):
     def test_a_warning_under_an_anchor_is_printed_once(self):
-        text = "a: {input: {file: {path: a.txt}}, output: &out {memory: {topic: '${payload:x}'}}}\nb: {input: {file: {path: b.txt}}, output: *out}\n"
+        text = ("a: {input: {file: {path: a.txt}}, output: &out {memory: {topic: '${payload:x}'}}}\n"
+                "b: {input: {file: {path: b.txt}}, output: *out}\n")
         self.assertEqual(self.bridge("check", self.write_routes(text)).stderr.count("looks like a template"), 1)
 
 
