@@ -342,6 +342,9 @@ export interface _InputFile {
   "accept_pipe_loss"?: boolean | Variable | null;
   "delete"?: boolean | Variable;
   "move_to"?: string;
+  "failed_to"?: string;
+  "done_marker"?: string;
+  "report_to"?: null | "null" | OutputConfig;
   "stable_for"?: string | 0 | Variable;
   "group_id"?: string | null;
   "group"?: string | null;
@@ -1198,6 +1201,9 @@ export interface _InputStdin {
   "accept_pipe_loss"?: boolean | Variable | null;
   "delete"?: boolean | Variable;
   "move_to"?: string;
+  "failed_to"?: string;
+  "done_marker"?: string;
+  "report_to"?: null | "null" | OutputConfig;
   "stable_for"?: string | 0 | Variable;
   "group_id"?: string | null;
   "group"?: string | null;
