@@ -22,7 +22,7 @@ status limited_publisher::send(send_call& request) {
 
     open_send& whole = sends_.back();
     if (grant_.due < whole.arrived_at) grant_ = {};  // left by an abandoned send; it would add to the burst
-    if (!release(whole) || !whole.is_finished()) return status::pending;
+    if (!release(whole) || !may_complete(whole)) return status::pending;
     const status result = whole.result;
     sends_.pop_back();
     return result;
@@ -38,12 +38,18 @@ void limited_publisher::advance() {
         if (!release(whole)) break;
     // A completion can start or cancel other sends, so each search begins anew.
     for (;;) {
-        const auto finished = std::ranges::find_if(sends_, &open_send::is_finished);
+        const auto finished = std::ranges::find_if(sends_, [this](const open_send& whole) { return may_complete(whole); });
         if (finished == sends_.end()) return;
         const open_send whole = *finished;
         sends_.erase(finished);
         whole.request->done(*whole.request, whole.result);
     }
+}
+
+// If a stop returned a later send first, the route would also return what the earlier ones have delivered.
+bool limited_publisher::may_complete(const open_send& whole) const noexcept {
+    const bool is_returned_by_stop = stop_deadline_ && whole.result == status::cancelled;
+    return whole.is_finished() && (!is_returned_by_stop || &whole == &sends_.front());
 }
 
 bool limited_publisher::release(open_send& whole) {

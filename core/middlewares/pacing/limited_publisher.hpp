@@ -59,6 +59,7 @@ private:
 
     void on_timer();
     void advance();
+    [[nodiscard]] bool may_complete(const open_send& whole) const noexcept;
     // False: the send has to wait.
     [[nodiscard]] bool release(open_send& whole);
     [[nodiscard]] bool has_room_for(const open_send& whole) const;
