@@ -122,6 +122,7 @@ bool old_pattern_journal::add_line(std::string_view line) {
 // The journal also has the files that were replaced long ago, which was no gap then.
 std::vector<saved_file> old_pattern_journal::files() const {
     std::vector<saved_file> all;
+    all.reserve(files_.size());
     for (const auto& [key, file] : files_) all.push_back(file);
     std::ranges::stable_sort(all, {}, [](const saved_file& file) { return file.id.born; });
     std::set<std::string_view> paths;

@@ -69,7 +69,8 @@ bool queue_cutter::follow_cut(open_file& file) {
     const file_look look = look_at_open(file.bytes.descriptor()).value_or(file_look{});
     file.id = id_of(look);
     descriptor_bytes bytes(file.bytes.descriptor());
-    tracker_.note_front_removed(file.number, {settings_.path, file.id, look.size, look.changed}, file.removed - removed_before, bytes);
+    tracker_.note_front_removed(file.number, {std::string(std::string_view(settings_.path)), file.id, look.size, look.changed},
+                                file.removed - removed_before, bytes);
     if (file.bytes.is_cut()) tracker_.note_overwritten(file.number, look.changed);
     return true;
 }

@@ -286,7 +286,7 @@ void tracked_files::hold_path() {
 // Null if it is not the listed file any more, or cannot be opened.
 std::shared_ptr<open_file> tracked_files::open(const tracked_file& entry, std::uint64_t position) {
     const auto held = descriptors_.find(entry.number);
-    const std::shared_ptr<open_file> file = held != descriptors_.end() ? held->second : std::make_shared<open_file>(entry.path);
+    std::shared_ptr<open_file> file = held != descriptors_.end() ? held->second : std::make_shared<open_file>(entry.path);
     try {
         if (held != descriptors_.end())
             file->bytes.take_over(file->bytes.descriptor(), 0, read_mark());
@@ -380,7 +380,7 @@ std::shared_ptr<open_file> tracked_files::begin_reading(const tracked_file& entr
         return nullptr;
     }
     const bool has_offsets = plan_.rules.counts_bytes && !entry.is_packed;
-    const std::shared_ptr<open_file> file = open(entry, has_offsets ? entry.read.position : 0);
+    std::shared_ptr<open_file> file = open(entry, has_offsets ? entry.read.position : 0);
     if (!file) return nullptr;
     file->reading = file->last_use = ++readings_;
     file->start = entry.read;
