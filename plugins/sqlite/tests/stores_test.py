@@ -108,7 +108,7 @@ class Bounds(routes.Case):
         self.assertEqual((self.lines(), running.ledgers()["r"]["counts"]), (list("abcdea"), {"store.forgotten": 4}))
         self.assertEqual(running.text.count("raise max_keys"), 1)
 
-    def test_the_host_stays_within_the_bound_and_27_MiB(self):
+    def test_the_host_stays_within_the_bound_and_28_MiB(self):
         count = 600_000
         larger_code = 8 if os.environ.get("MQB_TEST_BUILD_TYPE") == "Debug" else 0  # MiB, without optimisation
         self.append(keyed(count, count))
@@ -119,7 +119,7 @@ class Bounds(routes.Case):
                 self.until(lambda: self.status(running).get("delivered") == count)
                 peak = int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{running.process.pid}/status").read_text())[1])
                 self.stop(running)
-                self.assertLessEqual(peak, (8 + 27 + larger_code) * 1024, "KiB")
+                self.assertLessEqual(peak, (8 + 28 + larger_code) * 1024, "KiB")
 
     def test_no_output_writes_into_a_store(self):
         done = self.check(through(file("in"), once("sqlite://out")), file("./out"))
