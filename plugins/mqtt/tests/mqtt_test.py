@@ -120,7 +120,7 @@ class Mqtt(contract.Contract, routes.Case):
         second, client = self.enterContext(servers.Mosquitto()), self.client()
         client.publish(self.name, "v1", 1, retain=True).wait_for_publish()
         once = self.server.input(self.name, client_id=self.name + "-once")
-        target = {"fanout": [second.output(self.name, retain="as_received"), file("out")]}
+        target = {"fanout": [second.output(self.name, retain="as_received"), file("out", verbatim=True)]}
         for _ in range(3):
             self.assertEqual([row["metadata"] for row in self.received(self.server.input(self.name, ignore_stored=False), "envelope_text")], [{"mqtt.retain": "true"}])
             self.drain(once, target)
