@@ -43,6 +43,8 @@ if(COMMAND mqb_add_test)
         output/target_test.cpp packed/batch_packer_test.cpp packed/packed_input_test.cpp packed/packing_test.cpp
         packed/sealed_blocks_test.cpp testing/pread_under_test.cpp testing/sync_under_test.cpp inbox/removal_test.cpp
         input/rotation_backup_test.cpp input/unmatched_rotations_test.cpp input/unfinished_test.cpp)
+endif()
+if(MQB_BUILD_TESTS)
     # The long form is `file_simulation 1 100000`.
     add_executable(file_simulation progress/simulation/main.cpp progress/simulation/scenario.cpp progress/simulation/simulated_input.cpp)
     target_link_libraries(file_simulation PRIVATE file_progress)
