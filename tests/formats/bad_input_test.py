@@ -133,7 +133,7 @@ class Oversized(Inputs):
             ("a.json", b"[1,{", b"x", b"", "record 2, at byte 3, .* a bracket or a quote in it is never closed"),
         ):
             with self.subTest(name, error=error):
-                self.assertLess(self.drain_with_cap(name, head, piece, tail), normal + 24 * MIB)
+                self.assertLess(self.drain_with_cap(name, head, piece, tail), normal + 36 * MIB)
                 (letter,) = json.loads(self.bridge("dlq", "list", "--json").stdout)
                 self.assertRegex(letter["error"], error)
 

@@ -7,8 +7,8 @@
 namespace mqb::formats {
 namespace {
 
-// A longer record waits in a long_record until its size is known.
-constexpr std::uint64_t max_buffered_record = 4 << 20;
+// A longer record waits in a long_record until its size is known, which costs a copy. So messages of 10 MB, a common limit, stay below it.
+constexpr std::uint64_t max_buffered_record = 10 << 20;
 
 std::string_view without_line_end(std::string_view record, char delimiter) {
     if (!record.ends_with(delimiter)) return record;

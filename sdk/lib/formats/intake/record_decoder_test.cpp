@@ -159,7 +159,7 @@ TEST_CASE_FIXTURE(decoder_fixture, "a character that the end of the data cuts re
 }
 
 TEST_CASE_FIXTURE(decoder_fixture, "a long record within the limit arrives whole, with its position") {
-    const std::string word((5 << 20) + 1, 'y');
+    const std::string word((11 << 20) + 1, 'y');
     for (const text_format& form : text_formats()) {
         options.format = form.name;
         decode(file_of(form, "y"));
@@ -177,7 +177,7 @@ TEST_CASE_FIXTURE(decoder_fixture, "a long record within the limit arrives whole
 
 TEST_CASE_FIXTURE(decoder_fixture, "the line numbers and positions of converted text continue after a long record") {
     options.format = "jsonl";
-    const std::string value = '"' + std::string(5 << 20, 'y') + '"';
+    const std::string value = '"' + std::string(11 << 20, 'y') + '"';
     decode("\xff\xfe" + utf16("1\n" + value + "\nbad\n"));
     CHECK((payloads == strings{"1", value, "bad"}));
     CHECK(ends == std::vector<std::uint64_t>{6, 2 * value.size() + 8, 2 * value.size() + 16});
@@ -185,22 +185,22 @@ TEST_CASE_FIXTURE(decoder_fixture, "the line numbers and positions of converted 
 }
 
 TEST_CASE_FIXTURE(decoder_fixture, "an oversized record is not buffered, and only its first MiB is kept") {
-    options.max_record_bytes = 8 << 20;
-    const std::string word(9 << 20, 'y');
+    options.max_record_bytes = 14 << 20;
+    const std::string word(15 << 20, 'y');
     for (const text_format& form : text_formats()) {
         CAPTURE(form.name);
         options.format = form.name;
         decode(file_of(form, word));
-        CHECK(max_buffered < 6 << 20);
+        CHECK(max_buffered < 13 << 20);
         REQUIRE(payloads.size() == 3);
         CHECK((payloads[1] == form.record(word).substr(0, 1 << 20)));
-        CHECK(errors.at(0).ends_with("more than max_message_bytes (8388608); only its first 1048576 bytes are kept"));
+        CHECK(errors.at(0).ends_with("more than max_message_bytes (14680064); only its first 1048576 bytes are kept"));
     }
 }
 
 TEST_CASE_FIXTURE(decoder_fixture, "a long record whose quote is never closed is kept whole only if the source deletes it") {
     options.format = "csv";
-    const std::string record = '"' + std::string(5 << 20, 'y');
+    const std::string record = '"' + std::string(11 << 20, 'y');
     decode("a\nx\n" + record);
     CHECK((payloads.at(1) == record.substr(0, 1 << 20)));
     CHECK(errors.at(0).ends_with("the quote is stray, or the file is truncated; only its first 1048576 bytes are kept"));
