@@ -63,7 +63,7 @@ class Tap(operations.Case):
         return done.stdout.splitlines()
 
     def test_a_sample_is_bounded_and_safe_to_print(self):
-        (self.folder / "binary").write_bytes(b"\xff\xfe\x00\x01\n" * 100000)
+        (self.folder / "binary").write_bytes(b"\xff\xfd\x00\x01\n" * 100000)
         self.write("secret", "top-secret-value")
         marked = with_steps(
             {"static": {"body": "\x1b[2Jé top-secret-value", "raw": True}}, {"metadata": {"set": {"key": "${file:secret}"}}}
@@ -74,7 +74,7 @@ class Tap(operations.Case):
         [message] = map(json.loads, self.tap("r", "--json", "--limit", "1", "--max-bytes", "5"))
         self.assertEqual((message["payload"], message["truncated"], message["size"]), ("\x1b[2J", True, 23))
         self.assertIn({"key": "key", "type": "text", "value": "***"}, message["metadata"])
-        self.assertEqual(self.tap("binary", "--limit", "1"), ["(base64) //4AAQ=="])
+        self.assertEqual(self.tap("binary", "--limit", "1"), ["(base64) //0AAQ=="])
 
     def test_a_tap_takes_nothing_and_a_suspended_one_holds_nothing_up(self):
         self.serve({"r": copying()})
