@@ -71,7 +71,7 @@ class Compression(listings.Case):
     def test_an_output_relays_compressed_lines(self):
         lines = [f"{number:0500}" for number in range(2000)]
         stub = self.script((200, gzip.compress("\n".join(lines).encode()), NDJSON, GZIP))
-        self.drain(self.from_messages(("x", {})), {"http": {"url": stub.url, "stream_response_to": file("out")}})
+        self.drain(self.from_messages(("x", {})), {"http": {"url": stub.url, "stream_response_to": file("out", verbatim=True)}})
         self.assertTrue(self.lines() == [*lines, ""])
 
     def test_compressed_events_arrive_while_the_stream_is_open(self):
