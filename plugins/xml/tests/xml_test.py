@@ -185,7 +185,7 @@ class Xml(conversion.Case):
         self.write("a.xml", ORDER)
         self.write("b.xml", ORDER)
         running = self.host(r=route(self.step(file("*.xml", delimiter="0x00"), to="json"), file("out")))
-        running.wait_for("a.xml': the last record is incomplete")
+        running.wait_for(r"[ab]\.xml': the last record has no delimiter")
 
     def test_a_character_is_not_replaced_by_a_similar_one(self):
         for encoding in ("euc-jp", "Shift_JIS", "cp932"):
