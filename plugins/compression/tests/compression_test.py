@@ -29,7 +29,7 @@ class Compression(dead_letters.Letters):
 
     def unpack(self, options, code=0):
         self.write("routes.yaml", f"routes:\n  r:\n    exit_on_empty: true\n    input:\n      dir_spool: {{path: in, stop_on_done: true}}\n      steps: [compression: {{{options}}}]\n"
-                                  "    output: {file: {path: out.txt, format: lines}}\n")
+                                  "    output: {file: {path: out.txt, format: lines, verbatim: true}}\n")
         running = self.start("run", "routes.yaml")
         self.assert_ended(running, code)
         self.said = running.text
