@@ -210,7 +210,7 @@ class Changes(Case):
         self.received(source)
         self.collection.delete_one({})
         refusing = self.server.output("refusing", mirror=True, on_delete=None)
-        target = {"switch": {"when": [{"if": "$tombstone", "to": refusing}], "default": file("out")}}
+        target = {"switch": {"when": [{"if": "$tombstone", "to": refusing}], "default": file("out", verbatim=True)}}
         self.assertEqual(self.host("--drain", r=route(source, target, batch_size=1, send_window=1)).end(), 1)
         self.assertEqual([json.loads(line)["op"] for line in self.lines()], ["d"])
         deletion, tombstone = self.received(source, "envelope_text")
