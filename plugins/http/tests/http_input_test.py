@@ -148,7 +148,14 @@ class Requests(web.Case):
         self.assertEqual(stub.bodies().count("fail"), 150)
 
     def test_only_the_delivered_messages_of_a_batch_succeed(self):
-        stub = self.stub(lambda h: h.reply(200 if int(h.seen.body) % 2 else 503, b"", ("retry-after", "7")))
+        def answer(h):
+            if int(h.seen.body) % 2:
+                return h.reply(200)
+            # Retry-After suspends the output, so the good requests must have started by then.
+            self.until(lambda: set("13579") <= set(stub.bodies()))
+            return h.reply(503, b"", ("retry-after", "7"))
+
+        stub = self.stub(answer)
         self.listen({"http": {"url": stub.url}}, pass_through_status=True)
         client = http2.Client(self.connect())
         responses = [client.response(stream) for stream in [client.send(client.begin(), b"%d" % n) for n in range(10)]]
