@@ -55,6 +55,7 @@ class Endpoint:
     request_factor = 1  # on the limit of requests during an outage, if an attempt takes several calls
     oversize = 3 * SIZE_LIMIT  # bytes of a message that the output cannot deliver
     stops_at_gap = None  # a pattern for the error, if the input stops the route instead of counting a gap
+    snapshot_end = ""  # a log line, if the input repeats what is written during its first snapshot
     requires = ()  # of the route
     long_faults = ()  # short faults that take too long on this server
     known_failures = {}  # the id of an open case, by "SIDE_FAULT"

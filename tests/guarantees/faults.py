@@ -33,7 +33,10 @@ def limited(config, rate):
 
 
 def begin(cell, **changes):
+    is_first_run = cell.host is None
     cell.run_route(**changes)
+    if is_first_run and cell.side == "input" and not cell.written:
+        cell.wait("the snapshot", lambda: cell.endpoint.snapshot_end in cell.host.text)
     cell.transfer(20)
 
 

@@ -22,6 +22,7 @@ class Capture(mariadb.Dialect, sql_tables.Table):
     input_row = 'mysql_cdc: {url: "mysql://m/d"}'
     is_main = True
     stops_at_gap = "on_gap"
+    snapshot_end = "the snapshot has read"
     extra_repeats = 50  # the position is saved every 100 ms, and the crash cells send 500 messages a second
 
     def input(self):
