@@ -81,6 +81,7 @@ add_library(mqb_engine STATIC
     route/step_identity.cpp
     route/table_exchange.cpp
     route/table_report.cpp
+    route/waiting_place.cpp
     steps/step_place.cpp
     text/encoding.cpp
     text/lenient_json.cpp

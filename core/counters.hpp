@@ -30,19 +30,21 @@ struct ledger_totals {
     std::uint64_t nacked = 0;
     std::uint64_t returned = 0;
     std::uint64_t in_flight = 0;  // counted from the entries that the ledger holds, never computed from the others
+    std::uint64_t postponed = 0;  // stored for a later attempt; each counts as received again when it is due
 
     [[nodiscard]] std::uint64_t accounted() const noexcept {
-        return delivered + replied + filtered + duplicate + discarded + dead_lettered + rejected + nacked + returned + in_flight;
+        return delivered + replied + filtered + duplicate + discarded + dead_lettered + rejected + nacked + returned + in_flight +
+               postponed;
     }
     [[nodiscard]] bool is_exact() const noexcept { return received == accounted(); }
 };
 
 struct ledger_counters {
-    counter received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked, returned, in_flight;
+    counter received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked, returned, in_flight, postponed;
 
     [[nodiscard]] ledger_totals totals() const noexcept {
         return {received.get(),      delivered.get(), replied.get(), filtered.get(), duplicate.get(), discarded.get(),
-                dead_lettered.get(), rejected.get(),  nacked.get(),  returned.get(), in_flight.get()};
+                dead_lettered.get(), rejected.get(),  nacked.get(),  returned.get(), in_flight.get(), postponed.get()};
     }
 };
 

@@ -36,6 +36,7 @@ struct failure_note {
     std::string receipts = {};                 // of the fanout branches that have the message, from branch_receipts::saved
     wait_reason cause = wait_reason::message;  // if it is tried again
     bool has_expired = false;                  // it is a request that was not repeated, because its `expiry` had passed
+    bool is_past_input_steps = false;          // it has waited in the store, so its content is what the input's steps have made of it
 };
 
 // One message to bury. Borrowed for the call.

@@ -20,7 +20,14 @@ enum class error_policy : std::uint8_t { dead_letter, reject, stop };
 inline constexpr std::string_view unwritable_dead_letters = "the dead letters cannot be written";
 
 // Why a route has failed or has paused itself, for the decisions that depend on it.
-enum class cause_code : std::uint8_t { other, message_refused, record_unreadable, dead_letters_unwritable, too_many_dead_letters };
+enum class cause_code : std::uint8_t {
+    other,
+    message_refused,
+    record_unreadable,
+    dead_letters_unwritable,
+    too_many_dead_letters,
+    waiting_unwritable,  // the store of waiting messages is full or unavailable; the route resumes by itself
+};
 
 // Who hears what the policy leads to.
 class failure_listener {
@@ -61,7 +68,8 @@ struct failure_policy {
     bool replies_early = false;            // a reply does not wait for the rest of its batch, if the source takes REPLY_MORE
     const branch_receipts* receipts = nullptr;
     ledger_watcher* watcher = nullptr;
-    bool discards_unstored = false;  // as in dead_letters_definition
+    bool discards_unstored = false;    // as in dead_letters_definition
+    bool is_past_input_steps = false;  // as in failure_note
 };
 
 }  // namespace mqb::core

@@ -17,6 +17,7 @@
 namespace mqb::core {
 
 class point;
+class resume_notes;
 class step_builder;
 class step_keys;
 
@@ -52,6 +53,8 @@ struct instance_context {
     point* observed = nullptr;                   // of a step; null if the route's points are not observed
     std::shared_ptr<const step_keys> keys = {};  // of a step; may be null
     std::uint64_t byte_share = 0;                // see route_definition
+    resume_notes* notes = nullptr;               // in an output's chain, if its messages can leave a send to wait; otherwise null
+    bool serves_step = false;                    // it is part of an endpoint that a step such as `lookup` asks
 
     // For sizing buffers and batches. A limit that decides a result uses byte_budget, which does not depend on the machine.
     [[nodiscard]] std::uint64_t buffer_budget() const noexcept { return byte_share != 0 ? byte_share : byte_budget; }

@@ -87,6 +87,16 @@ struct send_shape {
     bool joins = false;        // the sends of a slot go together
 };
 
+// A backoff of a `retry` step is long if it exceeds this before its jitter.
+inline constexpr std::chrono::seconds longest_short_backoff{5};
+
+// Where a message that is to blame spends a long backoff.
+enum class waiting_place : std::uint8_t {
+    step,    // its send stays pending, so nothing overtakes it
+    memory,  // it stays unacknowledged, and leaves the send window; only messages with its key of order_by wait behind it
+    store,   // likewise, but it is written to the waiting_store and acknowledged
+};
+
 struct route_definition {
     std::string name;
     endpoint_definition input;
@@ -123,7 +133,9 @@ struct route_definition {
     trace_definition trace = {};
     // Its part of the host's memory, if that is below max_in_flight_bytes; otherwise 0. It only limits how far the route reads ahead.
     std::uint64_t byte_share = 0;
-    std::uint32_t send_window_ceiling = 0;  // to which send_window grows with the round trip to the output; 0: it is fixed
+    std::uint32_t send_window_ceiling = 0;         // to which send_window grows with the round trip to the output; 0: it is fixed
+    waiting_place waits_in = waiting_place::step;  // what the route allows; see waiting_place_of
+    bool has_stored_messages = false;              // an earlier run has left some, which are sent even if this one stores no new ones
 
     // Whether the endpoints of this side are asked to keep order. A transaction does that for an output in its own way.
     [[nodiscard]] bool asks_for_order(side which) const noexcept {
@@ -188,6 +200,7 @@ struct route_promises {
 
 class route_observer;
 class running_route;
+class waiting_stores;
 
 // The private folder of one endpoint or middleware, kept between runs; empty: none. Any thread.
 using instance_directories = std::function<std::string(std::string_view route, std::string_view path)>;
@@ -205,6 +218,7 @@ struct route_environment {
     // channel between them has all its readers and writers. Null: the route does not wait.
     std::shared_ptr<std::atomic<std::size_t>> unconnected_routes = {};
     std::shared_ptr<route_observer> observer = {};  // may be null
+    waiting_stores* waiting = nullptr;              // null: messages wait in memory
 
     // For a route or one of its workers.
     [[nodiscard]] std::unique_ptr<timers> clock_for(mailbox& box) const;

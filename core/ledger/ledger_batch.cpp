@@ -96,6 +96,7 @@ counter& counter_of(ledger_counters& all, fate why) noexcept {
         case fate::dead_lettered: return all.dead_lettered;
         case fate::rejected: return all.rejected;
         case fate::nacked: return all.nacked;
+        case fate::postponed: return all.postponed;
         case fate::returned: break;
     }
     return all.returned;
@@ -116,6 +117,7 @@ fate fate_of(const settle_entry& entry) noexcept {
     if (why == "duplicate") return fate::duplicate;
     if (why == "discarded") return fate::discarded;
     if (why == "dead_lettered") return fate::dead_lettered;
+    if (why == "postponed") return fate::postponed;
     return fate::delivered;
 }
 

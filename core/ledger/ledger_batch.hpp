@@ -65,7 +65,7 @@ struct redelivery {
 };
 
 // Why an entry became final; the order is that of the counters.
-enum class fate : std::uint8_t { delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked, returned };
+enum class fate : std::uint8_t { delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked, returned, postponed };
 
 // open: presented as received, nobody settled it yet. waiting: will be presented again. open_again: is. burying: in a call to the
 // dead letters. replying: its reply is in a call, its ACK comes after it. accepted: settled, waits its turn. given: in a call to the

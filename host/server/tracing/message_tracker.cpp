@@ -13,7 +13,7 @@ namespace {
 constexpr std::uint64_t first_report_ms = 1000;
 constexpr std::size_t max_spare_batches = 8;
 constexpr auto fate_names = std::to_array<std::string_view>(
-    {"delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned"});
+    {"delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned", "postponed"});
 
 void append_destination(std::string& json, const trail::destination& destination) {
     json += json.empty() ? "{" : ",{";
