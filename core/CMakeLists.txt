@@ -19,6 +19,7 @@ add_library(mqb_engine STATIC
     timers.cpp
     work_sharing.cpp
     ledger/branch_receipts.cpp
+    ledger/dead_letter_metadata.cpp
     ledger/endpoint_dead_letters.cpp
     ledger/ledger.cpp
     ledger/ledger_accept.cpp
@@ -27,6 +28,7 @@ add_library(mqb_engine STATIC
     ledger/ledger_dead.cpp
     ledger/ledger_departures.cpp
     ledger/ledger_lanes.cpp
+    ledger/ledger_rows.cpp
     ledger/ledger_settle.cpp
     ledger/ledger_stall.cpp
     limits/chain_probes.cpp
@@ -39,6 +41,7 @@ add_library(mqb_engine STATIC
     points/route_points.cpp
     reconnect/connection.cpp
     reconnect/isolating_publisher.cpp
+    reconnect/judging_publisher.cpp
     reconnect/reconnecting_consumer.cpp
     reconnect/reconnecting_publisher.cpp
     reconnect/reconnecting_store.cpp

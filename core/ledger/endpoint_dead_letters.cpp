@@ -1,7 +1,8 @@
 #include "core/ledger/endpoint_dead_letters.hpp"
 
+#include "core/ledger/dead_letter_metadata.hpp"
+
 #include <algorithm>
-#include <array>
 #include <string>
 #include <utility>
 
@@ -35,12 +36,9 @@ status endpoint_dead_letters::start() {
     blocks_.clear();
     for (const dead_letter& l : now_->letters) {
         const std::string error = std::string{to_text(l.why)} + ": " + l.note->error;
-        const std::string time = std::to_string(l.note->last_at / 1'000'000);
         const std::string route{l.route};
-        const std::array edits{text_edit{"mq_bridge.dlq.error", error}, text_edit{"mq_bridge.dlq.route", route},
-                               text_edit{"mq_bridge.dlq.timestamp_ms", time}};
         message& m = letters_.emplace_back(*l.what);
-        counted_block& block = blocks_.emplace_back(edited(l.what->metadata, edits));
+        counted_block& block = blocks_.emplace_back(dead_letter_metadata(l.what->metadata, {error, route, l.note->last_at}));
         if (!block.get().is_null()) m.metadata = block.get();
     }
     outcomes_.assign(letters_.size(), outcome{});

@@ -221,9 +221,10 @@ void ledger::free_whole(ledger_batch& b) {
     if (b.not_accepted) {
         if (promised_.unit == settle_unit::prefix) {
             for (auto& g : b.groups) {
-                bool unsettled = false;
-                for (std::uint32_t k = 0; k < g.count && !unsettled; ++k) unsettled = b.states[b.index(g, k)] == entry_state::open;
-                if (unsettled) kill(*g.lane);
+                for (std::uint32_t k = 0; k < g.count; ++k) {
+                    const std::uint32_t index = b.index(g, k);
+                    if (b.states[index] == entry_state::open && !defer_return(b, index)) kill(*g.lane);
+                }
             }
         } else {
             return_open(b, entry_state::open);

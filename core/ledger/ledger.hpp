@@ -168,6 +168,11 @@ private:
     void buried(bury_op& op, status answer);
     void book_burial(ledger_batch& b, std::uint32_t index, status answer, bool discards);
 
+    // ledger_rows.cpp: dead letters that follow one another in the source
+    void measure_dead_rows(std::span<const entry_place> dying);
+    void keep_dead_row_ends(std::size_t released);
+    void forget_dead_rows();
+
     // ledger_stall.cpp: the message that holds a route up
     [[nodiscard]] entry_place first_entry(const std::function<bool(const ledger_batch&, std::uint32_t)>& test) const;
     [[nodiscard]] entry_place first_undecided(const std::array<std::uint8_t, 16>& id) const;
@@ -209,6 +214,7 @@ private:
     void release_all_done();
     void return_lane(ledger_batch& b, std::uint64_t lane_id);
     void return_one(ledger_batch& b, std::uint32_t index);
+    bool defer_return(ledger_batch& b, std::uint32_t index);
     void return_all(ledger_batch& b);
     void return_open(ledger_batch& b, entry_state had);
     void check_endings();
@@ -251,8 +257,8 @@ private:
     std::unique_ptr<bury_op> dying_;  // what the settle that is being accepted has to bury
     std::vector<std::unique_ptr<bury_op>> burials_;
     std::uint64_t burying_ = 0;
-    std::uint32_t dead_in_a_row_ = 0;     // in the order in which it was decided what becomes of them
-    std::uint32_t longest_dead_row_ = 0;  // since the last stop
+    dead_row_ends released_rows_;         // of all messages before the first held batch
+    std::uint64_t longest_dead_row_ = 0;  // since the last stop
     bool has_due_ = false;
     bool at_end_ = false;
     bool ended_ = false;  // the leaf said so for good

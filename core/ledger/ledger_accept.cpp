@@ -22,7 +22,6 @@ status ledger::settle(settle_call& c) {
         return status::ok;
     }
     if (p->whole && accept_whole(*p->whole, c.entries)) {
-        dead_in_a_row_ = 0;
         for (std::uint32_t i = 0; i < c.entries.count; ++i) c.outcomes[i].set(settle_result::ok);
         to_advance_.push_back(p->whole);
     } else {
@@ -139,7 +138,6 @@ void ledger::decide(ledger_batch& b, const settle_entry& entry, fate why) {
     }
     b.states[entry.index] = entry_state::accepted;
     b.keep(entry.index, entry, why);
-    if (why == fate::delivered || why == fate::replied) dead_in_a_row_ = 0;
     if (promised_.unit == settle_unit::message) b.ready.push_back(entry.index);
 }
 

@@ -59,8 +59,15 @@ void ledger::nacked(ledger_batch& b, const settle_entry& entry) {
     if (is_ending(b.messages[index].lane)) return return_one(b, index);
     if (std::string_view{entry.reason} == given_back && (promised_.dispositions & bit(disposition::nack)))
         return decide(b, entry, fate::nacked);
-    const bool was_tried = std::string_view{entry.reason} != put_off && take_note(b, entry);
+    const std::string_view reason = entry.reason;
+    const bool was_tried = !reason.starts_with(put_off) && take_note(b, entry);
     redelivery& r = b.redelivery_of(index);
+    if (reason.starts_with(put_off) && reason != put_off)
+        r.last_failure = {.cause = wait_reason::step,
+                          .endpoint = policy_.input,
+                          .error = mark_quotations(reason.substr(std::min(reason.size(), put_off.size() + 2)), b.messages[index].payload.text()),
+                          .failures = r.last_failure.failures + 1,
+                          .is_outage = true};
     if (is_skipped(b.messages[index]) && policy_.retries_from_memory) return bury_skipped(b, index);
     const std::uint64_t earlier = policy_.counts_source_deliveries ? std::max(b.messages[index].delivery_count, 1u) - 1 : 0;
     if (was_tried && policy_.max_deliveries && earlier + r.presentations >= policy_.max_deliveries)
@@ -191,7 +198,7 @@ void ledger::free_again(presentation& p) {
         if (at.batch->states[at.index] != entry_state::open_again) continue;
         if (takes_back_)
             present_first(*at.batch, at.index);
-        else
+        else if (!defer_return(*at.batch, at.index))
             return_one(*at.batch, at.index);
     }
     const auto mine = std::ranges::find_if(again_, [&](const auto& x) { return x.get() == &p; });

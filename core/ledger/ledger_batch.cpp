@@ -12,6 +12,7 @@ void ledger_batch::reset(void* leaf_batch, message_list received, std::uint64_t 
     calls = presented = returned = 0;
     sequence = number;
     untouched = true;
+    released_behind = {};
     first.whole = this;
     first.freed = gives_back = all_ready = false;
     states.assign(received.count, entry_state::open);

@@ -62,6 +62,7 @@ struct redelivery {
     failure_note note;
     std::optional<owned_message> undeliverable_reply = {};  // is being dead-lettered in place of the message
     setback last_failure = {};
+    bool counts_as_dead = false;  // towards stop_after
 };
 
 // Why an entry became final; the order is that of the counters.
@@ -77,6 +78,19 @@ enum class entry_state : std::uint8_t { open, waiting, open_again, burying, repl
 [[nodiscard]] constexpr bool is_loose(entry_state s) noexcept {
     return s <= entry_state::open_again || s == entry_state::replying || s == entry_state::accepted;
 }
+
+// The rows of dead letters at both ends of some consecutive messages. Unless a message breaks the row, both are the same one.
+struct dead_row_ends {
+    std::uint64_t leading = 0;
+    std::uint64_t trailing = 0;
+    bool is_broken = false;
+
+    void append(const dead_row_ends& next) noexcept {
+        if (!is_broken) leading += next.leading;
+        trailing = next.is_broken ? next.trailing : trailing + next.trailing;
+        is_broken = is_broken || next.is_broken;
+    }
+};
 
 struct ledger_batch {
     // What an entry carries beyond a plain ACK.
@@ -100,6 +114,7 @@ struct ledger_batch {
     std::uint32_t presented = 0;     // places in presentations from memory: the chain above may still name them
     bool gives_back = false;         // some of it was returned: freeing it below kills lanes, so it waits for earlier batches
     bool all_ready = false;          // unit message: every entry was accepted at once and none was given
+    dead_row_ends released_behind;   // of the batches between this and the next held one
     std::vector<entry_state> states;
     std::vector<fate> fates;
     std::vector<std::unique_ptr<extra>> extras;             // empty, or one slot per entry

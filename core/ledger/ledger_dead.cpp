@@ -68,8 +68,7 @@ void ledger::die(ledger_batch& b, std::uint32_t index, death why) {
     }
     if (policy_.on_error == error_policy::stop || !policy_.store) return stop_for(b, index);
     // An outage makes many requests expire in a row, so they do not count towards stop_after.
-    if (why != death::skipped && !note.has_expired) ++dead_in_a_row_;
-    longest_dead_row_ = std::max(longest_dead_row_, dead_in_a_row_);
+    b.redelivery_of(index).counts_as_dead = why != death::skipped && !note.has_expired;
     if (!dying_) dying_ = std::make_unique<bury_op>();
     b.states[index] = entry_state::burying;
     dying_->places.push_back({&b, index});
@@ -92,6 +91,7 @@ void ledger::stop_for(ledger_batch& b, std::uint32_t index) {
 void ledger::bury_collected() {
     constexpr std::size_t most_letters = 128;
     const std::unique_ptr<bury_op> collected = std::move(dying_);
+    measure_dead_rows(collected->places);
     std::vector<bury_op*> parts;
     for (std::size_t from = 0; from < collected->places.size(); from += most_letters) {
         bury_op& op = *burials_.emplace_back(std::make_unique<bury_op>());
@@ -145,14 +145,12 @@ void ledger::buried(bury_op& op, status answer) {
         if (reply && answer != status::ok)
             on_warning("a reply whose caller had gone could not be dead-lettered; the message that was read for it is lost");
         reply.reset();
+        if (answer != status::ok) b->redelivery_of(index).counts_as_dead = false;  // it will die once more
         book_burial(*b, index, answer, discards);
         to_advance_.push_back(b);
     }
     const std::string text{op.texts.best(whole_call)};
-    if (answer != status::ok) {  // they will die once more
-        dead_in_a_row_ -= std::min(dead_in_a_row_, static_cast<std::uint32_t>(op.places.size()));
-        longest_dead_row_ = dead_in_a_row_;
-    }
+    if (answer != status::ok) longest_dead_row_ = 0;
     std::erase_if(burials_, [&](const auto& x) { return x.get() == &op; });
     advance_queued();
     release_all_done();
@@ -202,7 +200,7 @@ void ledger::book_burial(ledger_batch& b, std::uint32_t index, status answer, bo
 }
 
 void ledger::resume() {
-    dead_in_a_row_ = longest_dead_row_ = 0;
+    forget_dead_rows();
     wake_parked_receive();
 }
 

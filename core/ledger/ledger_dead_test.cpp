@@ -3,6 +3,9 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
+#include <array>
+
 using namespace mqb::core;
 
 namespace {
@@ -175,6 +178,54 @@ TEST_CASE("so many dead letters in a row stop the route; one delivered message s
     batch = b.receive({1, 1, 1});
     b.settle(batch, {0, 1}, disposition::reject, "bad");
     CHECK(b.listener.said.size() == 1);
+}
+
+TEST_CASE("dead letters are not in a row if the messages between them are delivered later") {
+    bench b{settle_unit::prefix};
+    b.policy.stop_after = 2;
+    b.book->set_policy(b.policy);
+    b.store.at_once = status::ok;
+    void* first = b.receive({1, 1, 1, 1});
+    void* second = b.receive({1, 1});
+    b.settle(first, {0, 2}, disposition::reject, "bad");
+    b.settle(second, {0}, disposition::reject, "bad");
+    CHECK(b.book->has_room());
+    b.settle(first, {1, 3});
+    b.settle(second, {1});
+    CHECK(b.listener.said.empty());
+}
+
+TEST_CASE("a row of dead letters is found in any order of failure, across filtered messages and released batches") {
+    std::array<std::size_t, 4> order{0, 1, 2, 3};
+    do {
+        CAPTURE(order[0] * 1000 + order[1] * 100 + order[2] * 10 + order[3]);
+        bench b{settle_unit::message};
+        b.policy.stop_after = 4;
+        b.book->set_policy(b.policy);
+        b.store.at_once = status::ok;
+        const std::array<void*, 4> batches{b.receive({1, 1}), b.receive({1, 1}), b.receive({1, 1}), b.receive({1, 1})};
+        b.settle(b.receive({1}), {0});  // a later success breaks no earlier row
+        for (const std::size_t next : order) {
+            CHECK(b.listener.said.empty());
+            b.settle(batches.at(next), {0}, disposition::ack, next == 0 ? "" : "filtered");
+            b.settle(batches.at(next), {1}, disposition::reject, "bad");
+            b.book->free_batch(batches.at(next));
+        }
+        CHECK(b.listener.said == texts{"stop: 4 messages in a row were dead-lettered (see dead_letters.stop_after); last reason: bad"});
+    } while (std::ranges::next_permutation(order).found);
+}
+
+TEST_CASE("a delivered batch that is released early still separates the dead letters around it") {
+    bench b{settle_unit::message};
+    b.policy.stop_after = 2;
+    b.book->set_policy(b.policy);
+    b.store.at_once = status::ok;
+    const std::array<void*, 3> batches{b.receive({1}), b.receive({1}), b.receive({1})};
+    b.settle(batches[1], {0});
+    b.book->free_batch(batches[1]);
+    b.settle(batches[0], {0}, disposition::reject, "bad");
+    b.settle(batches[2], {0}, disposition::reject, "bad");
+    CHECK(b.listener.said.empty());
 }
 
 TEST_CASE("unit prefix: a message that is buried while its lane ends is returned, and comes again") {

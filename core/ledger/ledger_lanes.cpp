@@ -103,6 +103,7 @@ void ledger::release_if_done(ledger_batch& b) {
     if (!is_done(b)) return;
     auto take = [this](std::size_t i) {
         ledger_batch& done = *batches_[i];
+        keep_dead_row_ends(i);
         leaf_->free_batch(done.leaf);
         if (policy_.watcher) policy_.watcher->on_released(done);
         bytes_ -= done.bytes;
@@ -168,6 +169,23 @@ void ledger::return_one(ledger_batch& b, std::uint32_t index) {
         return_all(b);
     else
         make_final(b, index, fate::returned);
+}
+
+// During a stop, the sends of earlier batches can still succeed, and killing their lane would discard those acknowledgements.
+// The message then stays until return_waiting, or until one of those batches is returned too. False: it can be returned now.
+bool ledger::defer_return(ledger_batch& b, std::uint32_t index) {
+    if (presents_ || promised_.unit != settle_unit::prefix) return false;
+    const auto is_in_flight = [&b](const lane_group* g) {
+        for (std::uint32_t k = 0; g->batch->sequence < b.sequence && k < g->count; ++k) {
+            const entry_state state = g->batch->states[g->batch->index(*g, k)];
+            if (state == entry_state::open || state == entry_state::open_again) return true;
+        }
+        return false;
+    };
+    if (std::ranges::none_of(b.group(index).lane->groups, is_in_flight)) return false;
+    b.redelivery_of(index).due = 0;
+    b.states[index] = entry_state::waiting;
+    return true;
 }
 
 // Everything of a batch that is not in a call.

@@ -96,6 +96,24 @@ TEST_CASE("unit prefix: freeing unsettled kills the lane: accepted before the cu
     CHECK(b.book->is_empty());
 }
 
+TEST_CASE("unit prefix: during a stop, a batch that is freed unsettled does not take an earlier one in flight with it") {
+    ledger_bench b{settle_unit::prefix};
+    b.leaf->at_once = true;
+    void* first = b.receive({1, 1});
+    void* second = b.receive({1, 1});
+    void* third = b.receive({1});
+    b.book->stop_presenting();
+    b.book->free_batch(second);
+    b.settle(third, {0});
+    b.book->free_batch(third);
+    CHECK(b.settle(first, {0, 1}) == "oo");
+    b.book->free_batch(first);
+    b.book->return_waiting();
+    CHECK(b.counts() == totals{2, 0, 3, 0});
+    CHECK(b.leaf->freed == std::vector{1, 2, 3});
+    CHECK(b.book->is_empty());
+}
+
 TEST_CASE("unit prefix: what was accepted before the cut is given again after a retry") {
     ledger_bench b{settle_unit::prefix};
     void* first = b.receive({1});
