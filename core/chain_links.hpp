@@ -14,6 +14,7 @@
 namespace mqb::core {
 
 class branch_receipts;
+struct failure_note;
 class output_distance;
 
 // One of them.
@@ -96,6 +97,8 @@ public:
     [[nodiscard]] bool would_lose() const { return std::ranges::any_of(holding_, &holding::would_lose); }
     // Whether the ledger has messages that it will present again, although its source may be at its end.
     std::function<bool()> more_will_come = [] { return false; };
+    // Tells the ledger about the attempts of a message that a step has retried in place, before the step rejects it.
+    std::function<void(const message&, const failure_note&)> note_failure = [](const message&, const failure_note&) {};
     // A route lets stages of its input read ahead while it runs. What they have read counts as in flight, so a paused route still takes it.
     enum class reading { on_demand, ahead, paused };
     reading reads = reading::on_demand;

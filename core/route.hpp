@@ -134,6 +134,7 @@ struct route_definition {
     // Its part of the host's memory, if that is below max_in_flight_bytes; otherwise 0. It only limits how far the route reads ahead.
     std::uint64_t byte_share = 0;
     std::uint32_t send_window_ceiling = 0;         // to which send_window grows with the round trip to the output; 0: it is fixed
+    bool steps_keep_order = false;                 // the input's steps retry a message in place, although the route has not asked for order
     waiting_place waits_in = waiting_place::step;  // what the route allows; see waiting_place_of
     bool has_stored_messages = false;              // an earlier run has left some, which are sent even if this one stores no new ones
 

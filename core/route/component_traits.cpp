@@ -61,6 +61,7 @@ component_traits read_traits(const boost::json::value& written, std::string_view
     traits.refuses_on_error = text("refuses_on_error");
     traits.takes_span_attributes = is_true("takes_span_attributes");
     traits.connects = is_true("connects");
+    traits.fails_temporarily = is_true("fails_temporarily");
     traits.in_comparison = text("in_comparison");
     traits.in_memory = holds("in_memory");
     traits.channel_option = text("channel_option");

@@ -38,6 +38,7 @@ struct component_traits {
     bool holds_messages = false;
     bool takes_span_attributes = false;
     bool connects = false;
+    bool fails_temporarily = false;
 
     // Of a step or a store.
     bool in_memory = false;

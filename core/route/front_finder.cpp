@@ -1,6 +1,7 @@
 #include "core/route/front_finder.hpp"
 
 #include "core/route/component_traits.hpp"
+#include "core/route/lack_of_space.hpp"
 #include "core/steps/step_place.hpp"
 #include "core/text/encoding.hpp"
 
@@ -47,6 +48,7 @@ std::optional<front_message> front_finder::find() const {
     if (!front) return std::nullopt;
     judge_step_failure(*front);
     add_state_of_output(*front);
+    add_lack_of_space(*front);
     return front;
 }
 
@@ -112,8 +114,8 @@ void front_finder::judge_step_failure(front_message& front) const {
     if (cause == wait_reason::message) {
         const bool is_in_step = front.failure.endpoint == route_.input.path || names_step(front.failure.error);
         if (is_in_step && !front.is_beside_success && has_step_with_server()) cause = wait_reason::step;
-    } else if (cause == wait_reason::step && !has_step_with_server()) {
-        const bool keeps_order = route_.asks_for_order(consumer_side) || route_.requires_exactly_once;
+    } else if (cause == wait_reason::step && !front.failure.is_outage && !has_step_with_server()) {
+        const bool keeps_order = route_.asks_for_order(consumer_side) || route_.steps_keep_order || route_.requires_exactly_once;
         if (front.held_in != front_place::step || keeps_order) cause = wait_reason::message;
     }
 }
@@ -148,6 +150,16 @@ void front_finder::add_state_of_output(front_message& front) const {
     } else if (failure.cause == wait_reason::response && front.is_beside_success) {
         failure.cause = wait_reason::message;
     }
+}
+
+// A full queue that fails one message among successes is that message's own destination.
+void front_finder::add_lack_of_space(front_message& front) const {
+    setback& failure = front.failure;
+    const std::optional<std::string> obstacle = health_.dead_letter_obstacle();
+    front.lacks_dead_letters = obstacle.has_value();
+    if (obstacle) failure = {wait_reason::output, {}, *obstacle};
+    const bool is_explained = failure.cause == wait_reason::throttling || (failure.cause == wait_reason::message && front.is_beside_success);
+    if (!is_explained && reports_lack_of_space(failure.error)) failure.cause = wait_reason::space;
 }
 
 }  // namespace mqb::core

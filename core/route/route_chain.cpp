@@ -4,6 +4,7 @@
 #include "core/limits/chain_probes.hpp"
 #include "core/points/route_points.hpp"
 #include "core/reconnect/isolating_publisher.hpp"
+#include "core/reconnect/judging_publisher.hpp"
 #include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/dead_letter_expiry.hpp"
@@ -249,6 +250,7 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
                 own_parts.dead_letters = dead_letter_role::destination;
             instance_context context = context_for(own_parts, step.path, step.type, step.nested, inner);
             context.send_window = std::max(context.send_window, parts.definition.send_window_ceiling);  // a step divides its budget by it
+            if (which == consumer_side && parts.definition.steps_keep_order) context.keeps_order = true;
             auto adding = add_step(whole, parts.middlewares, std::move(context), *below, into);
             const auto added = co_await std::move(adding);
             if (!added) co_return at(step.path, added.error());
@@ -366,9 +368,11 @@ boost::asio::awaitable<result<std::unique_ptr<reconnecting_publisher>>> make_out
     instance_context context = context_for(parts, e.path, e.type, e.nested);
     const bool keeps_lanes = parts.definition.keep_order && promised->has(promises::ordered_retry);
     context.requires_ordered_retry = keeps_lanes || promised->has(promises::order_granted);
+    const promises of_input{.flags = context.input_flags};
     auto making = factory->make_publisher(std::move(context), e.config);
     auto leaf = co_await std::move(making);
     if (!leaf) co_return at(e.path, leaf.error());
+    if (e.nested.empty() && promised->has(promises::responds)) *leaf = judging_suspects(std::move(*leaf), of_input);
     if (parts.dead_letters != dead_letter_role::none)
         *leaf = removing_recorded_expiry(std::move(*leaf), expiry_keys_of(e, parts.endpoints, letter_path::to_destination));
     else if (!parts.definition.replayed_route.empty())
@@ -431,6 +435,7 @@ boost::asio::awaitable<made_input> make_input(chain_parts parts) {
                                           std::max(parts.definition.commit_concurrency_limit, 1u));
     if (parts.links) chain.book->report_departures_to(parts.links->departed);
     if (parts.links) parts.links->more_will_come = [book = chain.book.get()] { return book->has_waiting(); };
+    if (parts.links) parts.links->note_failure = std::bind_front(&ledger::note, chain.book.get());
     auto wrapping = wrap_input(parts, e, promise_above_ledger(chain.leaf), *chain.book, chain.middlewares);
     const auto top = co_await std::move(wrapping);
     if (!top) out.why = top.error();

@@ -1,8 +1,10 @@
 // batch_stage_consumer: a batch stage at an input. What goes no further is settled at once.
+#include "core/dead_letters.hpp"
 #include "core/stateful/batch_stage.hpp"
 #include "core/stateful/holding_consumer.hpp"
 
 #include <algorithm>
+#include <map>
 
 namespace mqb::core {
 
@@ -11,7 +13,8 @@ namespace {
 class batch_stage_consumer final : public holding_consumer {
 public:
     batch_stage_consumer(consumer& inner, const instance_context& context, attachments with, std::unique_ptr<batch_stage> stage)
-        : holding_consumer(inner, context, stage->name(), std::move(with)), stage_(std::move(stage)), keeps_order_(context.keeps_order) {}
+        : holding_consumer(inner, context, stage->name(), std::move(with)), stage_(std::move(stage)), keeps_order_(context.keeps_order),
+          max_deliveries_(context.max_deliveries) {}
 
 private:
     struct changed_batch : given_batch {
@@ -30,9 +33,11 @@ private:
                 if (!batch->from) co_return answer;
                 batch->items = batch_stage::items_of(batch->from->messages);
                 next_ = std::move(batch);
+                failures_.clear();
             }
             const status answer = co_await stage_->apply(next_->items, with_, deadline_);
             if (answer != status::ok || deadline_.is_requested) co_return status::cancelled;
+            if (keeps_order_ && max_deliveries_ != 0) count_attempts(*next_);
             const auto failed = std::ranges::find(next_->items, verdict::again, &stage_item::what);
             if (failed != next_->items.end()) {
                 log_.warn("a message will be retried:" + failed->why.substr(failed->why.find(' ')));
@@ -63,6 +68,23 @@ private:
             if (!of.is_settled[i]) stage_->expect_again(of.items[of.indexes[i]]);
     }
 
+    // The ledger does not see the attempts that are made in place, so it is told of them when the last one has failed.
+    void count_attempts(changed_batch& batch) {
+        for (std::uint32_t i = 0; i < batch.items.size(); ++i) {
+            stage_item& one = batch.items[i];
+            if (one.what != verdict::again || one.origin == failure_origin::outage) continue;
+            failure_note& note = failures_[batch.first + i];
+            note.last_at = clock_.now_wall();
+            if (note.attempts++ == 0) note.first_at = note.last_at;
+            if (note.attempts < max_deliveries_) continue;
+            one.what = verdict::refused;
+            note.why = death::max_deliveries;
+            note.endpoint = "input";
+            note.error = one.why;
+            if (links_ != nullptr) links_->note_failure(one.given, note);
+        }
+    }
+
     // The items from the first one that has to wait for the next apply. Null if there is none.
     std::unique_ptr<changed_batch> split_off_waiting(changed_batch& batch) const {
         const auto waiting = std::ranges::find_if(batch.items, [this](const stage_item& one) {
@@ -77,6 +99,12 @@ private:
         return rest;
     }
 
+    static void add_retry(settlements& into, const taken_ptr& from, std::uint32_t index, const stage_item& failed) {
+        if (failed.origin != failure_origin::outage) return into.add(from, index, disposition::nack, failed.why);
+        const std::string reason = std::string{put_off} + ": " + failed.why;
+        into.add(from, index, settle_entry{.what = disposition::nack, .delay_ns = failed.backoff_ns, .reason = {reason.data(), reason.size()}});
+    }
+
     void sort_out(changed_batch& batch) {
         settlements below;
         batch.messages.reserve(batch.items.size());
@@ -85,7 +113,7 @@ private:
             switch (one.what) {
                 case verdict::goes_on: batch.messages.push_back(one.changed()), batch.indexes.push_back(i); break;
                 case verdict::untried: below.add(batch.from, batch.first + i, disposition::nack, put_off); break;
-                case verdict::again: below.add(batch.from, batch.first + i, disposition::nack, one.why); break;
+                case verdict::again: add_retry(below, batch.from, batch.first + i, one); break;
                 case verdict::refused: below.add(batch.from, batch.first + i, disposition::reject, one.why); break;
                 case verdict::discarded: below.add(batch.from, batch.first + i, disposition::ack, "discarded"); break;
                 case verdict::filtered: below.add(batch.from, batch.first + i, disposition::ack, "filtered"); break;
@@ -106,7 +134,9 @@ private:
 
     const std::unique_ptr<batch_stage> stage_;
     const bool keeps_order_;
-    std::unique_ptr<changed_batch> next_;  // read, and not through the stage yet
+    const std::uint32_t max_deliveries_;
+    std::unique_ptr<changed_batch> next_;             // read, and not through the stage yet
+    std::map<std::uint32_t, failure_note> failures_;  // of its items, by their index in the inner batch
 };
 
 }  // namespace

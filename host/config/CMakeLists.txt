@@ -32,6 +32,7 @@ add_library(mqb_config STATIC
     format_planner.cpp
     forwarding.cpp
     guarantee.cpp
+    default_order.cpp
     isolation.cpp
     json_reader.cpp
     json_schema.cpp

@@ -6,6 +6,7 @@
 #include "core/route/stamp_roles.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/declared_ids.hpp"
+#include "host/config/default_order.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/exactly_once.hpp"
@@ -187,6 +188,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     weaken_by_overlap(ends, effective, *route.has);
     warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
     weaken_by_replicas(from, route.definition.input, types, *route.has, to);
+    plan_step_order(from, ends, types, route);
     if (!from.options.reject) return;
     const core::promises& input = ends.input_chain.back().has;
     if ((input.dispositions & core::bit(core::disposition::reject)) == 0)
@@ -315,6 +317,7 @@ planned_route plan(const route_shape& from, endpoint_planner& each, const known_
         avoid_lossy_pauses(out, ends);
         fix_window_if_held(out.definition, types);
         plan_replies(out, ends, types);
+        order_replaced_keys(from, ends, types, out, to);
         check_promises(from, ends, types, out, to);
         check_load(from, out, ends, types, to);
         if (!from.is_publisher) refuse_unanswerable_responses(ends, to);
