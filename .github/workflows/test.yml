@@ -56,6 +56,10 @@ jobs:
         with:
           init-shell: none
       - run: ./dev toolchain
+      - uses: actions/setup-go@v6 # for the tests' NATS server, and the plugin bento
+        with:
+          go-version-file: plugins/bento/go.mod
+          cache: false
       - uses: dtolnay/rust-toolchain@master
         if: matrix.job == 'rust'
         with:
@@ -68,11 +72,6 @@ jobs:
       - run: ./dev ci release
         if: inputs.release && matrix.job == 'all'
         working-directory: /source
-      - uses: actions/setup-go@v6
-        if: inputs.release && matrix.job == 'all'
-        with:
-          go-version-file: plugins/bento/go.mod
-          cache: false
       - run: ./dev plugin bento
         if: inputs.release && matrix.job == 'all'
         working-directory: /source

@@ -2,7 +2,7 @@
 
 usage: bench.py MQBRIDGE [artemis] [rabbitmq]
 MQB_BENCH_PEERS names a directory with the program bento. MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size.
-The servers come from install-artemis.sh and install-current.sh in tests/support.
+The servers come from install-artemis.sh and install-rabbitmq.sh in tests/support.
 
 A program's output is measured only on a server where its messages survive a kill of that server. Bento 1.20 cannot mark a message as
 durable, so that leaves RabbitMQ's quorum queues, which store every message. The clock starts at the first message that arrives.
@@ -23,7 +23,7 @@ import uuid
 from collections.abc import Callable, Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-os.environ.update(MQB_SERVERS="current", MQB_ARTEMIS_HEAP="1g")
+os.environ.update(MQB_ARTEMIS_HEAP="1g")
 sys.path += [str(ROOT / "tests/support"), str(ROOT / "bench/peers")]
 amqp1_servers = importlib.import_module("amqp1_servers")
 measuring = importlib.import_module("measuring")
@@ -58,7 +58,7 @@ class Artemis:
 
 
 class Rabbit:
-    title, installation = "RabbitMQ 4, quorum queues", "current"
+    title, installation = "RabbitMQ 4, quorum queues", "rabbitmq"
     poll_seconds = 0.02
 
     def __init__(self) -> None:

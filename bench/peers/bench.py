@@ -83,7 +83,7 @@ def broker_rows(kind: str, options: argparse.Namespace, setting: Setting) -> Row
     if set(options.rows) == {"cost"} and not broker.bare_window:
         return
     if not brokers.is_installed(kind):
-        print(f"skipped {kind}: run tests/support/install-current.sh", file=sys.stderr)
+        print(f"skipped {kind}: run tests/support/install-rabbitmq.sh", file=sys.stderr)
         return
     directions = [name for name in ("reading", "writing") if name in options.rows and "200 B" in options.payload]
     with brokers.server(kind, options.keep_servers) as ports:

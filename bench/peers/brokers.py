@@ -73,7 +73,7 @@ class Ports:
 
 
 def is_installed(kind: str) -> bool:
-    return kind != "amqp1" or (INSTALLATIONS / "current/lib/rabbitmq").exists()
+    return kind != "amqp1" or (INSTALLATIONS / "rabbitmq.done").exists()
 
 
 def make_certificates(folder: pathlib.Path) -> None:
@@ -94,8 +94,6 @@ def start(kind: str, folder: pathlib.Path) -> None:
     (folder / "ports.json").write_text(json.dumps(vars(ports)))
     (folder / "extra.conf").write_text(broker.config.format(folder=folder, **vars(ports)) + "\n")
     environment = {"MQB_KAFKA_HEAP": "1g", "MQB_KAFKA_LISTENER": f"FAR://127.0.0.1:{ports.behind_proxy},SSL://127.0.0.1:{ports.tls}"}
-    if kind == "amqp1":
-        environment["MQB_SERVERS"] = "current"
     if broker.script:
         subprocess.run([SCRIPTS / f"start-{broker.script}.sh", folder, str(plain)], check=True, env=os.environ | environment)
 

@@ -75,7 +75,7 @@ TEST = {{
             return {"url": f"localhost:{port}", "producer_options": [[name.replace("_", "."), value] for name, value in options.items()]}
 
         def allow(*words):
-            jars = f'. {servers.HERE}/common.sh; exec java -XX:TieredStopAtLevel=1 -cp "$MQB_BROKER_CACHE/kafka/*" "$@"'
+            jars = f'. {servers.HERE}/common.sh; exec java -XX:TieredStopAtLevel=1 -cp "$KAFKA_JARS/*" "$@"'
             subprocess.run(["bash", "-c", jars, "-", "kafka.admin.AclCommand", "--bootstrap-server", self.server.url(), "--add",
                             "--allow-principal", "User:bob", *words], check=True, capture_output=True)
 

@@ -22,7 +22,7 @@ FAULTS = {"kill_bridge": 50, "restart_broker": 5, "kill_broker": 5, "cut": 3, "f
 if "MQB_FAULTS" in os.environ:
     FAULTS = json.loads(os.environ["MQB_FAULTS"])
 # Messages that a source may redeliver besides those in flight. Mosquitto 2.0.11 ignores the window, so it has no bound.
-UNCOMMITTED = {"kafka": 10000, "nats": 10000, "amqp": 100, "mqtt": 100 if servers.CURRENT else MESSAGES}
+UNCOMMITTED = {"kafka": 10000, "nats": 10000, "amqp": 100, "mqtt": 100 if servers.Mosquitto.is_newest else MESSAGES}
 # A static member takes its partitions over at once; else each kill costs a session timeout.
 INPUT_FIELDS = {"kafka": {"consumer_options": [["group.instance.id", "one"]]}}
 

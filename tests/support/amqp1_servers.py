@@ -151,22 +151,22 @@ class Artemis(Amqp1Server):
 
 
 class Rabbit4(Amqp1Server, servers.Rabbit):
-    """Only with MQB_SERVERS=current: Debian's RabbitMQ 3 has no native AMQP 1.0."""
+    """Only the newest server: Debian's RabbitMQ 3 has no native AMQP 1.0."""
 
     def __init__(self, extra="", front=None, is_secure=False):
-        self.require_current()
+        self.require_newest()
         super().__init__(extra, front, is_secure)
         if is_secure:
             self.username, self.password = "ada", servers.PASSWORD
 
     @staticmethod
-    def require_current():
-        if not servers.CURRENT:
-            raise unittest.SkipTest("runs on RabbitMQ 4, in ./dev ci current")
+    def require_newest():
+        if not servers.Rabbit.is_newest:
+            raise unittest.SkipTest("runs on RabbitMQ 4")
 
     @classmethod
     def shared(cls):
-        cls.require_current()
+        cls.require_newest()
         return super().shared("amqp")
 
     def address(self, name):

@@ -13,14 +13,16 @@
 
 MQB_BROKER_CACHE=${MQB_BROKER_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/mqbridge-brokers}
 
-# MQB_SERVERS=current selects the servers of install-current.sh.
+# MQB_SERVERS=oldest selects the oldest supported brokers: Debian's, and Kafka 3.9. MQB_SERVERS=current selects the databases of
+# install-current-databases.sh instead of Debian's.
+KAFKA_VERSION=${MQB_KAFKA_VERSION:-3.9.2}
+[ "${MQB_SERVERS-}" != oldest ] || KAFKA_VERSION=3.9.2
 # shellcheck disable=SC2034 # used by the scripts that source this file
-if [ "${MQB_SERVERS-}" = current ]; then
-  PATH=$MQB_BROKER_CACHE/current/bin:$MQB_BROKER_CACHE/current/sbin:$PATH
-  KAFKA_VERSION=4.1.1 KAFKA_JARS=$MQB_BROKER_CACHE/kafka-current RABBITMQ_BIN=$MQB_BROKER_CACHE/current/lib/rabbitmq/sbin
-else
-  KAFKA_VERSION=3.9.2 KAFKA_JARS=$MQB_BROKER_CACHE/kafka RABBITMQ_BIN=/usr/lib/rabbitmq/bin
-fi
+KAFKA_JARS=$MQB_BROKER_CACHE/kafka-$KAFKA_VERSION
+
+# MQB_SERVERS=oldest also selects the oldest supported MongoDB.
+MONGODB_PREFIX=$MQB_BROKER_CACHE/mongodb
+[ "${MQB_SERVERS-}" != oldest ] || MONGODB_PREFIX+=-oldest
 
 # The start-up limit for a server that recovers its data after a kill. On a busy machine, RabbitMQ needs over a minute for a million messages.
 # shellcheck disable=SC2034 # used by the scripts that source this file
@@ -29,6 +31,24 @@ RECOVERY_SECONDS=300
 die() { echo "${0##*/}: $*" >&2; exit 1; }
 
 need() { command -v "$1" >/dev/null || die "$1 is missing: run ./dev setup"; }
+
+# uses_newest NAME: whether the server of install-NAME.sh runs instead of Debian's.
+uses_newest() { [ "${MQB_SERVERS-}" != oldest ] && [ -e "$MQB_BROKER_CACHE/$1.done" ]; }
+
+# install_newest NAME RELEASE COMMAND...: runs the command, which installs RELEASE into MQB_BROKER_CACHE/NAME, unless that is done.
+install_newest() {
+  local prefix=$MQB_BROKER_CACHE/$1
+  if [ "${MQB_SERVERS-}" = oldest ] || [ "$(cat "$prefix.done" 2>/dev/null)" = "$2" ]; then return; fi
+  if ! command -v "$3" >/dev/null; then
+    [ -z "${CI-}" ] || die "needs $3 in the PATH, to install $2"
+    echo "dev: without $3 in the PATH, the tests use Debian's server instead of $2" >&2
+    return
+  fi
+  echo "dev: installing $2 into $prefix"
+  rm -rf "$prefix" "$prefix.done"
+  "${@:3}" >/dev/null
+  echo "$2" >"$prefix.done"
+}
 
 # broker_dir "$@": check DIR and PORT, make DIR, set the globals DIR and PORT.
 broker_dir() {

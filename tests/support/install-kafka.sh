@@ -6,7 +6,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/common.sh"
 
 jars=$KAFKA_JARS
-stamp=$jars-$KAFKA_VERSION.done
+stamp=$jars.done
 [ ! -e "$stamp" ] || exit 0
 need mvn
 echo "dev: installing Kafka into $jars"

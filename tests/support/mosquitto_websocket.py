@@ -2,7 +2,6 @@
 
 import socket
 import time
-import unittest
 
 import bridge
 import servers
@@ -12,8 +11,7 @@ class WebSocketListeners:
     """Adds one listener with TLS for the name localhost, and one without, to a server that has not started."""
 
     def __init__(self, server: servers.Mosquitto) -> None:
-        if servers.CURRENT:
-            raise unittest.SkipTest("conda-forge builds Mosquitto without WebSocket")
+        server.use_oldest()  # conda-forge builds Mosquitto without WebSocket
         self.plain_port = servers.free_port()
         self.tls_port = servers.free_port()
         servers.make_certificates(server.folder)

@@ -18,6 +18,10 @@ WITHOUT_DELETES = {"filter": "(meta['postgres.operation'] ?? meta['mysql.operati
 only_current = unittest.skipUnless(servers.CURRENT, "runs in ./dev ci current")
 
 
+def only_newest(kind):
+    return unittest.skipUnless(kind.is_newest, f"the oldest supported {kind.__name__} lacks this feature")
+
+
 def numbers(count, first=0):
     return [str(n) for n in range(first, first + count)]
 
@@ -157,7 +161,7 @@ class Case(bridge.Case):
 
     def use_current_library(self, name):
         """Hosts that this test starts from now on use the newer client library, with the OpenSSL that it was built for."""
-        libraries = [f"{servers.CACHE}/current/lib/{one}" for one in ("libcrypto.so.3", "libssl.so.3", name)]
+        libraries = [f"{servers.CACHE}/mosquitto/lib/{one}" for one in ("libcrypto.so.3", "libssl.so.3", name)]
         self.enterContext(mock.patch.dict(os.environ, LD_PRELOAD=":".join(libraries)))
 
     def assert_weakened(self, source, target, reason):

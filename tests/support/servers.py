@@ -17,8 +17,14 @@ import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = os.environ.get("MQB_BROKER_CACHE") or os.environ.get("XDG_CACHE_HOME", os.path.expanduser("~/.cache")) + "/mqbridge-brokers"
-CURRENT = os.environ.get("MQB_SERVERS") == "current"  # the servers of install-current.sh instead of Debian's
+CURRENT = os.environ.get("MQB_SERVERS") == "current"  # the databases of install-current-databases.sh instead of Debian's
+OLDEST = os.environ.get("MQB_SERVERS") == "oldest"  # the oldest supported brokers instead of the newest
 PASSWORD = "S3cr3t%21+x"
+
+
+def uses_newest(name):
+    """Whether the server of install-NAME.sh runs instead of Debian's."""
+    return not OLDEST and os.path.exists(f"{CACHE}/{name}.done")
 
 
 def free_port():
@@ -87,6 +93,11 @@ class Server:
         server.start = server.stop = server.frozen = None
         return contextlib.nullcontext(server)
 
+    def use_oldest(self):
+        """Selects the oldest supported version for a broker that has not started."""
+        self.environ["MQB_SERVERS"], self.is_newest = "oldest", False
+        return self
+
     def fronted(self):
         return ""
 
@@ -141,6 +152,11 @@ class Server:
 
 class Kafka(Server):
     type, script, program = "kafka", "kafka", "java"
+    is_newest = not OLDEST and "MQB_KAFKA_VERSION" in os.environ
+
+    @staticmethod
+    def class_path():
+        return subprocess.check_output(["bash", "-c", '. "$0" && printf %s "$KAFKA_JARS/*"', HERE / "common.sh"], text=True)
 
     def url(self, host="127.0.0.1", port=None):
         return f"{host}:{port or self.front}"
@@ -183,6 +199,7 @@ ssl.truststore.location={self.folder}/ca.pem
 
 class Nats(Server):
     type, script, program = "nats", "nats", "nats-server"
+    is_newest = uses_newest(script)
 
     def queue(self, name):
         both = {"stream": name, "subject": f"{name}.all"}
@@ -197,6 +214,7 @@ tls {{cert_file: "{self.folder}/server.pem", key_file: "{self.folder}/server.key
 
 class Rabbit(Server):
     type, script, program = "amqp", "rabbitmq", "rabbitmq-server"
+    is_newest = uses_newest(script)
     least_disk = 45_000_000  # below its alarm. With nothing left it tears the index of a queue, and never starts again
 
     def queue(self, name):
@@ -224,6 +242,7 @@ ssl_options.fail_if_no_peer_cert = true
 
 class Mosquitto(Server):
     type, script, program = "mqtt", "mosquitto", "mosquitto"
+    is_newest = uses_newest(script)
     keeps_all_when_killed = False
 
     def queue(self, name):
@@ -242,6 +261,7 @@ require_certificate true
 
 class MongoDb(Server):
     type, script, program = "mongodb", "mongodb", "mongod"
+    is_newest = not OLDEST
 
     def url(self, host="127.0.0.1", port=None):
         return super().url(host, port) + "/?directConnection=true"
@@ -265,6 +285,11 @@ class MongoDb(Server):
             with self.client() as client:
                 client.admin.command("createUser", "ada", pwd=PASSWORD, roles=["root"])
         return self
+
+
+class ShardedMongoDb(MongoDb):
+    """mongos, before the shards "a" and "b"."""
+    script = "mongodb-sharded"
 
 
 class MongoDbChanges(MongoDb):

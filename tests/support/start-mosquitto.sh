@@ -5,6 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 PATH=$PATH:/usr/sbin
+if uses_newest mosquitto; then PATH=$MQB_BROKER_CACHE/mosquitto/sbin:$PATH; fi
 need mosquitto
 mkdir -p "$DIR/data"
 # Started by root, Mosquitto switches to the user named here; root keeps DIR simple.

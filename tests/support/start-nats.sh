@@ -5,6 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 PATH=$PATH:/usr/sbin
+if uses_newest nats; then PATH=$MQB_BROKER_CACHE/nats/bin:$PATH; fi
 need nats-server
 monitor_port=$(free_port)
 cat >"$DIR/nats.conf" <<EOF

@@ -8,7 +8,11 @@ set -euo pipefail
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
 # The wrappers in sbin switch to the user rabbitmq; the scripts below run as anyone.
-bin=$RABBITMQ_BIN
+bin=/usr/lib/rabbitmq/bin
+if uses_newest rabbitmq; then
+  bin=$MQB_BROKER_CACHE/rabbitmq/lib/rabbitmq/sbin
+  PATH=$MQB_BROKER_CACHE/rabbitmq/bin:$PATH # for its Erlang
+fi
 [ -x "$bin/rabbitmq-server" ] || die "rabbitmq-server is missing: run ./dev setup"
 
 export HOME=$DIR/home # holds .erlang.cookie

@@ -219,7 +219,7 @@ class Amqp(contract.Contract, routes.Case):
             self.send(["x" * 20000], self.server.output(self.name, url=f"{self.server.url()}?frame_max={size}"))
         self.assertEqual(len(self.received(self.server.input(self.name))), 2)
 
-    @routes.only_current
+    @routes.only_newest(servers.Rabbit)
     def test_M19_a_broker_without_transient_queues_gets_a_durable_one(self):
         server = self.enterContext(servers.Rabbit("deprecated_features.permit.transient_nonexcl_queues = false"))
         self.send(["x"], server.output(self.name, persistent=False))

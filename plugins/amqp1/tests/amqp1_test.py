@@ -533,7 +533,7 @@ class Rabbit(AnyBroker, Case):
         self.assertEqual(self.server.receive(self.name, 1)[0].body, b"a")
 
 
-if not servers.CURRENT:
+if not servers.Rabbit.is_newest:
     del Rabbit
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ listener.name.jwt.oauthbearer.sasl.server.callback.handler.class={SECURITY}.oaut
 listener.name.iam.oauthbearer.sasl.jaas.config={SECURITY}.oauthbearer.OAuthBearerLoginModule required;
 listener.name.iam.oauthbearer.sasl.server.callback.handler.class=RemoteValidator
 """)
-        jars = f"{servers.CACHE}/{'kafka-current' if servers.CURRENT else 'kafka'}/*"
+        jars = servers.Kafka.class_path()
         compiler = ["javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", jars, "-d", folder]
         subprocess.run([*compiler, servers.HERE / "RemoteValidator.java"], check=True)
         cls.server.environ |= {

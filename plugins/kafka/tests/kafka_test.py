@@ -261,7 +261,7 @@ class Kafka(contract.Contract, routes.Case):
         running = self.send(["x"], self.server.output(self.name, producer_options=[["retry.backoff.ms", "1100"]]))
         self.assertNotIn("retry.backoff.max.ms", running.text)
 
-    @routes.only_current
+    @routes.only_newest(servers.Kafka)
     def test_M21_the_group_protocol_of_kafka_4(self):
         self.send(numbers(5), self.server.output(self.name))
         self.assert_all(self.received(self.server.input(self.name, consumer_options=[["group.protocol", "consumer"]])), numbers(5))

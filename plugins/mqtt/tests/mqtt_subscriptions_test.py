@@ -216,7 +216,7 @@ class RefusedFilters(mqtt_case.Case):
     @classmethod
     def setUpClass(cls) -> None:
         libraries = glob.glob("/usr/lib/*/mosquitto_dynamic_security.so")
-        if servers.CURRENT or not libraries:
+        if not libraries:
             raise unittest.SkipTest("runs with Debian's Mosquitto, which has the dynamic security plugin")
         salt = b"twelve bytes"
         digest = hashlib.pbkdf2_hmac("sha512", b"secret", salt, 101)
@@ -227,7 +227,7 @@ class RefusedFilters(mqtt_case.Case):
             "roles": [{"rolename": "reader", "acls": [{"acltype": "subscribePattern", "topic": "open/#", "allow": True}]}],
             "clients": [user | {"username": "any"}, user | {"username": "bound", "clientid": "bound"}],
         }
-        server = servers.Mosquitto()
+        server = servers.Mosquitto().use_oldest()
         (server.folder / "rules.json").write_text(json.dumps(rules))
         (server.folder / "extra.conf").write_text(f"plugin {libraries[0]}\nplugin_opt_config_file {server.folder}/rules.json\n")
         cls.server = cls.enterClassContext(server)
@@ -258,7 +258,7 @@ class RefusedFilters(mqtt_case.Case):
         self.assert_check_agrees_with_run("$share/g/open/1")
 
 
-@routes.only_current
+@routes.only_newest(servers.Rabbit)
 class RabbitMq(mqtt_case.Case):
     def test_a_shared_subscription_is_refused_and_a_long_expiry_is_reported(self) -> None:
         port = servers.free_port()

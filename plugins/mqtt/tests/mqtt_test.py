@@ -183,7 +183,7 @@ class Mqtt(contract.Contract, routes.Case):
         self.assertEqual(self.received(self.server.input(self.name, protocol="v3")), ["x"])
 
     def test_M12_a_message_over_message_size_limit_fails_alone(self):
-        if servers.CURRENT:
+        if servers.Mosquitto.is_newest:
             self.use_current_library("libmosquitto.so.1")
         server = self.enterContext(servers.Mosquitto("message_size_limit 1000"))
         source, target = self.prepare(server=server)

@@ -38,7 +38,7 @@ class Case(routes.Case):
         body = json.dumps({"name": name, "subjects": [f"{name}.>"], **settings}).encode()
         response = self.administer(lambda api: api._api_request(f"$JS.API.STREAM.UPDATE.{name}", body))
         if not settings.keys() <= response["config"].keys():
-            self.skipTest("runs on NATS 2.10 or later, in ./dev ci current")
+            self.skipTest("runs on NATS 2.10 or later")
 
     def add_consumer(self, stream: str, name: str, subject: str) -> None:
         self.administer(lambda api: api.add_consumer(stream, durable_name=name, filter_subject=subject, ack_policy="explicit"))

@@ -93,7 +93,7 @@ class Changes(Case):
         self.assertIn("has no_ack", self.send_lines(self.source(), "x", code=1))
         self.assertEqual(self.stored(self.name), [])
 
-    @routes.only_current
+    @routes.only_newest(servers.Nats)
     def test_a_paused_consumer_is_reported(self) -> None:
         self.read(self.source())
         until = b'{"pause_until":"2100-01-01T00:00:00Z"}'

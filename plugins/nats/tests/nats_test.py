@@ -163,7 +163,7 @@ class Nats(contract.Contract, routes.Case):
         self.assertIn("headers_only", self.drain(self.server.input(self.name, group="d"), None, code=1).text)
         self.assertEqual(self.request(f"$JS.API.STREAM.INFO.{self.name}")["state"]["messages"], 3)
 
-    @routes.only_current
+    @routes.only_newest(servers.Nats)
     def test_M06_several_filters_and_a_subject_transform(self):
         self.create_stream(subject_transform={"src": self.name + ".>", "dest": "stored.>"})
         for token in "abc":
@@ -180,10 +180,10 @@ class Nats(contract.Contract, routes.Case):
         self.send("acb", self.asker(subject=self.name + ".${message:payload}"))
         self.until(lambda: sorted(self.lines()) == ["a", "b"])
         self.stop(running)
-        if not servers.CURRENT:
+        if not self.server.is_newest:
             self.assertIn("needs NATS 2.10", self.drain(self.server.input(self.name, subject=subjects), None, code=1).text)
 
-    @routes.only_current
+    @routes.only_newest(servers.Nats)
     def test_M11_a_ttl_that_the_target_does_not_allow_is_left_out(self):
         self.create_stream(allow_msg_ttl=True)
         for payload, headers in (("a", ""), ("b", "Nats-TTL: 1h\r\n"), ("c", "")):

@@ -1,4 +1,4 @@
-"""RabbitMQ 4 over AMQP 1.0, with pika on the far side. It runs only with MQB_SERVERS=current."""
+"""RabbitMQ 4 over AMQP 1.0, with pika on the far side."""
 
 import amqp1_servers
 
@@ -6,7 +6,7 @@ from adapters import amqp, amqp1
 
 
 def serve(link):
-    amqp1_servers.Rabbit4.require_current()
+    amqp1_servers.Rabbit4.require_newest()
     return amqp.serve(link)
 
 
