@@ -20,6 +20,7 @@ void core_reader::serve() {
     if (backlog_.empty()) {
         connection_->collect(backlog_);
         remove_reply_statuses();
+        count_markers(std::erase_if(backlog_, is_only_marker));  // a stream can republish them
     }
     collect_reply_statuses();
     if (backlog_.empty()) connection_->check();  // a failure discards the backlog, which is not redelivered

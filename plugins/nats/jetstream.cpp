@@ -152,6 +152,17 @@ std::int64_t settled_sequence(const json_value& info) {
     return pending == 0 || is_floor_unknown ? number_at(info, "delivered.stream_seq") - pending : floor;
 }
 
+// 0 before NATS 2.11.
+int api_level_of(const json_value& consumer_settings) {
+    const json_value* const level = at(consumer_settings, "metadata").find("_nats.level");
+    return level != nullptr ? broker::number_in<int>(level->text).value_or(0) : 0;
+}
+
+// Under these, a pull that names only the group is served as any other.
+bool is_supported_priority_policy(std::string_view policy) {
+    return policy.empty() || policy == "none" || policy == "overflow" || policy == "prioritized";
+}
+
 consumer_info read_consumer(const json_value& info) {
     const json_value& config = at(info, "config");
     consumer_info out;
@@ -164,6 +175,9 @@ consumer_info read_consumer(const json_value& info) {
         const std::chrono::nanoseconds time(step.as_integer<std::int64_t>().value_or(0));
         out.ack_wait = std::exchange(out.has_backoff, true) ? std::min(out.ack_wait, time) : time;
     }
+    if (const auto& groups = at(config, "priority_groups").items; !groups.empty()) out.priority_group = groups.front().text;
+    constexpr int level_of_nats_2_14 = 4;
+    out.allows_long_ack_subjects = api_level_of(config) >= level_of_nats_2_14;
     out.is_paused = at(info, "paused").boolean;
     out.max_deliver = number_at(config, "max_deliver");
     out.max_batch = number_at(config, "max_batch");
@@ -261,6 +275,16 @@ void jetstream::try_reading(const std::string& consumer_name) {
     await_pulls(consumer_name);
     on_.publish(sdk::join("$JS.ACK.", *config_.stream, '.', consumer_name, ".1.0.0.0.0").c_str(), "+WPI");
     on_.round_trip();
+}
+
+// No account has the hash "_", so nothing receives this.
+bool jetstream::may_use_long_ack_subjects(const std::string& consumer_name) {
+    const std::string subject =
+        sdk::join("$JS.ACK.", config_.domain.value_or("_"), "._.", *config_.stream, '.', consumer_name, ".1.0.0.0.0");
+    natsMsg* received = nullptr;
+    const natsStatus status = on_.request(&received, subject, "+WPI");
+    const message response(received);
+    return status != NATS_NOT_PERMITTED;
 }
 
 void jetstream::require(const json_value& response, std::string_view what) const {
@@ -401,6 +425,9 @@ consumer_info jetstream::require_consumer(bool from_start) {
                               number_at(info, "ack_floor.stream_seq") + 1);
     if (at(info, "config.headers_only").boolean)
         throw sdk::bad_config("group: \"", name, "\" has headers_only, which would discard every payload");
+    if (const std::string& policy = at(info, "config.priority_policy").text; !is_supported_priority_policy(policy))
+        throw sdk::bad_config("group: \"", name, "\" has the priority_policy ", policy,
+                              ", which is not supported; set another group, and make the route exclusive to have one active reader");
     if (!found.filters.empty() && !std::ranges::is_permutation(found.filters, config_.subject.names()))
         throw sdk::bad_config("group: \"", name, "\" reads the subject ", listed(found.filters), ", not ", listed(config_.subject.names()),
                               "; set another group for a new position, or change the consumer's filter on the server to keep this one");
@@ -513,13 +540,15 @@ void jetstream::rewind(const std::string& consumer_name, std::int64_t after) {
 
 consumer_info jetstream::consumer(const std::string& name) { return read_consumer(describe_consumer(name)); }
 
+bool is_long_ack_subject(std::string_view ack_subject) noexcept { return std::ranges::count(ack_subject, '.') != 8; }
+
 delivery delivery_of(std::string_view rest) noexcept {
     const auto next = [&] {
         const std::string_view token = rest.substr(0, rest.find('.'));
         rest.remove_prefix(std::min(rest.size(), token.size() + 1));
         return token;
     };
-    for (int before = std::ranges::count(rest, '.') == 8 ? 4 : 6; before > 0; --before) next();
+    for (int before = is_long_ack_subject(rest) ? 6 : 4; before > 0; --before) next();
     const auto count = broker::number_in<std::uint32_t>(next());
     const auto sequence = broker::number_in<std::uint64_t>(next());
     const auto number = broker::number_in<std::int64_t>(next());

@@ -58,6 +58,8 @@ public:
     void await_pulls(const std::string& consumer_name);
     // Throws bad_config if the user may not pull or acknowledge. It moves no message.
     void try_reading(const std::string& consumer_name);
+    // Whether the user may publish to the long form of the acknowledgement subjects, for any account.
+    bool may_use_long_ack_subjects(const std::string& consumer_name);
 
 private:
     // Empty if it is refused.
@@ -91,6 +93,7 @@ struct delivery {
     std::int64_t stored_ns = 0;
     std::int64_t number = 0;  // among the deliveries of the consumer
 };
+bool is_long_ack_subject(std::string_view ack_subject) noexcept;
 // $JS.ACK[.domain.account].stream.consumer.count.sequence.consumer-sequence.time.…; zeros for another subject.
 delivery delivery_of(std::string_view ack_subject) noexcept;
 

@@ -31,8 +31,10 @@ struct consumer_info {
     std::string name;
     std::string marks;  // see jetstream::store_marks
     std::vector<std::string> filters;
+    std::string priority_group;           // which each pull has to name; empty if it has none
     std::chrono::nanoseconds ack_wait{};  // the shortest backoff, if it has any
     bool has_backoff = false, is_new = false, is_paused = false;
+    bool allows_long_ack_subjects = false;  // its server can add its domain and the account to them
     std::int64_t max_deliver = 0, max_batch = 0, max_bytes = 0, max_expires = 0, max_waiting = 0, max_ack_pending = 0;
     std::int64_t pending = 0, ack_pending = 0, delivered_sequence = 0;
     std::int64_t deliveries = 0;             // to all clients, redeliveries included

@@ -79,11 +79,29 @@ void jetstream_reader::open() {
     if (jetstream_->has_denied("CONSUMER.LIST"))
         host_.info("exactly_once may not recognize messages that an earlier group has written, because the user may not publish to \"",
                    config_.api_subject("CONSUMER.LIST." + *config_.stream), '"');
+    awaits_ack_subject_ = consumer_.allows_long_ack_subjects;
     inbox_ = config_.inbox(broker::unique_name() + '.');
     connection_->subscribe(inbox_ + '*');
     start_planner();
     quiet_.restart();
     arrived_at_ = broker::clock::now();
+}
+
+// Only a message would show which form of acknowledgement subject the server uses.
+void jetstream_reader::try_permissions() {
+    jetstream_->try_reading(consumer_.name);
+    if (!consumer_.allows_long_ack_subjects || jetstream_->may_use_long_ack_subjects(consumer_.name)) return;
+    host_.warning("the route will fail if the server has the feature flag js_ack_fc_v2; let the user publish to \"$JS.ACK.*.*.",
+                  *config_.stream, '.', config_.resume ? consumer_.name : "*", ".>\"");
+}
+
+// A denial at the real acknowledgement would come after the delivery, which each restart would then repeat.
+void jetstream_reader::try_first_acknowledgement() {
+    awaits_ack_subject_ = false;
+    const char* const ack_subject = natsMsg_GetReply(backlog_.front().get());
+    if (!is_long_ack_subject(ack_subject)) return;
+    connection_->publish(ack_subject, "+WPI");
+    connection_->round_trip();
 }
 
 void jetstream_reader::report_new_consumer() {
@@ -341,6 +359,7 @@ void jetstream_reader::collect_pulled() {
         throw sdk::disconnected("consumer \"", consumer_.name, "\": 503 no responders, or a message with that status");
     }
     if (count == 0) return;
+    was_pull_refused_ = false;
     arrived_at_ = broker::clock::now();
     backlog_bytes_ += bytes;
     planner_.note_arrival(count, bytes);
@@ -357,7 +376,14 @@ void jetstream_reader::take_status(const message& received) {
         throw sdk::disconnected("consumer \"", consumer_.name, "\": the next message is larger than its max_bytes: raise that limit");
     if (is_full && recovery_) recovery_->note_full_pull();
     const bool is_end_of_pull = status == "408" || status == "404" || is_full || text == "Batch Completed";
-    if (!is_end_of_pull) throw sdk::disconnected("consumer \"", consumer_.name, "\": ", status, ' ', text);
+    if (is_end_of_pull) {
+        was_pull_refused_ = false;
+        return;
+    }
+    // The first refusal can follow a change of the consumer, which the next connection reads.
+    const bool is_lasting = status == "400" && std::exchange(was_pull_refused_, true);
+    throw sdk::failure(is_lasting ? sdk::status::bad_config : sdk::status::disconnected,
+                       sdk::join("consumer \"", consumer_.name, "\": ", status, ' ', text));
 }
 
 // A pull outlives a connection that has gone silent, and the messages that it takes come again only after later ones. And while another
@@ -365,6 +391,16 @@ void jetstream_reader::take_status(const message& received) {
 bool jetstream_reader::may_pull_long() const {
     if (requires_order_ || stamper_ || consumer_.max_deliver > 0) return false;
     return held_.empty() && gaps_.is_consumer_empty() && broker::clock::now() - arrived_at_ >= pull_time;
+}
+
+std::string jetstream_reader::body_of(const pull_request& request) const {
+    std::string body =
+        sdk::join(R"({"batch":)", request.messages, R"(,"max_bytes":)", request.max_bytes, R"(,"expires":)", request.duration.count());
+    if (!consumer_.priority_group.empty()) {
+        body += R"(,"group":)";
+        sdk::append_json_text(body, consumer_.priority_group);
+    }
+    return body + '}';
 }
 
 void jetstream_reader::pull() {
@@ -379,9 +415,7 @@ void jetstream_reader::pull() {
                              .is_idle = may_pull_long()};
     for (const pull_request& request : planner_.plan(demand, broker::clock::now())) {
         const std::string subject = config_.api_subject(sdk::join("CONSUMER.MSG.NEXT.", *config_.stream, '.', consumer_.name));
-        const std::string body = sdk::join(R"({"batch":)", request.messages, R"(,"max_bytes":)", request.max_bytes, R"(,"expires":)",
-                                           request.duration.count(), '}');
-        connection_->publish(subject.c_str(), body, sdk::join(inbox_, request.id).c_str());
+        connection_->publish(subject.c_str(), body_of(request), sdk::join(inbox_, request.id).c_str());
     }
     if (connection_->is_driven()) connection_->write_now();
     if (planner_.pulls().empty()) return;
@@ -423,11 +457,18 @@ void jetstream_reader::add_message(sdk::batch& to, message received) {
 void jetstream_reader::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     for (const receipt& one : std::exchange(returned_, {})) acknowledge(one, "-NAK");
     if (stamper_ && !backlog_.empty() && stamper_->is_due()) verify_stamps();
+    if (awaits_ack_subject_ && !backlog_.empty()) try_first_acknowledgement();
     while (!backlog_.empty() && to.takes(call, payload_of(backlog_.front()).size())) {
-        receipts.emplace_back(held_.emplace(held_.end(), natsMsg_GetReply(backlog_.front().get())));
+        const receipt held = held_.emplace(held_.end(), natsMsg_GetReply(backlog_.front().get()));
         message received = std::move(backlog_.front());
         backlog_.pop_front();
         backlog_bytes_ -= size_of(received);
+        if (is_only_marker(received)) {
+            count_markers(1);
+            acknowledge(held, "+ACK");
+            continue;
+        }
+        receipts.push_back(held);
         add_message(to, std::move(received));
     }
     if (to.size() != 0) quiet_.restart();
@@ -454,10 +495,10 @@ void jetstream_reader::acknowledge(const receipt& of, std::string_view word) {
     held_.erase(of);
 }
 
-// A recovery queries the server, and the gap monitor writes a file. The stamper does both.
+// A recovery and a long acknowledgement subject cost a round trip, and the gap monitor writes a file. The stamper does both.
 bool jetstream_reader::can_run_inline() noexcept {
     const bool is_recovering = recovery_ && !recovery_->is_ready();
-    return connection_->is_driven() && !is_recovering && !stamper_ && !gaps_.saves_at_acknowledgement();
+    return connection_->is_driven() && !is_recovering && !awaits_ack_subject_ && !stamper_ && !gaps_.saves_at_acknowledgement();
 }
 
 void jetstream_reader::flush() {

@@ -32,7 +32,7 @@ public:
     void flush() override;
     bool can_run_inline() noexcept override;
     std::optional<std::uint64_t> lag() override;
-    void try_permissions() override { jetstream_->try_reading(consumer_.name); }
+    void try_permissions() override;
 
     sdk::status control_checkpoint(sdk::control_call& call) { return gaps_.control(call); }
     // As of broker::log_consumer.
@@ -63,7 +63,9 @@ private:
     void finish_pull();
     void return_read_ahead();
     bool may_pull_long() const;
+    std::string body_of(const pull_request& request) const;
     void pull();
+    void try_first_acknowledgement();
     void end_overdue_pulls();
     void take_status(const message& received);
     bool admits(const char* ack_subject);
@@ -81,6 +83,7 @@ private:
     std::vector<sdk::commit_mark> unstored_marks_;
     broker::pace marks_stored_;
     bool has_logged_start_ = false, has_reported_unknown_stream_ = false, has_reported_unstored_marks_ = false;
+    bool was_pull_refused_ = false;  // as malformed, and none has worked since
 
     // These belong to one connection.
     std::optional<jetstream> jetstream_;
@@ -92,7 +95,8 @@ private:
     std::list<std::string> held_;    // given and not settled
     std::vector<receipt> returned_;  // of those; they go back when messages are asked for again, or at the end
     std::int64_t backlog_bytes_ = 0;
-    bool is_redelivering_ = false;  // the server sends redeliveries first, so a new message ends them
+    bool is_redelivering_ = false;     // the server sends redeliveries first, so a new message ends them
+    bool awaits_ack_subject_ = false;  // only the first message shows its form
     std::size_t batch_size_ = 0;
     broker::clock::time_point taken_at_, arrived_at_;
     broker::pace extended_;

@@ -15,6 +15,12 @@ constexpr std::string_view deduplication = "Nats-Msg-Id";
 // nats.c takes the next line for the value of an empty header. So none is written, and this one names them.
 constexpr std::string_view empty_header = "mq_bridge.empty";
 
+// The server acts on more names with this prefix in each release. Others travel under the second one, because NATS 2.9 also finds a
+// name at the end of a longer one.
+constexpr std::string_view server_prefix = "Nats-";
+constexpr std::string_view inert_prefix = "mq_bridge.nats.";
+constexpr const char* bucket_operation = "KV-Operation";
+
 using text_list = broker::owned<const char*, std::free>;
 
 // Empty: it can be a header.
@@ -25,6 +31,19 @@ std::string_view why_no_header(std::string_view name, std::string_view value) {
     // Orders to the stream which it comes from: here they would refuse it, or remove others.
     return name.starts_with("Nats-Expected-") || name == "Nats-Rollup" ? "it was meant for another stream" : "";
 }
+
+// The first two affect only their own message, and no server reads the others. The key nats.header.NAME asks for the name itself.
+bool needs_inert_name(std::string_view name, const sdk::metadata_entry& entry) {
+    constexpr std::array<std::string_view, 4> harmless{deduplication, "Nats-TTL", "Nats-Service-Error", "Nats-Service-Error-Code"};
+    return name.starts_with(server_prefix) && !std::ranges::contains(harmless, name) && !entry.key().starts_with(dialect.prefix);
+}
+
+// The server stores one when it has removed the last message of a subject.
+bool is_removal_marker(const message& received) noexcept {
+    return payload_of(received).empty() && !header_of(received, "Nats-Marker-Reason").empty();
+}
+
+bool is_in_bucket(const message& received) noexcept { return std::string_view(natsMsg_GetSubject(received.get())).starts_with("$KV."); }
 
 // A binary id, such as a small integer, can happen to be UTF-8.
 bool is_binary_id(const sdk::metadata_entry& id) {
@@ -45,6 +64,8 @@ std::string_view header_of(const message& of, const char* name) noexcept {
     return natsMsgHeader_Get(of.get(), name, &value) == NATS_OK ? value : "";
 }
 
+bool is_only_marker(const message& received) noexcept { return is_removal_marker(received) && !is_in_bucket(received); }
+
 void read_message(const message& from, broker::arrival& to, broker::omissions& left_out) {
     to.clear();
     const char **names = nullptr, **values = nullptr;
@@ -60,7 +81,7 @@ void read_message(const message& from, broker::arrival& to, broker::omissions& l
         }
         const text_list all_values(values);
         for (const char* value : std::span(values, static_cast<std::size_t>(value_count))) {
-            if (std::string_view(names[i]).starts_with("Nats-") && std::string_view(value).starts_with(chain_id_prefix)) continue;
+            if (std::string_view(names[i]).starts_with(server_prefix) && std::string_view(value).starts_with(chain_id_prefix)) continue;
             if (names[i] == empty_header)
                 to.header(dialect, value, "", left_out);
             else if (names[i] == deduplication)
@@ -69,6 +90,7 @@ void read_message(const message& from, broker::arrival& to, broker::omissions& l
                 to.header(dialect, names[i], value, left_out);
         }
     }
+    if (is_removal_marker(from) && is_in_bucket(from) && header_of(from, bucket_operation).empty()) to.text(bucket_operation, "DEL");
     broker::restore_binary_correlation(to);
 }
 
@@ -85,6 +107,7 @@ message write_message(sdk::message_view from, const std::string& subject, const 
         if (natsMsgHeader_Add(made, std::string(name).c_str(), value.c_str()) != NATS_OK) throw std::bad_alloc();
     };
     const auto add_entry = [&](std::string_view name, const sdk::metadata_entry& entry) {
+        if (needs_inert_name(name, entry)) return add(sdk::join(inert_prefix, name.substr(server_prefix.size())), sdk::text_form(entry));
         if (name != broker::keys::correlation_id || !is_binary_id(entry)) return add(name, sdk::text_form(entry));
         const std::string encoded = broker::encode_correlation(entry.value());
         add(name, encoded);

@@ -16,6 +16,9 @@ std::int64_t size_of(const message& received) noexcept;
 // Empty: it has none.
 std::string_view header_of(const message& of, const char* name) noexcept;
 
+// Whether it only notes that the server has emptied a subject. In a bucket, such a note is the deletion of a key, and so is data.
+bool is_only_marker(const message& received) noexcept;
+
 // Id and metadata.
 void read_message(const message& from, broker::arrival& to, broker::omissions& left_out);
 // reply: the subject for the answer or the confirmation, or null. request: what the message replies to. Throws rejected.

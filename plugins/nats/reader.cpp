@@ -29,6 +29,10 @@ broker::clock::time_point reader::next_idle_turn() noexcept {
     return connection_->next_deadline();
 }
 
+void reader::count_markers(std::size_t count) const {
+    if (count != 0) host_.count("markers_skipped", static_cast<std::int64_t>(count));
+}
+
 void reader::add_origin(const message& received) {
     if (!config_.source_metadata) return;
     arrival_.any("mqb.src.nats_subject", natsMsg_GetSubject(received.get()));

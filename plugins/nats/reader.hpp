@@ -56,6 +56,7 @@ protected:
         const std::string_view named = arrival_.id ? "" : header_of(received, "Nats-Msg-Id");
         if (!named.empty()) arrival_.id = sdk::id_from_text(named);
     }
+    void count_markers(std::size_t count) const;
     void add_origin(const message& received);
     // Adds arrival_ with the payload of `received`, which may be null afterwards.
     sdk::added_message add_arrival(sdk::batch& to, message& received) const;

@@ -9,12 +9,14 @@ from typing import Any
 import bridge
 import nats_case
 import permissions
+import routes
 import servers
 from nats_case import Options
 from routes import file
 
 READER, WRITER = permissions.permission_blocks("nats")
 STREAM_INFO = "$JS.API.STREAM.INFO.orders"
+LONG_ACK = "$JS.ACK.*.*.orders.billing.>"
 
 
 def subjects_of(block: str) -> list[str]:
@@ -33,11 +35,11 @@ def allowing(block: str, *subjects: str) -> str:
 class Case(nats_case.Case):
     admin_login = {"user": "admin", "password": "admin"}
 
-    def start_server(self, *users: str, has_consumer: bool = True) -> None:
+    def start_server(self, *users: str, has_consumer: bool = True, settings: str = "") -> None:
         """Numbers the users in their order."""
         numbered = [re.sub(r"user: \w+", f"user: user{number}", user) for number, user in enumerate(users)]
         entries = "\n".join(["{user: admin, password: admin}", *numbered])
-        self.server = servers.Nats(f"authorization {{users: [\n{entries}]}}")
+        self.server = servers.Nats(f"authorization {{users: [\n{entries}]}}\n{settings}")
         self.server.environ.update(READER_PASSWORD="secret", WRITER_PASSWORD="secret")
         self.enterContext(self.server)
         self.add_stream("orders")
@@ -72,12 +74,24 @@ class Permissions(Case):
 
     def test_an_input_needs_each_listed_permission(self) -> None:
         subjects = subjects_of(READER)
+        subjects.remove(LONG_ACK)
         self.assertEqual(len(subjects), 4)
         self.start_server(*(without(READER, subject) for subject in subjects))
         for user, subject in enumerate(subjects):
             with self.subTest(subject):
                 self.assert_names(self.check_input(self.source(user), code=1), subject)
                 self.assert_names(self.read(self.source(user), code=1), subject)
+
+    @routes.only_newest(servers.Nats)
+    def test_without_the_long_acknowledgement_subjects_the_check_warns_and_nothing_is_delivered(self) -> None:
+        self.start_server(without(READER, LONG_ACK), READER, settings="feature_flags {js_ack_fc_v2: true}")
+        self.assertIn(LONG_ACK, self.check_input(self.source(0)))
+        self.assertNotIn("js_ack_fc_v2", self.check_input(self.source(1)))
+        self.read(self.source(1))
+        self.assertEqual(self.lines(), ["a", "b"])
+        self.publish("orders.new", "c")
+        self.assert_names(self.read(self.source(0), code=1), "$JS.ACK._.")
+        self.assertEqual(self.lines(), [])
 
     def test_an_output_needs_each_listed_permission(self) -> None:
         subjects = subjects_of(WRITER)
