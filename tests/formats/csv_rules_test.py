@@ -47,6 +47,18 @@ RECTANGLES = (
     "Name, City\nAnn, Rome\n",
     "#name,city\nAnn,Rome\nBob,Oslo\n",
     "#id,name\n1,bolt\n2,nut\n",
+    "# id,name\n1,bolt\n2,nut\n",
+)
+# Titles that differ between the parts of a concatenated file.
+MONTHLY_TITLES = (
+    "{month} report\n",
+    "{month} report{pad}\n",
+    "Report of {month}{pad}\r\n{pad}\r\n",
+    "Export of {month} 1, 2026\n",
+    '\ufeff"Export of {month} 1, 2026"{pad}\n{pad}\n',
+    "Stock report{pad}\n{month} 2026{pad}\n\n",
+    "Account:,12345\nPeriod:,{month}\n\n",
+    "sep=,\n{month} report{pad}\n",
 )
 ENTRIES = [["day", "text", "sum", "currency"], ["01.03.2026", "Rent", "-500,00", "EUR"]]
 STATEMENT = "Statement;Created on: 01.04.2026 10:00\n\nIBAN;DE12\nCustomer;Max\n"
@@ -65,6 +77,10 @@ AMBIGUOUS = {
     "#exported today\nid\n1\n2\n": "`csv.comment`",
     "#source,sensor\nid,name\n1,bolt\n": "`csv.skip_rows: 1`",
     "# source,sensor\n# site,north\nid,name\n1,bolt\n": "`csv.skip_rows: 2`",
+    "# source,sensor\nname,city\nAnn,Rome\n": "`csv.comment`",
+    "#exported today,by Bob\nname,city\nAnn,Rome\n": "`csv.skip_rows: 1`",
+    "#source,sensor\n\nname,city\nAnn,Rome\n": "`csv.skip_rows: 2`",
+    "Item,,Price,\nid,name,net,gross\n1,bolt,5,6\n": "`csv.skip_rows: 1`",
     "name,city\n\nAnn,Rome\n\nBob,Oslo,x\n": "`csv.skip_rows: 0`",
     "Prices\n\nid|name\n1|bolt\n": "`csv.skip_rows: 2`",
     "id;price, EUR\n1;12,50\n": '"," or ";". Set `csv.separator`',
@@ -96,6 +112,14 @@ def exports():
         yield STATEMENT + rest + text_of(ENTRIES, ";"), records_of(ENTRIES)
     yield "Sales report,,March 2026\n,,\n" + text_of(TABLE), records_of(TABLE)
     yield text_of(PAIRS).replace("\n", "\n\n"), records_of(PAIRS)
+    for table in (TABLE, PAIRS):
+        pad = "," * (len(table[0]) - 1)
+        for title in MONTHLY_TITLES:
+            parts = (title.format(month=month, pad=pad) + text_of(table) for month in ("March", "April", "May"))
+            yield "".join(parts), records_of(table) * 3
+    # These rows have the form of the title, but are not in its place.
+    sparse = [["name", "age"], ["Ann", "5"], ["Bob", ""], ["Eve", "7"], ["Max", ""]]
+    yield "March report,\n" + text_of(sparse) + "April report,\n" + text_of(sparse[:-1]), records_of(sparse + sparse[1:-1])
     for text in RECTANGLES:
         yield text, records_of([line.split(",") for line in text.splitlines()])
 
@@ -211,9 +235,39 @@ class Rows(Files):
         export = "Stock report,\n,\n" + text_of(PAIRS)
         self.assertEqual((self.read(export * 2, csv={"skip_rows": 2}), self.warnings()), (records_of(PAIRS) * 2, []))
 
-    def test_a_header_that_is_repeated_below_another_title_is_reported(self):
-        self.read("".join(f"Export of Mar {day}, 2026\n" + text_of(PAIRS) for day in (1, 2)))
+    def test_a_later_title_is_skipped_with_a_warning_and_counts_as_a_line(self):
+        text = "".join(f"Export of Mar {day}, 2026\n" + text_of(PAIRS) for day in (1, 2)) + "3\n"
+        for options in ({}, {"skip_rows": 1}):
+            self.assertEqual(self.read(text, csv=options), records_of(PAIRS) * 2)
+            self.assert_warns("line 5", "skipped a line above a repeated CSV header")
+            self.assertNotIn("repeated without its first titles", self.log)
+            self.assert_rejected(1, "line 9,")
+        self.assertIn({"id": "Export of Mar 2", "name": " 2026"}, self.read(text, csv={"keep_all_rows": True}))
+
+    def test_a_last_row_with_the_form_of_the_title_is_delivered(self):
+        self.assertEqual(self.read("Stock report,\nname,age\nAnn,5\nBob,\n", **GROUP)[1:], [{"name": "Bob", "age": ""}])
+
+    def test_later_titles_are_skipped_across_blocks(self):
+        count = 20_000
+        text = "".join(f"Report {part},\nPage {part},\n,\nname,age\nAnn,{part}\nBob,\n" for part in range(count))
+        expected = [row for part in range(count) for row in ({"name": "Ann", "age": str(part)}, {"name": "Bob", "age": ""})]
+        self.assertTrue(self.read(text) == expected, self.log)
+
+    def test_a_header_that_is_repeated_below_a_title_of_another_form_is_reported(self):
+        self.read("Stock report\n" + text_of(PAIRS) + "Stock,April\n" + text_of(PAIRS))
         self.assert_warns("line 6", "repeated without its first titles")
+
+    def test_a_repeated_header_is_skipped_with_and_without_quotes(self):
+        quoted = '"id","name"\n"1","bolt"\n"2","nut"\n'
+        for text in (quoted + text_of(PAIRS), text_of(PAIRS) + quoted):
+            self.assertEqual(self.read(text), records_of(PAIRS) * 2)
+        self.write("out", quoted)
+        written = self.drain('{"id":"id","name":"name"}\n', {"format": "jsonl"}, {"format": "csv"}, keep=True)
+        self.assertEqual(self.read(written), [*records_of(PAIRS), {"id": "id", "name": "name"}])
+
+    def test_a_repeated_header_of_numbers_is_rejected_because_it_may_be_data(self):
+        self.assertEqual(self.read("0,1\n1,1\n0,1\n"), [{"0": "1", "1": "1"}])
+        self.assert_rejected(1, "line 3,", "csv.keep_all_rows")
 
     def test_a_header_that_is_repeated_in_another_order_stops_the_file(self):
         for second in ("name,id\nnut,2\n", "\ufeffname,id\r\nnut,2\r\n"):
@@ -379,7 +433,7 @@ class Python(Folder):
     def test_the_csv_module_agrees_on_valid_files(self):
         """With three options, every file agrees. With default options, the manual states these differences:
 
-        - Rows of bare separators and repeated headers are skipped. In a file with one column, a repeated header is rejected.
+        - Rows of bare separators and repeated headers are skipped. With one column or numbers as names, the latter are rejected.
         - A file whose header can be a title is refused if a wider table seems to follow.
         """
         chance = random.Random(int(os.environ.get("MQB_SEED", "4180")))
@@ -388,7 +442,7 @@ class Python(Folder):
         exact = self.read_folder(len(texts), resume=False, csv={"skip_rows": 0, "separator": ",", "keep_all_rows": True})
         self.assertEqual((self.code, self.ledger["dead_lettered"]), (0, 0))
         by_default = self.read_folder(len(texts), resume=False)
-        self.assertEqual(self.ledger["dead_lettered"], self.letters().count("repeats the header of a file with one column"))
+        self.assertEqual(self.ledger["dead_lettered"], self.letters().count("repeats the header of a file with"))
         stopped = {int(number) for number in re.findall(r"(\d{5})\.csv'?: the CSV (?:header|separator) can be", self.log)}
         print(f"{len(texts)} files, of which {len(stopped)} have a second reading")
         self.assertLess(len(stopped), len(texts) / 200)

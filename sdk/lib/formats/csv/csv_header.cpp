@@ -9,6 +9,20 @@
 #include "formats/json/json_string.hpp"
 
 namespace mqb::formats {
+namespace {
+
+bool is_line_with_all_quotes(std::string_view quoted, std::string_view bare, char separator, char quote) {
+    if (!quoted.starts_with(quote) || bare.contains(quote) || !bare.contains(separator)) return false;
+    const auto take = [&quoted](char byte) {
+        if (!quoted.starts_with(byte)) return false;
+        quoted.remove_prefix(1);
+        return true;
+    };
+    const auto take_quoted = [&](char byte) { return byte == separator ? take(quote) && take(byte) && take(quote) : take(byte); };
+    return take(quote) && std::ranges::all_of(bare, take_quoted) && take(quote) && quoted.empty();
+}
+
+}  // namespace
 
 std::vector<std::string> csv_fields(std::string_view row, const csv_dialect& dialect) {
     std::vector<std::string> fields;
@@ -30,6 +44,12 @@ std::vector<std::string> csv_fields(std::string_view row, const csv_dialect& dia
         if (at >= row.size()) return fields;
         ++at;
     }
+}
+
+bool repeats_header(std::string_view row, std::string_view header, const csv_dialect& dialect) {
+    if (row.size() == header.size() || !dialect.quote || !dialect.separator) return !header.empty() && row == header;
+    return row.size() > header.size() ? is_line_with_all_quotes(row, header, *dialect.separator, *dialect.quote)
+                                      : is_line_with_all_quotes(header, row, *dialect.separator, *dialect.quote);
 }
 
 bool reorders_header(std::string_view row, std::string_view header, char separator) {

@@ -13,6 +13,9 @@ namespace mqb::formats {
 // The fields of one whole row, without its line end. `dialect` has a separator.
 std::vector<std::string> csv_fields(std::string_view row, const csv_dialect& dialect);
 
+// Whether the row is the header again: exactly, or with quotes around either all or none of several names.
+bool repeats_header(std::string_view row, std::string_view header, const csv_dialect& dialect);
+
 // Whether the row has the cells of the header, as they are written, in another order. An empty name rules that out.
 bool reorders_header(std::string_view row, std::string_view header, char separator);
 

@@ -70,7 +70,7 @@ void csv_reader::set_columns(std::vector<std::string> names) {
 }
 
 void csv_reader::skip_repeats_of(const std::vector<std::string>& lines) {
-    header_lines_.insert(header_lines_.end(), lines.begin(), lines.end());
+    titles_ = lines;
     classify_first_bytes();
 }
 
@@ -80,7 +80,12 @@ void csv_reader::classify_first_bytes() {
     std::string unusual{separator(), dialect_.delimiter, base::utf8_mark.bytes.front()};
     unusual += dialect_.comment.substr(0, 1);
     if (dialect_.has_directives) unusual += '#';
-    for (const std::string& line : header_lines_) unusual += line.substr(0, dialect_.quote && line.starts_with(*dialect_.quote) ? 2 : 1);
+    if (dialect_.quote && !header_.empty()) unusual += *dialect_.quote;
+    const auto start_of = [this](const std::string& line) {
+        return line.substr(0, dialect_.quote && line.starts_with(*dialect_.quote) ? 2 : 1);
+    };
+    unusual += start_of(header_);
+    for (const std::string& title : titles_) unusual += start_of(title);
     for (const char byte : unusual) starts_ordinary_row_.at(static_cast<unsigned char>(byte)) = false;
 }
 
@@ -402,17 +407,22 @@ void csv_reader::take_header(std::string_view row) {
 
 void csv_reader::keep_header(std::string_view row) {
     header_ = row;
-    lacks_titles_ = !header_lines_.empty();
-    header_lines_.push_back(header_);
+    lacks_titles_ = !titles_.empty();
     if (dialect_.keep_all_rows) return;
     starts_name_.at(static_cast<unsigned char>(base::utf8_mark.bytes.front())) = true;
     for (std::size_t at = 0; at < row.size(); ++at)
         if (at == 0 || row[at - 1] == separator()) starts_name_.at(static_cast<unsigned char>(row[at])) = true;
 }
 
-void csv_reader::note_repetition(std::string_view line) noexcept {
-    if (line == header_ && lacks_titles_) oddities_ |= other_titles;
-    lacks_titles_ = line == header_ && header_lines_.size() > 1;
+// A single name can also be a value, and so can numbers, such as the names `0,1,2` that pandas gives by default.
+csv_reader::row_kind csv_reader::note_repetition(bool is_header) {
+    if (is_header && lacks_titles_) oddities_ |= other_titles;
+    lacks_titles_ = is_header && !titles_.empty();
+    const auto is_digit_or_syntax = [this](char byte) {
+        return (byte >= '0' && byte <= '9') || byte == separator() || byte == dialect_.quote;
+    };
+    const bool may_be_data = keys_.count() == 1 || (is_header && std::ranges::all_of(header_, is_digit_or_syntax));
+    return may_be_data ? row_kind::repeated_or_data : row_kind::repeated;
 }
 
 std::optional<std::size_t> csv_reader::take_header_of(std::string_view start) {
@@ -433,13 +443,12 @@ std::string_view csv_reader::without_line_end(std::string_view row) const noexce
 }
 
 // `row` has its line end.
-csv_reader::row_kind csv_reader::kind_of(std::string_view row) noexcept {
+csv_reader::row_kind csv_reader::kind_of(std::string_view row) {
     row = without_line_end(row);
-    // Each of several concatenated files can start with a byte order mark.
-    if (const std::string_view line = base::without_byte_order_mark(row);
-        !dialect_.keep_all_rows && std::ranges::contains(header_lines_, line)) {
-        note_repetition(line);
-        return row_kind::repeated;
+    if (!dialect_.keep_all_rows) {
+        const std::string_view line = base::without_byte_order_mark(row);  // each of several concatenated files can have one
+        const bool is_header = repeats_header(line, header_, dialect_);
+        if (is_header || std::ranges::contains(titles_, line)) return note_repetition(is_header);
     }
     const auto is_blank = [this](char byte) { return byte == separator() || is_space_or_tab(byte) || byte == '\r'; };
     if (keys_.count() < 2 || !std::ranges::all_of(row, is_blank)) return row_kind::data;
@@ -472,7 +481,7 @@ std::optional<look> csv_reader::next_comment(std::string_view unread, bool at_en
 look csv_reader::next_unusual(std::string_view unread, bool at_end, output_room& out) {
     char* const before = out.at;
     for (std::size_t passed = 0;;) {
-        const unsigned of_this_row = (short_row | long_row | unnamed_data | literal_quotes) & ~oddities_;
+        const unsigned of_this_row = oddities_of_cells & ~oddities_;
         const bool wanted_header = wants_header_;
         const std::optional<look> comment = next_comment(unread.substr(passed), at_end);
         look row = comment ? *comment : next_row(unread.substr(passed), at_end, out);
@@ -495,8 +504,10 @@ look csv_reader::next_unusual(std::string_view unread, bool at_end, output_room&
         } else if (kind == row_kind::data) {
             note_wrong("the header is not UTF-8", 0);
             return {found::wrong_type, row.begin, row.size, row.taken};
-        } else if (kind == row_kind::repeated && keys_.count() == 1) {
-            note_wrong("the row repeats the header of a file with one column. If it is a value, set `csv.keep_all_rows: true`", 0);
+        } else if (kind == row_kind::repeated_or_data) {
+            note_wrong(sdk::join("the row repeats the header of a file with ", keys_.count() == 1 ? "one column" : "numbers as names",
+                                 ". If it is data, set `csv.keep_all_rows: true`"),
+                       0);
             return {found::wrong_type, row.begin, row.size, row.taken};
         } else {
             oddities_ |= skipped_row;

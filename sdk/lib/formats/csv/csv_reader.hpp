@@ -36,7 +36,11 @@ enum csv_oddity : unsigned {
     literal_quotes = 128,  // text after a closing quote, or a quoted TSV field that contains whole rows
     unnamed_data = 256,    // in a column that `drop_empty` drops
     other_titles = 512,    // the header is repeated without the titles that it first had
+    changed_title = 1024,  // a row was skipped as the title above a repeated header
 };
+
+// Those that do not matter if the row is skipped.
+inline constexpr unsigned oddities_of_cells = short_row | long_row | unnamed_data | literal_quotes;
 
 class csv_reader {
 public:
@@ -51,6 +55,13 @@ public:
 
     // Lines above the header, which are skipped like the header where they appear again.
     void skip_repeats_of(const std::vector<std::string>& lines);
+    // The last row was a title after all, and is no message.
+    void note_title() noexcept {
+        lacks_titles_ = false;
+        has_extra_lines_ = true;
+    }
+    // As it is written; empty if there is none.
+    const std::string& header() const noexcept { return header_; }
     // Whether a row, with its line end, repeats the header in another order.
     bool is_reordered_header(std::string_view row) const {
         constexpr std::size_t mark_and_line_end = 5;
@@ -91,7 +102,7 @@ public:
 private:
     enum class step { whole, cut, full, wrong };
     enum class quoting { regular, doubtful, merged_rows };
-    enum class row_kind { data, blank, empty, repeated };
+    enum class row_kind { data, blank, empty, repeated, repeated_or_data };
     struct progress {
         step ended;
         const char* at;  // behind the row and its line end
@@ -104,9 +115,9 @@ private:
     look next_row(std::string_view unread, bool at_end, output_room& out);
     look next_unusual(std::string_view unread, bool at_end, output_room& out);
     std::optional<look> next_comment(std::string_view unread, bool at_end);
-    row_kind kind_of(std::string_view row) noexcept;
+    row_kind kind_of(std::string_view row);
     std::string_view without_line_end(std::string_view row) const noexcept;
-    void note_repetition(std::string_view line) noexcept;
+    row_kind note_repetition(bool is_header);
     void keep_header(std::string_view row);
     // IIS writes a quote as it is, and other writers of such logs put quotes around a value with spaces.
     bool has_stray_quotes() const noexcept { return dialect_.has_directives && separator() == ' '; }
@@ -135,7 +146,7 @@ private:
     bool wants_header_;
     bool has_invalid_header_ = false;
     std::array<bool, 256> starts_ordinary_row_{};  // by its first byte: the row is certainly not skipped
-    std::vector<std::string> header_lines_;        // the header and the lines above it, as they are written
+    std::vector<std::string> titles_;              // the lines above the header, as they are written
     std::string header_;
     std::array<bool, 256> starts_name_{};  // by its first byte: the row may be a reordered header
     bool lacks_titles_ = false;            // the header has titles, and none was repeated since its last occurrence

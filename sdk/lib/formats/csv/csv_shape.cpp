@@ -1,5 +1,7 @@
 #include "csv_shape.hpp"
 
+#include <utility>
+
 namespace mqb::formats {
 namespace {
 
@@ -37,6 +39,8 @@ bool starts_like_number(std::string_view cell) noexcept {
     return at != std::string_view::npos && cell[at] >= '0' && cell[at] <= '9';
 }
 
+bool is_label(std::string_view cell) noexcept { return cell.ends_with(':') || cell.ends_with(": "); }
+
 bool is_prose(std::string_view line, const csv_dialect& dialect) noexcept {
     line = line.substr(0, line.find_last_not_of(',') + 1);
     if (dialect.trim || !line.contains(',') || line.front() == ',' || (dialect.quote && line.contains(*dialect.quote))) return false;
@@ -65,13 +69,26 @@ csv_shape shape_of(std::string_view line, char separator, std::string_view candi
             shape.has_number = true;
             shape.starts_with_number = shape.starts_with_number || is_first;
         }
-        if (text.ends_with(':') || text.ends_with(": ")) shape.is_labelled = is_first;
+        if (is_label(text)) shape.is_labelled = is_first;
         shape.has_stray_quotes = shape.has_stray_quotes || cell.has_stray_quotes;
         if (cell.text.size() == line.size()) break;
         line.remove_prefix(cell.text.size() + 1);
     }
     if (empty_in_quotes == 1) ++shape.filled;
     return shape;
+}
+
+cell_form take_cell_form(std::optional<std::string_view>& line, const csv_dialect& dialect) noexcept {
+    const char separator = dialect.separator.value_or(',');
+    const std::string_view rest = std::exchange(line, std::nullopt).value_or("");
+    const bool is_quoted = dialect.quote && rest.starts_with(*dialect.quote);
+    const std::string_view cell = is_quoted ? first_cell(rest, separator, {}, dialect).text : rest.substr(0, rest.find(separator));
+    if (cell.size() < rest.size()) line = rest.substr(cell.size() + 1);
+    const std::string_view text = unquoted(cell, dialect);
+    if (text.empty()) return cell_form::empty;
+    if (is_label(text)) return cell_form::label;
+    if (cell.starts_with(' ')) return cell_form::after_space;
+    return starts_like_number(text) ? cell_form::number : cell_form::text;
 }
 
 }  // namespace mqb::formats

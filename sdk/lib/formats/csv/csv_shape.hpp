@@ -1,6 +1,7 @@
 // Describes one line at the start of a CSV file, split on one separator, for the rules of csv_layout.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "csv_dialect.hpp"
@@ -23,5 +24,10 @@ struct csv_shape {
 
 // A quote opens after any of the `candidates`, so that a separator inside quotes never counts.
 csv_shape shape_of(std::string_view line, char separator, std::string_view candidates, const csv_dialect& dialect);
+
+enum class cell_form : char { text, number, empty, label, after_space };
+
+// Removes the first cell and its separator from the line, which becomes unset after its last cell.
+cell_form take_cell_form(std::optional<std::string_view>& line, const csv_dialect& dialect) noexcept;
 
 }  // namespace mqb::formats

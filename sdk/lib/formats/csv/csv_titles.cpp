@@ -3,13 +3,20 @@
 #include <algorithm>
 #include <map>
 #include <ranges>
+#include <utility>
 
-#include "csv_shape.hpp"
+#include <mqb/base/byte_order_mark.hpp>
+
+#include "csv_directive.hpp"
+#include "csv_header.hpp"
 
 namespace mqb::formats {
 namespace {
 
 constexpr std::size_t max_lines_with_comments = 200;
+
+// How far below a later title its header can end.
+constexpr std::size_t max_bytes_to_header = 64 << 10;
 
 class header_search {
 public:
@@ -19,7 +26,7 @@ public:
 
     header_choice run() {
         if (!lines_.has(1)) return {};
-        if (is_plain_header()) return check_comment();
+        if (is_plain_header()) return check_same_width();
         header_choice doubt;
         std::size_t titles = 0;
         for (std::size_t index = 1; index <= max_lines_with_comments; ++index) {
@@ -37,7 +44,7 @@ public:
             if (ends_search(index)) break;
         }
         if (doubt.what != verdict::first_line) return doubt;
-        return first_.width == 1 ? check_single_column() : check_comment();
+        return first_.width == 1 ? check_single_column() : check_same_width();
     }
 
 private:
@@ -148,14 +155,18 @@ private:
         return !looks_like_title(index, separator_) && (row.used > 2 || (row.fits(first_) && row.starts_with_number));
     }
 
-    // A comment can be as wide as the table. The sign of that is a line without numbers above one with a number.
-    header_choice check_comment() {
-        if (!may_be_comment(0)) return {};
+    // A comment can be as wide as the table, and so can the names of groups of columns, as in `Item,,Price,`. The sign of both is a line
+    // without numbers above one with a number. Without that, one word after `#`, as in `#id,name`, is a name.
+    header_choice check_same_width() {
+        const bool may_name_groups = first_.filled + 2 <= first_.width && fits_first_line(1);
+        if (!may_be_comment(0) && !may_name_groups) return {};
         std::size_t index = 1;
         while (index < max_title_lines && lines_.has(index) && may_be_comment(index)) ++index;
         if (!lines_.has(index)) return {};
         const csv_shape names = shape(index, separator_);
-        if (names.has_number || names.filled < names.width || !lines_.has(index + 1) || !shape(index + 1, separator_).has_number) return {};
+        if (names.has_number || names.filled < names.width) return {};
+        const bool is_likely_comment = may_be_comment(0) && (is_phrase(0) || is_set_apart(index));
+        if (!is_likely_comment && (!lines_.has(index + 1) || !shape(index + 1, separator_).has_number)) return {};
         return {verdict::ambiguous, index, separator_};
     }
 
@@ -180,6 +191,56 @@ private:
 
 header_choice choose_header(csv_lines& lines, char separator, std::string_view candidates, const csv_dialect& dialect) {
     return header_search(lines, separator, candidates, dialect).run();
+}
+
+later_titles::later_titles(const std::vector<std::string>& first_titles, csv_dialect dialect) : dialect_(std::move(dialect)) {
+    for (const std::string& title : first_titles)
+        if (!declared_separator(title)) forms_.push_back(form_of(title));
+}
+
+later_titles::verdict later_titles::judge(std::string_view row, std::string_view following, bool at_end, std::string_view header) const {
+    if (row.ends_with(dialect_.delimiter) || row.ends_with('\n')) row.remove_suffix(1);
+    if (row.ends_with('\r')) row.remove_suffix(1);
+    row = base::without_byte_order_mark(row);
+    for (std::size_t index = 0; index < forms_.size(); ++index) {
+        if (!has_form(row, forms_[index]) || !differs_from_rows(forms_[index], header)) continue;
+        if (const verdict result = judge_following(index + 1, following, at_end, header); result != verdict::row) return result;
+    }
+    return verdict::row;
+}
+
+later_titles::line_form later_titles::form_of(std::string_view line) const {
+    line_form form;
+    for (std::optional<std::string_view> rest = line; rest;) form.push_back(take_cell_form(rest, dialect_));
+    return form;
+}
+
+// Most rows differ in their first or second cell, so the others are not examined.
+bool later_titles::has_form(std::string_view line, const line_form& form) const noexcept {
+    std::optional<std::string_view> rest = line;
+    return std::ranges::all_of(form, [&](cell_form cell) { return rest && take_cell_form(rest, dialect_) == cell; }) && !rest;
+}
+
+// If every row could have the form of a title, each would have to wait for the next.
+bool later_titles::differs_from_rows(const line_form& title, std::string_view header) const {
+    const auto is_usual = [](cell_form cell, cell_form name) {
+        return cell == cell_form::text || cell == cell_form::number || cell == name;
+    };
+    return !std::ranges::equal(title, form_of(header), is_usual);
+}
+
+// Whether the remaining titles and then the header follow.
+later_titles::verdict later_titles::judge_following(std::size_t next_title, std::string_view following, bool at_end,
+                                                    std::string_view header) const {
+    const bool is_all = following.size() <= max_bytes_to_header;
+    csv_lines lines(following.substr(0, max_bytes_to_header), at_end && is_all, at_end || !is_all, dialect_);
+    lines.start_at(0, std::string(1, dialect_.separator.value_or(',')));
+    for (std::size_t index = 0; lines.has(index); ++index) {
+        const std::string_view line = base::without_byte_order_mark(lines[index].text);
+        if (next_title + index == forms_.size()) return repeats_header(line, header, dialect_) ? verdict::title : verdict::row;
+        if (!has_form(line, forms_[next_title + index])) return verdict::row;
+    }
+    return lines.needs_more() ? verdict::needs_more_text : verdict::row;
 }
 
 }  // namespace mqb::formats

@@ -214,7 +214,7 @@ bool csv_writer::would_be_lost(std::string_view row) const noexcept {
     if (row.empty() || base::has_byte_order_mark(row) || (!dialect_.comment.empty() && row.starts_with(dialect_.comment))) return true;
     if (dialect_.keep_all_rows) return false;
     const auto is_blank = [this](char byte) { return byte == *dialect_.separator || byte == ' ' || byte == '\t'; };
-    if (row == header_) return true;
+    if (repeats_header(row, header_, dialect_)) return true;
     return columns_.size() > 1 && (std::ranges::all_of(row, is_blank) || reorders_header(row, header_, *dialect_.separator));
 }
 

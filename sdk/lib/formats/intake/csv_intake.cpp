@@ -10,6 +10,7 @@
 #include "formats/csv/csv_directive.hpp"
 #include "formats/csv/csv_layout.hpp"
 #include "formats/csv/csv_reader.hpp"
+#include "formats/csv/csv_titles.hpp"
 #include "formats/excerpt.hpp"
 #include "formats/reader.hpp"
 #include "line_counter.hpp"
@@ -92,8 +93,10 @@ private:
     }
 
     void start_reader(std::string_view text) {
-        reader_.emplace(with_layout(dialect_, layout_), longest_);
+        const csv_dialect dialect = with_layout(dialect_, layout_);
+        reader_.emplace(dialect, longest_);
         reader_->skip_repeats_of(layout_.titles);
+        if (dialect.header && !dialect.keep_all_rows && !layout_.titles.empty()) later_titles_.emplace(layout_.titles, dialect);
         is_new_reader_ = true;
         header_line_ = 1 + count_lines(text.substr(0, text.find_first_not_of("\r\n", layout_.skip)), line_end());
         to_skip_ = layout_.skip - std::min(layout_.skip, consumed_.size());
@@ -137,7 +140,19 @@ private:
             look seen = reader_->next(rest.substr(passed), at_end, out);
             seen.begin += passed;
             seen.taken += passed;
-            const unsigned odd = reader_->take_oddities();
+            unsigned odd = reader_->take_oddities();
+            if (later_titles_ && (seen.what == found::wrong_type || out.at != start)) [[unlikely]] {
+                const std::string_view row = rest.substr(seen.begin, seen.size);
+                const later_titles::verdict verdict = later_titles_->judge(row, rest.substr(seen.taken), at_end, reader_->header());
+                if (verdict != later_titles::verdict::row) odd &= ~oddities_of_cells;
+                if (verdict == later_titles::verdict::needs_more_text) seen = {found::more, 0, 0, seen.begin};
+                if (verdict == later_titles::verdict::title) {
+                    reader_->note_title();
+                    odd |= changed_title;
+                    seen.what = found::record;
+                    out.at = start;
+                }
+            }
             if (odd != 0) report(odd, rest.data() + seen.begin);
             if (seen.what == found::no_room) {
                 if (to.size() > 0 && to.payload_bytes() >= enough_for_a_batch) return seen;
@@ -194,9 +209,11 @@ private:
         warn(empty_parts, nullptr, "the file has ", dialect_.keep_all_rows ? "empty rows" : "rows of spaces",
              " or unnamed columns, which are delivered; set `csv.drop_empty: true` to drop them");
         warn(other_titles, row,
-             "the CSV header is repeated without its first titles. If a different title is above it, that was read as a row; read such "
-             "exports as "
-             "separate files");
+             "the CSV header is repeated without its first titles. If a title of another form is above it, that was read as a row; read "
+             "such exports as separate files");
+        warn(changed_title, row,
+             "skipped a line above a repeated CSV header, because it has the form of the file's first titles. Set `csv.keep_all_rows: "
+             "true` if it is a row");
         warn(literal_quotes, row,
              "a field starts with a quote that may be data, so quotes may have been removed or rows merged. Set `csv.quote: none` if the "
              "file does not use quoting");
@@ -216,10 +233,11 @@ private:
     const csv_detection detection_;
     std::size_t longest_;
     csv_layout layout_;
-    std::optional<csv_reader> reader_;  // once the layout is known, unless it has a problem
-    std::string problem_;               // why no further row can be read
-    std::string consumed_;              // the text before `unread`, until the layout is known
-    std::size_t examined_ = 0;          // the size of the text in which the layout was last looked for
+    std::optional<csv_reader> reader_;          // once the layout is known, unless it has a problem
+    std::optional<later_titles> later_titles_;  // if the file starts with titles
+    std::string problem_;                       // why no further row can be read
+    std::string consumed_;                      // the text before `unread`, until the layout is known
+    std::size_t examined_ = 0;                  // the size of the text in which the layout was last looked for
     std::size_t to_skip_ = 0;
     std::uint64_t header_line_ = 0;
     std::string directive_;                               // the `#Fields` line in force
