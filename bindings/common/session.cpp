@@ -72,6 +72,7 @@ json::object status_of(const core::route_snapshot& route) {
             {"duplicate", all.duplicate},
             {"discarded", all.discarded},
             {"dead_lettered", all.dead_lettered},
+            {"postponed", all.postponed},
             {"rejected", all.rejected},
             {"nacked", all.nacked},
             {"returned", all.returned},

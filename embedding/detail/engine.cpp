@@ -6,6 +6,7 @@
 #include "host/runtime/type_lookup.hpp"
 #include "host/state/replay_plan.hpp"
 #include "host/state/route_origins.hpp"
+#include "host/state/waiting_archive.hpp"
 
 #include <algorithm>
 #include <set>
@@ -90,6 +91,10 @@ result<void> engine::open_state(const std::filesystem::path& path) {
     return {};
 }
 
+bool engine::has_waiting_messages(const std::string& route) const {
+    return directory_ && state::routes_with_waiting({directory_->letters_file()}).contains(route);
+}
+
 result<checked_routes> engine::replay_of(checked_routes checked) {
     if (!directory_)
         return failure{core::status::bad_config, "there are no dead letters without a state directory; set " + spellings_.state_dir};
@@ -97,8 +102,9 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     const std::string name = planned.definition.name;
     const std::shared_ptr<occupant> original = find(name);
     const bool is_running = original && (!original->has_ended() || original->is_given_up());
+    const state::letter_filter which = state::first_replay_pass({directory_->letters_file()}, name);
     const auto screen =
-        std::make_shared<state::replay_screen>(planned.definition, checked.types->endpoints, checked.types->middlewares, is_running);
+        std::make_shared<state::replay_screen>(planned.definition, checked.types->endpoints, checked.types->middlewares, is_running, which);
     const auto admits = [this, screen, name, logged = std::set<std::string_view>{}](const state::letter& record) mutable {
         const std::string_view reason = screen->why_skipped(record);
         if (!reason.empty() && logged.insert(reason).second)
@@ -109,7 +115,7 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     const auto clean = [this](std::string_view text) { return log_.without_secrets(text); };
     auto source = std::make_shared<state::dead_letter_source_factory>(directory_->letters_file(), clean, admits);
     const auto types = std::make_shared<config::known_types>(*checked.types);
-    planned.definition = state::replay_of(planned.definition, {}, std::move(source), types->middlewares, types->endpoints);
+    planned.definition = state::replay_of(planned.definition, which, std::move(source), types->middlewares, types->endpoints);
     planned.has.reset();
     checked.types = types;
     return checked;

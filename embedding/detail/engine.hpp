@@ -71,6 +71,8 @@ public:
     [[nodiscard]] core::dead_letter_stores* dead_letters(bool skips_repeats) noexcept {
         return letters_ && skips_repeats ? letters_->without_repeats() : letters_.get();
     }
+    [[nodiscard]] core::waiting_stores* waiting() noexcept { return letters_.get(); }
+    [[nodiscard]] bool has_waiting_messages(const std::string& route) const;
     [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view path);
 
 private:

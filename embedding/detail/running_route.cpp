@@ -13,6 +13,8 @@ running_route::running_route(core::route_definition definition, std::shared_ptr<
       has_own_handler_(types->handlers.find(route::own_handler_name) != nullptr) {
     core::route_environment around{types->endpoints, types->middlewares, in->log(), in->executor(),
                                    in->dead_letters(definition.requires_exactly_once)};
+    around.waiting = in->waiting();
+    definition.has_stored_messages = in->has_waiting_messages(definition.name);
     // The route keeps this for as long as there is anything of it, and with it the types that it uses.
     const auto directories = [types, weak = std::weak_ptr{in}](std::string_view route, std::string_view path) {
         const auto still = weak.lock();

@@ -8,6 +8,7 @@
 #include "host/tools/copy/copy.hpp"
 #include "host/tools/describe/commands.hpp"
 #include "host/tools/dlq/dlq_edit.hpp"
+#include "host/tools/dlq/dlq_waiting.hpp"
 #include "host/tools/eval/eval.hpp"
 #include "host/tools/explain/commands.hpp"
 #include "host/tools/import/import.hpp"
@@ -41,6 +42,8 @@ void add_dlq_show_options(CLI::App& command, dlq_command<dlq_show_options>& into
 void add_dlq_edit_options(CLI::App& command, dlq_command<dlq_edit_options>& into);
 void add_dlq_replay_options(CLI::App& command, dlq_command<dlq_replay_options>& into);
 void add_dlq_purge_options(CLI::App& command, dlq_command<dlq_purge_options>& into);
+void add_dlq_waiting_options(CLI::App& command, dlq_command<dlq_waiting_options>& into);
+void add_dlq_waiting_change_options(CLI::App& command, dlq_command<dlq_waiting_options>& into);
 void add_checkpoint_show_options(CLI::App& command, checkpoint_options& into);
 void add_checkpoint_set_options(CLI::App& command, checkpoint_options& into);
 void add_checkpoint_reset_options(CLI::App& command, checkpoint_options& into);

@@ -129,7 +129,8 @@ std::vector<table_entry> control_commands() {
 
 std::vector<table_entry> stored_data_commands() {
     return {
-        {"dlq", "List, show, edit, replay or delete dead letters", "mqbridge dlq list --route orders --since 2h", has_subcommands},
+        {"dlq", "List, show, edit, replay or delete dead letters, and manage waiting messages",
+         "mqbridge dlq list --route orders --since 2h", has_subcommands},
         {"dlq list", "List dead letters, oldest first", "mqbridge dlq list --class refused --json",
          bind_command(add_dlq_list_options, in_tool("dlq", run_dlq<dlq_list_options, dlq_list>))},
         {"dlq show", "Show one dead letter with its metadata and payload", "mqbridge dlq show 17",
@@ -142,6 +143,12 @@ std::vector<table_entry> stored_data_commands() {
          bind_command(add_dlq_replay_options, in_tool("dlq", run_dlq<dlq_replay_options, dlq_replay>))},
         {"dlq purge", "Delete dead letters permanently", "mqbridge dlq purge --route orders --until 30d",
          bind_command(add_dlq_purge_options, in_tool("dlq", run_dlq<dlq_purge_options, dlq_purge>))},
+        {"dlq waiting", "List the messages that wait in the store for a later attempt", "mqbridge dlq waiting --route orders",
+         bind_command(add_dlq_waiting_options, in_tool("dlq", run_dlq<dlq_waiting_options, dlq_waiting>))},
+        {"dlq send-now", "Make waiting messages due, so that their route sends them now", "mqbridge dlq send-now w17",
+         bind_command(add_dlq_waiting_change_options, in_tool("dlq", run_dlq<dlq_waiting_options, dlq_send_now>))},
+        {"dlq give-up", "Turn waiting messages into dead letters, so that later ones of their keys continue", "mqbridge dlq give-up w17",
+         bind_command(add_dlq_waiting_change_options, in_tool("dlq", run_dlq<dlq_waiting_options, dlq_give_up>))},
         {"checkpoint", "Show, set or reset the positions that mqbridge saves for inputs", "mqbridge checkpoint show routes.yaml",
          has_subcommands},
         {"checkpoint show", "Show the saved positions", "mqbridge checkpoint show orders routes.yaml --json",

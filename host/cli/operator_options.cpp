@@ -3,6 +3,7 @@
 #include "host/cli/shared_options.hpp"
 #include "host/config/environment.hpp"
 #include "host/server/admin/tap_request.hpp"
+#include "host/state/stored_letter.hpp"
 
 #include <mqb/base/text.hpp>
 
@@ -179,7 +180,16 @@ void add_dlq_list_options(CLI::App& command, dlq_command<dlq_list_options>& into
 }
 
 void add_dlq_show_options(CLI::App& command, dlq_command<dlq_show_options>& into) {
-    command.add_option("id", into.options.id, "Id of the dead letter, as printed by dlq list")->required()->type_name("ID");
+    const auto take_waiting_id = [&into](const std::string& word) {
+        const std::optional<std::int64_t> id = state::waiting_id(word);
+        if (!id) return word;
+        into.options.is_waiting = true;
+        return std::to_string(*id);
+    };
+    command.add_option("id", into.options.id, "Id of a dead letter or a waiting message, as printed by dlq list or dlq waiting")
+        ->required()
+        ->transform(take_waiting_id)
+        ->type_name("ID");
     add_json_flag(command, into.options.json, "Print JSON, including the whole payload");
     command.add_flag("--reveal", into.options.reveal, "Do not mask the credentials in the metadata");
     command.add_flag("--original", into.options.original, "Show the payload from before any edit");
@@ -219,6 +229,22 @@ void add_dlq_purge_options(CLI::App& command, dlq_command<dlq_purge_options>& in
     command.add_flag("--all", into.options.all, "Delete all dead letters; required if no filter is given");
     add_json_flag(command, into.options.json);
     add_place(command, into.arguments, ids_or_files);
+}
+
+void add_dlq_waiting_options(CLI::App& command, dlq_command<dlq_waiting_options>& into) {
+    letter_selection& filter = into.options.filter;
+    command.add_option("--route", filter.route, "Select waiting messages of this route")->type_name("ROUTE");
+    command.add_option("--error", filter.error, "Select waiting messages whose error contains this text (case-insensitive)")
+        ->type_name("TEXT");
+    add_limit_option(command, filter.limit, "Select only the oldest N matches", "N");
+    add_json_flag(command, into.options.json);
+    add_place(command, into.arguments, "Ids such as w17, or route files whose state_dir applies unless --state-dir is given");
+    command.callback([&into] { into.options.ids = take_plain_words(into.arguments.files); });
+}
+
+void add_dlq_waiting_change_options(CLI::App& command, dlq_command<dlq_waiting_options>& into) {
+    command.add_flag("--all", into.options.all, "Select all waiting messages; required if no id or filter is given");
+    add_dlq_waiting_options(command, into);
 }
 
 void add_checkpoint_show_options(CLI::App& command, checkpoint_options& into) {

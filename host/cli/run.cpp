@@ -41,6 +41,7 @@ struct operator_interfaces {
           balancer(all, log, [this] { return !membership || membership->reaches_server(); }) {
         const auto published_status = [this] {
             reloads.survey_plugins();  // for the next time
+            requests.survey_waiting();
             return requests.status();
         };
         if (kept.server) requests.share_pauses(membership.emplace(all, kept.server, kept.directory.path(), log, published_status));
@@ -192,6 +193,7 @@ int run(const run_options& options) {
     }
     if (source.separate && !refuse_abandoning_files(source, guard, loaded, clean)) return exit_bad_input;
     if (!check_positions(*guard, loaded, clean)) return exit_bad_input;
+    kept->routes_with_waiting = guard->watch().routes_with_waiting();
     guard->commit();
     loading::use_versions(loaded.plugins);
     if (source.separate) source.separate->commit(log);

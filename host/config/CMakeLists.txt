@@ -95,6 +95,7 @@ add_library(mqb_config STATIC
     url_password.cpp
     validation.cpp
     variables.cpp
+    waiting_plan.cpp
     yaml_reader.cpp
     yaml_writer.cpp)
 mqb_embed_config_text(mq_bridge_table_json mq_bridge/table.json)

@@ -379,6 +379,9 @@ json::object setting_keys() {
                                        {"description", "The target for the host's resident memory: a size, `auto` or `none`."}};
     out["replicas"] = json::object{{"type", json::array{"integer", "string", "object"}},
                                    {"description", "The number of hosts that run these routes, or a map with `count` and its options."}};
+    out["permanent_state_dir"] = json::object{
+        {"type", json::array{"boolean", "string"}},
+        {"description", "Declares that the state directory outlives the host, so that messages may spend long backoffs in it."}};
     out["state"] = json::object{{"type", "object"}, {"description", "The server that keeps the state: its `url`, and a `deployment`."}};
     out["journal"] = writer{3}.write(journal_schema());
     out["otel"] = json::object{{"type", "object"}, {"description", "Traces all routes. It takes the options of the step `otel`."}};

@@ -4,6 +4,7 @@
 #include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "core/route/waiting_place.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/declared_ids.hpp"
 #include "host/config/default_order.hpp"
@@ -20,6 +21,7 @@
 #include "host/config/state_placement.hpp"
 #include "host/config/tracing.hpp"
 #include "host/config/type_warnings.hpp"
+#include "host/config/waiting_plan.hpp"
 
 #include <boost/json.hpp>
 
@@ -32,7 +34,7 @@ namespace {
 
 // Warns if the route starts although it does not keep the order that it asks for.
 void warn_of_order(const route_options& options, const core::route_definition& definition, const guarantee& has, core::promises output,
-                   findings& to) {
+                   const known_types& types, findings& to) {
     std::string text = "the route is not ordered: " + has.disorder;
     if (has.is_ordered_until_crash)
         text += ". An old value can then overwrite a newer one, unless the destination compares versions";
@@ -42,6 +44,7 @@ void warn_of_order(const route_options& options, const core::route_definition& d
     if (required != options.require.end() && has.is_ordered_until_crash) to.warning(required->at, required->path, text);
     if (!options.order_by) return;
     if (!definition.keep_order && !has.is_ordered) to.warning(options.order_by->at, options.order_by->path, text);
+    if (core::first_long_retry(definition, types.middlewares) != nullptr) return;  // the key decides what waits behind a message
     const bool sends_by_lane = definition.sends_to(output).one_by_one && !has.is_by_key;
     if (sends_by_lane && !definition.order_by_is_lane && definition.concurrency == 1 && output.has(core::promises::concurrent))
         to.warning(
@@ -186,7 +189,7 @@ void check_promises(const route_shape& from, const planned_ends& ends, const kno
     weaken_by_nested(from.options, ends, *route.has, to);
     weaken_by_pipes(ends, *route.has);
     weaken_by_overlap(ends, effective, *route.has);
-    warn_of_order(from.options, effective, *route.has, output_chain.back().has, to);
+    warn_of_order(from.options, effective, *route.has, output_chain.back().has, types, to);
     weaken_by_replicas(from, route.definition.input, types, *route.has, to);
     plan_step_order(from, ends, types, route);
     if (!from.options.reject) return;
@@ -419,6 +422,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     const auto add_route = [&](const route_shape& route) {
         planned_route& planned = out.emplace_back(plan(route, each, types, to, forwarders));
         place_state(planned, route, shared_settings, types, to);
+        plan_waiting(planned, route, shared_settings, types);
         check_replicas(planned, route, forwarders, types, to);
         apply_tracing(tracing, planned.definition);
         if (!planned.is_enabled || !planned.has) return;

@@ -16,6 +16,17 @@
 
 namespace mqb::config {
 
+// Where a message waits if a `retry` step gives it a long backoff.
+struct long_backoff_plan {
+    struct obstacle {
+        std::string reason;
+        std::string remedy = {};  // empty if no setting removes it
+    };
+    std::string step;  // the path of the first such step
+    core::waiting_place place = core::waiting_place::step;
+    std::vector<obstacle> obstacles = {};  // to the store
+};
+
 struct planned_route {
     core::route_definition definition;
     bool is_enabled = true;
@@ -43,6 +54,7 @@ struct planned_route {
     file_sharing shared_files = file_sharing::none;
     std::string feeder = {};  // of a forwarder, which is in no file: the route that writes its input
     bool replies = false;     // the input sends the output's responses to the senders of the messages
+    std::optional<long_backoff_plan> long_backoff = {};
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

@@ -58,6 +58,7 @@ struct settings {
     service_setting admin = {}, metrics_addr = {}, coordinator = {}, journal = {}, otel = {}, state = {};
     service_setting memory_limit = {};  // a valid size, "auto" or "none"
     service_setting replicas = {};      // validated by declare_replicas
+    std::optional<bool> is_state_dir_permanent = {};
 };
 
 struct route_file {

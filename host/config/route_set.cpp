@@ -101,6 +101,7 @@ settings route_set::all_settings() const {
         const settings& s = file.set;
         out.plugins.insert(out.plugins.end(), s.plugins.begin(), s.plugins.end());
         if (!s.state_dir.empty()) out.state_dir = s.state_dir;
+        if (s.is_state_dir_permanent) out.is_state_dir_permanent = s.is_state_dir_permanent;
         if (!s.log_level.empty()) out.log_level = s.log_level;
         if (!s.log_format.empty()) out.log_format = s.log_format;
         if (s.replicas.value) out.replicas = s.replicas;

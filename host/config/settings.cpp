@@ -10,7 +10,7 @@ namespace mqb::config {
 namespace {
 
 constexpr std::array used{"plugins", "state_dir",        "log",          "endpoints", "env_vars",
-                          "envVars", "shutdown_timeout", "memory_limit", "replicas"};
+                          "envVars", "shutdown_timeout", "memory_limit", "replicas",  "permanent_state_dir"};
 constexpr std::array retired{"log_level",   "logger",          "shutdown_timeout_ms", "history",
                              "default_tab", "config_security", "extract_secrets",     "ui_addr"};
 constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel", "state"};
@@ -144,6 +144,9 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         read_plugins(from, path, into, to);
     } else if (key == "log") {
         read_log(from, path, into, to);
+    } else if (key == "permanent_state_dir") {
+        into.is_state_dir_permanent = read_bool(from.value->text);
+        if (!into.is_state_dir_permanent) to.error(from.at, path, "must be true or false");
     } else if (key == "state_dir") {
         read_text(from, path, into.state_dir, to);
     }

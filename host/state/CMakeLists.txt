@@ -4,6 +4,7 @@ add_library(mqb_state STATIC
     dead_letter_source.cpp
     dead_letter_source_factory.cpp
     disk_reserve.cpp
+    file_tables.cpp
     journal_block.cpp
     journal_file.cpp
     journal_index.cpp
@@ -26,6 +27,7 @@ add_library(mqb_state STATIC
     replay_plan.cpp
     route_file_copy.cpp
     route_origins.cpp
+    route_waiting.cpp
     server_store.cpp
     server_letters.cpp
     sqlite_dead_letters.cpp
@@ -34,7 +36,11 @@ add_library(mqb_state STATIC
     step_directories.cpp
     stored_letter.cpp
     task_thread.cpp
-    utf8.cpp)
+    utf8.cpp
+    waiting_archive.cpp
+    waiting_json.cpp
+    waiting_transaction.cpp
+    waiting_transfer.cpp)
 add_library(mqb::state ALIAS mqb_state)
 target_compile_features(mqb_state PUBLIC cxx_std_23)
 target_link_libraries(mqb_state PUBLIC mqb_core PRIVATE Boost::json SQLite3::SQLite3)
@@ -48,4 +54,5 @@ mqb_add_test(state_test LABEL unit LIBS mqb::state SOURCES
     phase_mark_files_test.cpp
     sqlite_dead_letters_test.cpp
     state_directory_test.cpp
-    state_test.cpp)
+    state_test.cpp
+    waiting_store_test.cpp)

@@ -37,6 +37,7 @@ std::string to_config(const letter_filter& filter) {
     if (filter.since) out["since"] = *filter.since;
     if (filter.until) out["until"] = *filter.until;
     if (!filter.error.empty()) out["error"] = filter.error;
+    if (filter.is_past_input_steps) out["past_input_steps"] = *filter.is_past_input_steps;
     if (filter.limit != 0) out["limit"] = filter.limit;
     return json::serialize(out);
 }
@@ -68,6 +69,8 @@ core::result<letter_filter> filter_of(std::string_view config) {
             out.since = number;
         } else if (key == "until" && number) {
             out.until = number;
+        } else if (key == "past_input_steps" && v.is_bool()) {
+            out.is_past_input_steps = v.get_bool();
         } else if (key == "limit" && number) {
             out.limit = *number;
         } else {
@@ -89,6 +92,7 @@ std::string_view dead_letter_source_factory::schema() const noexcept {
     "since": {"type": "integer", "minimum": 0, "description": "Selects dead letters that last failed at or after this time, in nanoseconds since 1970."},
     "until": {"type": "integer", "minimum": 0, "description": "Selects dead letters that last failed before this time, in nanoseconds since 1970."},
     "error": {"type": "string", "description": "Selects dead letters whose error contains this text."},
+    "past_input_steps": {"type": "boolean", "description": "Selects the dead letters that were waiting messages and have passed the input's steps, or the others."},
     "limit": {"type": "integer", "minimum": 0, "default": 0, "description": "Selects only the oldest N matches. 0 selects all."}
   },
   "additionalProperties": false

@@ -45,9 +45,12 @@ struct letter_filter {
     std::optional<std::uint64_t> until;  // last_at: before
     std::string error;                   // somewhere in the error, upper or lower case
     std::uint64_t limit = 0;             // the first so many; 0: all
+    std::optional<bool> is_past_input_steps = {};
 
     // Nothing but perhaps the limit is set.
     [[nodiscard]] bool is_open() const noexcept;
+    // The ids and the limit are the caller's to apply.
+    [[nodiscard]] bool matches(const letter& record) const;
 };
 
 [[nodiscard]] std::string_view class_name(core::death why) noexcept;  // "refused", "exhausted", "max_deliveries", "skipped"
@@ -62,9 +65,13 @@ struct letter_filter {
 [[nodiscard]] std::optional<bool> is_unreadable(const letter& record);
 // Whether its route had a handler that no route file names.
 [[nodiscard]] bool needs_handler(const letter& record);
+// Whether it was a waiting message, which is stored as it has left the input's steps. Its source then contains the mark.
+[[nodiscard]] bool is_past_input_steps(const letter& record);
+inline constexpr std::string_view past_input_steps_mark = R"("past_input_steps":true)";
 // The key of letter::source for failure_note::receipts. It is never shown, because secrets are among what they hash.
 inline constexpr const char* receipts_key = "receipts";
 [[nodiscard]] std::string stored_receipts(const letter& record);
+void set_receipts(letter& record, const std::string& receipts);
 [[nodiscard]] std::string shown_source(const letter& record);
 
 }  // namespace mqb::state

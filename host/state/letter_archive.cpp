@@ -35,6 +35,8 @@ public:
             sql_ += " AND instr(lower(error), lower(?" + std::to_string(++count_) + ")) > 0";
             texts_.emplace_back(count_, error_);
         }
+        if (filter.is_past_input_steps)
+            sql_ += " AND instr(source, '" + std::string{past_input_steps_mark} + (*filter.is_past_input_steps ? "') > 0" : "') = 0");
         if (!filter.ids.empty()) {
             sql_ += " AND id IN (";
             for (std::size_t i = 0; i < filter.ids.size(); ++i) sql_ += (i == 0 ? "" : ",") + std::to_string(filter.ids[i]);

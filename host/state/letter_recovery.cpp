@@ -4,10 +4,12 @@
 #include "host/state/letter_edits.hpp"
 #include "host/state/letter_limits.hpp"
 #include "host/state/letter_tables.hpp"
+#include "host/state/waiting_archive.hpp"
 
 #include <mqb/base/files.hpp>
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <map>
 
@@ -39,16 +41,19 @@ std::optional<std::int64_t> last_letter_id(database& store) {
 
 // Other faults are left to whoever opens the store next.
 bool needs_recovery(const std::filesystem::path& file, std::int64_t recorded_id) {
+    std::int64_t recorded_writes = 0;
+    std::ifstream{table_writes_file(file)} >> recorded_writes;
     std::error_code fault;
     const std::uintmax_t size = std::filesystem::file_size(file, fault);
     if (fault && fault != std::errc::no_such_file_or_directory) return false;
-    if (fault || size == 0) return recorded_id != 0;
+    if (fault || size == 0) return recorded_id != 0 || recorded_writes != 0;
     const auto opened = database::open(file, std::chrono::seconds{10});
     if (!opened) return false;
     database& store = **opened;
     store.keep_log();
     if (store.number("PRAGMA user_version") > letters_version) return false;
     if (last_letter_id(store).value_or(recorded_id) < recorded_id) return true;
+    if (count_table_writes(store).value_or(recorded_writes) < recorded_writes) return true;
     if (size <= max_checked_letters_size && store.check()) verdicts()[file] = {};
     return store.is_damaged();
 }
@@ -68,11 +73,11 @@ bool copy_readable_letters(database& store, const std::string& damaged, std::int
             if (!copy.bind(1, id).run() && store.is_out_of_room()) return false;
         if (create_originals(store))
             std::ignore = store.run("INSERT INTO main.originals SELECT * FROM damaged.originals WHERE id IN (SELECT id FROM main.letters)");
+        constexpr std::array<std::string_view, 3> tables{waiting_layout::heads, waiting_layout::bodies, waiting_layout::sequence};
+        if (!copy_readable_entries(store, tables)) return false;
     }
     const std::string keep_ids = "PRAGMA synchronous = FULL; BEGIN; DELETE FROM main.sqlite_sequence; INSERT INTO main.sqlite_sequence ";
-    if (store.is_out_of_room() || !store.run((keep_ids + "VALUES ('letters', " + std::to_string(last_id) + "); COMMIT").c_str()))
-        return false;
-    return store.number("PRAGMA main.wal_checkpoint(TRUNCATE)") == 0;
+    return !store.is_out_of_room() && store.run((keep_ids + "VALUES ('letters', " + std::to_string(last_id) + "); COMMIT").c_str());
 }
 
 // The copy gets the name `rebuilt` once it is complete. It leaves as much of the disk free as new dead letters do.
@@ -87,6 +92,8 @@ core::result<void> rebuild(const std::filesystem::path& file, const std::string&
     const auto store = make_letters(unfinished);
     if (!store) return store.error();
     if (!copy_readable_letters(**store, file, last_id)) return (*store)->fault();
+    if (auto indexed = waiting_archive{letter_location{unfinished}}.rebuild_indexes(); !indexed) return indexed;
+    if ((*store)->number("PRAGMA main.wal_checkpoint(TRUNCATE)") != 0) return (*store)->fault();
     if (::rename(unfinished.c_str(), sibling(file, ".rebuilt").c_str()) != 0) return file_fault(unfinished, "cannot be renamed");
     return {};
 }
@@ -105,11 +112,18 @@ core::result<std::string> install_rebuilt(const std::string& file) {
         if (::rename((file + suffix).c_str(), (kept + suffix).c_str()) != 0 && errno != ENOENT)
             return file_fault(kept, "cannot be created");
     base::sync_directory_of(file);  // the old log must never meet the new database
+    const bool had_waiting = ::unlink(table_writes_file(file).c_str()) == 0;
     if (::rename(sibling(file, ".rebuilt").c_str(), file.c_str()) != 0) return file_fault(file, "cannot be replaced");
     const auto store = open_letters(file);
     const std::int64_t count = store ? (*store)->number("SELECT count(*) FROM letters").value_or(0) : 0;
     const std::string kept_note = is_present(remainder) ? ", and what remained is kept as " + remainder + " until you delete it" : "";
-    return file + " was damaged or missing, so dead letters may be lost; " + std::to_string(count) + " were recovered" + kept_note;
+    const std::string warning =
+        file + " was damaged or missing, so dead letters may be lost; " + std::to_string(count) + " were recovered" + kept_note;
+    std::uint64_t waiting = 0;
+    if (const auto usages = waiting_archive{letter_location{file}}.usage_by_route())
+        for (const waiting_usage& usage : *usages) waiting += usage.count;
+    if (!had_waiting && waiting == 0) return warning;
+    return warning + ". Waiting messages may be lost too; " + std::to_string(waiting) + " were recovered";
 }
 
 std::string postpone(const std::filesystem::path& file, const core::failure& obstacle) {
@@ -128,7 +142,7 @@ void record_last_letter(database& store) {
 std::string recover_letters(const std::filesystem::path& file) {
     const std::string mark = sibling(file, ".recovering");  // for other processes; an empty file fits on a full disk
     if (!is_present(sibling(file, ".rebuilt"))) {
-        const std::string unfinished = sibling(file, ".rebuilding");
+        const std::string unfinished = sibling(file, rebuilding_extension);
         remove_database(unfinished);
         std::int64_t recorded_id = 0;
         std::ifstream{sibling(file, ".last")} >> recorded_id;

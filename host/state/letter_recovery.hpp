@@ -6,6 +6,7 @@
 namespace mqb::state {
 
 inline constexpr std::uintmax_t max_checked_letters_size = 256 << 20;  // a larger store is not read whole when it is opened
+inline constexpr const char* rebuilding_extension = ".rebuilding";     // of the copy, until it is complete
 
 // After a commit. SQLite takes a damaged log for a shorter one and an empty file for a new one, so only this record shows their loss.
 void record_last_letter(database& store);

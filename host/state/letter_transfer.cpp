@@ -1,6 +1,7 @@
 #include "host/state/letter_transfer.hpp"
 
 #include "host/state/letter_edits.hpp"
+#include "host/state/letter_recovery.hpp"
 #include "host/state/letter_tables.hpp"
 #include "host/state/server_letters.hpp"
 
@@ -160,6 +161,19 @@ core::result<std::uint64_t> copy_letters_from_server(state_server& server, const
         std::to_string(*shared_last) + ") WHERE name = 'letters'";
     if (*shared_last != 0 && !local->store().run(raise_sequence.c_str())) return local->store().fault();
     return copy_letter_pages(shared, [&](std::span<const std::int64_t> ids) { return download_letters(shared, *local, ids); });
+}
+
+core::result<void> add_letters(const letter_location& location, std::vector<stored_letter> letters) {
+    if (location.server) return server_letters{*location.server}.insert(std::move(letters));
+    const auto opened = open_letters(location.file);
+    if (!opened) return opened.error();
+    database& store = **opened;
+    if (!store.run("BEGIN IMMEDIATE")) return store.fault();
+    for (const stored_letter& whole : letters)
+        if (!write_letter_rows(store, whole)) return store.fault();
+    if (!store.reserve() || !store.run("COMMIT")) return store.fault();
+    record_last_letter(store);
+    return {};
 }
 
 core::result<std::uint64_t> rename_letters(const letter_location& location, const std::string& from, const std::string& to) {

@@ -5,6 +5,7 @@
 #include "core/dead_letters.hpp"
 #include "core/mailbox.hpp"
 #include "host/state/database.hpp"
+#include "host/state/letter_archive.hpp"
 #include "host/state/letter_limits.hpp"
 #include "host/state/task_thread.hpp"
 
@@ -39,6 +40,8 @@ public:
     [[nodiscard]] static core::result<std::unique_ptr<letter_writer>> open(std::filesystem::path file, letter_limits limits);
     letter_writer(std::shared_ptr<state_server> server, letter_limits limits) : limits_(std::move(limits)), server_(std::move(server)) {}
 
+    [[nodiscard]] letter_location location() const { return {file_, server_}; }
+    [[nodiscard]] const letter_limits& limits() const noexcept { return limits_; }
     [[nodiscard]] std::uint64_t epoch_of(const std::string& route) const;
     // The burial and its call stay in place until it comes back.
     void submit(burial& one);

@@ -9,9 +9,6 @@ namespace mqb::state {
 
 namespace {
 
-constexpr std::uint64_t claim_expiry_ns = 30'000'000'000;
-constexpr std::chrono::seconds claim_renewal{5};
-
 // By this name a process recognises its claim after a write whose outcome it did not learn.
 const std::string& claimant_name() {
     static const std::string name = std::to_string(std::random_device{}()) + '-' + std::to_string(std::random_device{}());
@@ -25,7 +22,8 @@ core::failure claimed_elsewhere(const std::string& route) {
 
 }  // namespace
 
-replay_claim::replay_claim(std::shared_ptr<state_server> server, std::string route) : server_(std::move(server)), route_(std::move(route)) {
+replay_claim::replay_claim(std::shared_ptr<state_server> server, std::string route, std::chrono::seconds interval)
+    : server_(std::move(server)), route_(std::move(route)), interval_(interval) {
     thread_.post([this] { renew_until_released(); });
 }
 
@@ -46,7 +44,7 @@ core::result<void> replay_claim::write_entry() {
     const auto found = server_->get(letter_layout::claims, route_);
     if (!found) return found.error();
     server_operation claim{server_verb::put, letter_layout::claims, route_, claimant_name(), core::store_condition::if_absent};
-    claim.expiry_ns = claim_expiry_ns;
+    claim.expiry_ns = static_cast<std::uint64_t>(std::chrono::nanoseconds{6 * interval_}.count());
     if (const std::optional<server_entry>& current = *found) {
         if (current->value != claimant_name()) return claimed_elsewhere(route_);
         claim.condition = core::store_condition::if_version;
@@ -56,13 +54,13 @@ core::result<void> replay_claim::write_entry() {
     if (!reply) return reply.error();
     if (!reply->is_committed) return claimed_elsewhere(route_);
     version_ = reply->outcomes.front().version;
-    trusted_until_ = start + 2 * claim_renewal;
+    trusted_until_ = start + 2 * interval_;
     return {};
 }
 
 void replay_claim::renew_until_released() {
     std::unique_lock lock{mutex_};
-    while (!released_.wait_for(lock, claim_renewal, [this] { return is_released_; }))
+    while (!released_.wait_for(lock, interval_, [this] { return is_released_; }))
         if (version_ != 0) (void)write_entry();  // hold() reports a lasting failure
     if (version_ == 0) return;
     const server_operation release{server_verb::remove, letter_layout::claims, route_, "", core::store_condition::if_version, version_};

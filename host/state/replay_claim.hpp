@@ -1,4 +1,4 @@
-// The right of one process to replay the dead letters of a route on a state server.
+// The right of one process to replay the dead letters of a route on a state server, or to send its waiting messages.
 #pragma once
 
 #include "host/state/state_server.hpp"
@@ -9,10 +9,11 @@
 
 namespace mqb::state {
 
-// The claim is an entry that names the process and expires after 30 s. Once taken, it is renewed in the background until destruction.
+// The claim is an entry that names the process and expires after six intervals. Once taken, it is renewed in the background until
+// destruction.
 class replay_claim {
 public:
-    replay_claim(std::shared_ptr<state_server> server, std::string route);
+    replay_claim(std::shared_ptr<state_server> server, std::string route, std::chrono::seconds interval = std::chrono::seconds{5});
     ~replay_claim();
 
     // Takes or confirms the claim. The failure is bad_config if another process has it.
@@ -24,6 +25,7 @@ private:
 
     const std::shared_ptr<state_server> server_;
     const std::string route_;
+    const std::chrono::seconds interval_;
     std::mutex mutex_;
     std::condition_variable released_;
     bool is_released_ = false;

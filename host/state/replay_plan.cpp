@@ -40,11 +40,12 @@ void apply_replay_options(core::middleware_definition& middleware, const core::c
 }  // namespace
 
 replay_screen::replay_screen(const core::route_definition& route, const core::CustomEndpointFactory& endpoints,
-                             const core::CustomMiddlewareFactory& middlewares, bool is_route_running)
+                             const core::CustomMiddlewareFactory& middlewares, bool is_route_running, const letter_filter& which)
     : route_(route.name), is_exactly_once_(route.requires_exactly_once),
       has_handler_(std::ranges::any_of(route.output.middlewares, [](const auto& one) { return one.path == "handler"; })),
       uses_receipts_(route.dead_letters.replays_to_failed_branches.value_or(true)),
       branches_(core::branch_fingerprints{route, endpoints}.all()) {
+    if (which.is_past_input_steps == true) return;
     for (const core::middleware_definition& middleware : route.input.middlewares) {
         const core::component_traits traits = core::step_traits(middleware, middlewares);
         stages_.push_back({middleware.type + ": ", traits.counts, traits.splits});
@@ -86,6 +87,8 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     if (!has_handler_ && needs_handler(record))
         return "its route had an application's handler, which this replay would bypass (replay it from that application; --force and "
                "--unchanged send it without the handler)";
+    if (!stages_.empty() && is_past_input_steps(record))
+        return "it was a waiting message, and must not pass the input's steps again (replay it with `mqbridge dlq replay`)";
     using core::released::meaning;
     const auto error_means = [&](meaning code) { return core::released::means(record.error, code); };
     const bool is_at_input = record.endpoint == "input";
@@ -127,6 +130,20 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     return {};
 }
 
+letter_filter first_replay_pass(const letter_location& location, const std::string& route) {
+    letter_filter which;
+    which.route = route;
+    auto archive = location.open();
+    const auto has_records = [&](bool is_past_input_steps) {
+        letter_filter part = which;
+        part.is_past_input_steps = is_past_input_steps;
+        const auto first = archive->list(part, 0, 1);
+        return first && !first->empty();
+    };
+    if (archive && !has_records(false) && has_records(true)) which.is_past_input_steps = true;
+    return which;
+}
+
 std::string replay_name(const std::string& route) { return route + " (replay)"; }
 
 core::route_definition replay_of(const core::route_definition& route, letter_filter which,
@@ -146,9 +163,11 @@ core::route_definition replay_of(const core::route_definition& route, letter_fil
     replay.name = replay_name(route.name);
     replay.replayed_route = route.name;
     replay.input = {type, to_config(which), "input", route.input.middlewares, {}};
+    if (which.is_past_input_steps == true) replay.input.middlewares.clear();
     for (core::middleware_definition& middleware : replay.input.middlewares)
         apply_replay_options(middleware, core::step_traits(middleware, middlewares));
     replay.drain = true;
+    replay.has_stored_messages = false;
     // The store takes no part in a shared transaction.
     replay.requires_exactly_once = core::uses_stamps(route, endpoints, middlewares);
     replay.on_error = core::error_policy::reject;

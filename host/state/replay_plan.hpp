@@ -17,7 +17,7 @@ namespace mqb::state {
 class replay_screen {
 public:
     replay_screen(const core::route_definition& route, const core::CustomEndpointFactory& endpoints,
-                  const core::CustomMiddlewareFactory& middlewares, bool is_route_running);
+                  const core::CustomMiddlewareFactory& middlewares, bool is_route_running, const letter_filter& which = {});
 
     bool admits(const letter& record);
     // Empty if the record can be replayed. The text is a constant.
@@ -55,10 +55,14 @@ private:
     std::map<std::string_view, tally> skipped_;  // by reason
 };
 
+// Selects the route's records that are past the input's steps if it has no others, and otherwise all. For a caller that runs one replay.
+[[nodiscard]] letter_filter first_replay_pass(const letter_location& location, const std::string& route);
+
 [[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
 
 // Adds `source` to `endpoints` as the input type of the replay. The replay ends after each record has been read once. A record
 // that fails again stays in the store with one more attempt. If `which` names no route, the records are those of `route`.
+// If `which` selects only records that are past the input's steps, the replay bypasses those steps.
 // Of `rules`, it sets what follows from the route.
 [[nodiscard]] core::route_definition replay_of(const core::route_definition& route, letter_filter which,
                                                std::shared_ptr<dead_letter_source_factory> source,

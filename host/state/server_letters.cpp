@@ -25,19 +25,6 @@ constexpr std::uint32_t letters_per_request = 256;
 
 std::int64_t stored_integer(std::string_view digits) { return base::parse_integer<std::int64_t>(digits).value_or(0); }
 
-// The ids and the limit are the caller's to apply.
-bool meets_filter(const letter& record, const letter_filter& filter) {
-    if (!filter.route.empty() && record.route != filter.route) return false;
-    if (!filter.endpoint.empty() && record.endpoint != filter.endpoint) return false;
-    if (filter.why && record.why != *filter.why) return false;
-    if (filter.since && record.last_at < *filter.since) return false;
-    if (filter.until && record.last_at >= *filter.until) return false;
-    if (filter.error.empty()) return true;
-    const std::string part = storable_text(filter.error, SIZE_MAX);
-    const auto is_alike = [](char first, char second) { return base::to_lower(first) == base::to_lower(second); };
-    return std::search(record.error.begin(), record.error.end(), part.begin(), part.end(), is_alike) != record.error.end();
-}
-
 template <class Value>
 void set_source_member(letter& record, const char* key, const Value& value) {
     boost::system::error_code invalid;
@@ -136,7 +123,7 @@ core::result<std::vector<letter>> server_letters::list(const letter_filter& filt
         auto page = load(*ids, parts::head);
         if (!page) return page.error();
         for (stored_letter& loaded : *page)
-            if (records.size() < most && meets_filter(loaded.head.record, filter)) records.push_back(std::move(loaded.head.record));
+            if (records.size() < most && filter.matches(loaded.head.record)) records.push_back(std::move(loaded.head.record));
         if (ids->size() < page_size) break;
         after = ids->back();
         page_size = letters_per_request;
@@ -266,7 +253,7 @@ core::result<std::uint64_t> server_letters::change_matches(const letter_filter& 
         const auto ids = candidates(filter, after, letters_per_request);
         if (!ids) return interrupted(ids.error());
         const auto changed = change(*ids, parts::head, [&](const stored_letter& current, letter_transaction& changes) {
-            if (total + changes.size() < limit && meets_filter(current.head.record, filter)) decide(current, changes);
+            if (total + changes.size() < limit && filter.matches(current.head.record)) decide(current, changes);
         });
         if (!changed) return interrupted(changed.error());
         total += *changed;

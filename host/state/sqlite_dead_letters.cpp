@@ -1,6 +1,7 @@
 #include "host/state/sqlite_dead_letters.hpp"
 
 #include "host/state/letter_writer.hpp"
+#include "host/state/route_waiting.hpp"
 
 #include <utility>
 
@@ -95,6 +96,11 @@ sqlite_dead_letters::~sqlite_dead_letters() = default;
 std::unique_ptr<core::dead_letter_store> sqlite_dead_letters::open(const std::string& route, std::uint64_t max_bytes, core::mailbox& box,
                                                                    core::logger& log) {
     return std::make_unique<route_letters>(*writer_, route, max_bytes, box, log);
+}
+
+std::unique_ptr<core::waiting_store> sqlite_dead_letters::open_waiting(const std::string& route, std::uint64_t max_bytes,
+                                                                       core::mailbox& box, core::logger& /*log*/) {
+    return open_route_waiting(writer_->location(), writer_->limits(), route, max_bytes, box);
 }
 
 }  // namespace mqb::state

@@ -2,6 +2,8 @@
 
 #include "host/state/metadata_entry.hpp"
 
+#include <mqb/base/text.hpp>
+
 #include <cstring>
 #include <utility>
 
@@ -87,6 +89,14 @@ auto visit_letter_head(Head& head, Codec codec) {
                  record.may_have_arrived, record.source, record.size, head.taken, head.identity);
 }
 
+template <class Head, class Codec>
+auto visit_waiting_head(Head& head, Codec codec) {
+    auto& record = head.record;
+    return codec(record.id, record.route, record.endpoint, record.why, record.error, record.attempts, record.first_at, record.last_at,
+                 record.may_have_arrived, record.source, record.size, head.taken, head.has_key, head.key, head.due_at, head.is_behind,
+                 head.receipts, head.resume);
+}
+
 template <class Body, class Codec>
 auto visit_letter_body(Body& body, Codec codec) {
     auto& content = body.content;
@@ -98,7 +108,15 @@ auto visit_letter_body(Body& body, Codec codec) {
 
 std::string encode_letter(const letter_head& head) { return visit_letter_head(head, letter_encoder{}); }
 std::string encode_letter(const letter_body& body) { return visit_letter_body(body, letter_encoder{}); }
+std::string encode_letter(const waiting_head& head) { return visit_waiting_head(head, letter_encoder{}); }
 bool decode_letter(std::string_view value, letter_head& head) { return visit_letter_head(head, letter_decoder{value}); }
 bool decode_letter(std::string_view value, letter_body& body) { return visit_letter_body(body, letter_decoder{value}); }
+bool decode_letter(std::string_view value, waiting_head& head) { return visit_waiting_head(head, letter_decoder{value}); }
+
+std::string waiting_name(std::int64_t id) { return 'w' + std::to_string(id); }
+
+std::optional<std::int64_t> waiting_id(std::string_view name) {
+    return name.starts_with('w') ? base::parse_integer<std::int64_t>(name.substr(1)) : std::nullopt;
+}
 
 }  // namespace mqb::state

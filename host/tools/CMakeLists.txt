@@ -62,7 +62,7 @@ mqb_add_tool(control USES dlq SOURCES deployment.cpp pause.cpp reload.cpp skip.c
 mqb_add_tool(copy SOURCES
     copy.cpp copy_files.cpp copy_meter.cpp copy_plan.cpp copy_progress.cpp copy_schema.cpp mq_bridge_ends.cpp uri_branches.cpp uri_reader.cpp)
 mqb_add_tool(describe SOURCES component_list.cpp component_page.cpp describe.cpp examples.cpp function_page.cpp option_rows.cpp plugins.cpp)
-mqb_add_tool(dlq SOURCES dlq.cpp dlq_edit.cpp dlq_replay.cpp dlq_selection.cpp dlq_text.cpp)
+mqb_add_tool(dlq SOURCES dlq.cpp dlq_edit.cpp dlq_replay.cpp dlq_selection.cpp dlq_text.cpp dlq_waiting.cpp)
 mqb_add_tool(eval SOURCES eval.cpp)
 mqb_add_tool(explain SOURCES drawing.cpp explain_resolved.cpp explanation.cpp outline.cpp resolved_options.cpp svg.cpp)
 mqb_add_tool(import SOURCES import.cpp)

@@ -163,6 +163,8 @@ void hide_message_errors(json::object& route) {
         json::value& error = stall->at("error");
         if (!error.is_null() && stall->at("waits_for") != "connection") error = hidden_error;
     }
+    if (json::value* const waiting = route.if_contains("waiting"); waiting != nullptr && !waiting->at("error").is_null())
+        waiting->at("error") = hidden_error;
     const json::value& state = route.at("state");
     json::value& cause = route.at("cause");
     if (!cause.is_null() && cause != state && state != "reconnecting" && state != "starting" && state != "standby") cause = hidden_error;

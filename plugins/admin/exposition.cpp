@@ -69,6 +69,7 @@ public:
         family("orphaned_dead_letters", "gauge", "Records in the dead-letter store whose route this host does not have.");
         for (const value& orphan : items_of(host_.at("details"), "orphaned_dead_letters"))
             sample({label("route", orphan.at("route").as_string())}, orphan.at("count"));
+        write_waiting();
         write_points();
         write_events();
         write_tables();
@@ -154,10 +155,33 @@ private:
         for (const char* outcome :
              {"delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned"})
             for (const route_entry& route : routes_) sample({route.label, label("outcome", outcome)}, route.status->at(outcome));
+        for (const route_entry& route : routes_) {
+            const boost::json::object& status = route.status->as_object();
+            if (status.contains("postponed") || status.contains("waiting"))
+                sample({route.label, label("outcome", "postponed")}, status.contains("postponed") ? status.at("postponed") : value(0));
+        }
         each_route("in_flight_messages", "gauge", "Messages that have been received but not settled.", "/in_flight");
         each_route("in_flight_bytes", "gauge", "Size of the messages that the route holds in memory.", "/in_flight_bytes");
         each_route("in_flight_limit_bytes", "gauge", "Size of the messages in flight at which the route stops reading.",
                    "/details/in_flight_limit_bytes");
+    }
+
+    void write_waiting() {
+        family("waiting_messages", "gauge", "Messages that wait in the store: for the end of their backoff, or behind their key.");
+        for (const route_entry& route : routes_) {
+            const value* const waiting = route.status->as_object().if_contains("waiting");
+            if (waiting == nullptr) continue;
+            const auto count = waiting->at("count").to_number<std::uint64_t>();
+            const auto behind = waiting->at("behind").to_number<std::uint64_t>();
+            sample({route.label, label("waits_for", "backoff")}, count - behind);
+            sample({route.label, label("waits_for", "key")}, behind);
+        }
+        each_route("waiting_bytes", "gauge", "Size of the messages that wait in the store.", "/waiting/bytes");
+        each_route("next_attempt_time_seconds", "gauge", "Unix time at which the first waiting message is due; absent if none waits.",
+                   "/details/next_attempt_seconds");
+        family("orphaned_waiting_messages", "gauge", "Waiting messages whose route this host does not have.");
+        for (const value& orphan : items_of(host_.at("details"), "orphaned_waiting"))
+            sample({label("route", orphan.at("route").as_string())}, orphan.at("count"));
     }
 
     void write_points() {

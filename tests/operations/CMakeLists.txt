@@ -20,6 +20,7 @@ mqb_add_python_test(e2e.separate_files operations/separate_files_test.py PLUGINS
 mqb_add_python_test(e2e.full_disk operations/full_disk_test.py PLUGINS admin)
 mqb_add_python_test(e2e.state_server operations/state_server_test.py PLUGINS admin etcd sqlx)
 mqb_add_python_test(e2e.shared_letters operations/shared_letters_test.py PLUGINS admin etcd sqlx COST 30)
+mqb_add_python_test(e2e.waiting_messages operations/waiting_messages_test.py PLUGINS admin etcd http sqlx COST 30)
 mqb_add_python_test(e2e.replicas operations/replicas_test.py PLUGINS association dir_spool etcd kafka mqtt nats redis_streams sqlite sqlx
                     timer window COST 30)
 mqb_add_python_test(chaos.diskless operations/diskless_test.py PLUGINS admin amqp association etcd sqlx window SHARED amqp COST 50)

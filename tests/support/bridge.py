@@ -200,7 +200,7 @@ class Case(unittest.TestCase):
         self.assertEqual(code, failure or drain_code(log), log)
 
     def assert_exact(self, ledger):
-        self.assertEqual(ledger["received"], sum(ledger[c] for c in COUNTERS), ledger)
+        self.assertEqual(ledger["received"], sum(ledger[c] for c in COUNTERS) + ledger.get("postponed", 0), ledger)
 
     def assert_delivered(self, ledger, count, state="completed"):
         self.assert_exact(ledger)

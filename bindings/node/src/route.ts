@@ -13,6 +13,7 @@ type Counter =
   | "duplicate"
   | "discarded"
   | "dead_lettered"
+  | "postponed"
   | "rejected"
   | "nacked"
   | "returned"

@@ -2,6 +2,7 @@
 
 #include "core/middlewares/telemetry/metric_registry.hpp"
 #include "core/text/lenient_json.hpp"
+#include "core/wall_time.hpp"
 #include "host/config/route_text.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/admin/details.hpp"
@@ -11,6 +12,7 @@
 #include "host/server/plans/local_files.hpp"
 #include "host/state/dead_letter_source.hpp"
 #include "host/state/utf8.hpp"
+#include "host/state/waiting_json.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -115,6 +117,37 @@ std::string with_refused_files(std::string status, const std::vector<refused_fil
     }
     status.insert(status.size() - 1, ",\"refused_files\":" + json::serialize(by_name));
     return status;
+}
+
+bool may_have_waiting(const deployed_route* route) {
+    const std::optional<config::long_backoff_plan>& backoff = route->plan.long_backoff;
+    return route->plan.definition.has_stored_messages || (backoff && backoff->place == core::waiting_place::store);
+}
+
+void add_waiting(const std::vector<state::waiting_usage>& usages, const supervisor& routes, const scrubber& clean,
+                 std::vector<route_report>& reports) {
+    const state::text_filter filter = [&clean](std::string_view text) { return clean.clean(text); };
+    for (const deployed_route* route : routes.deployed()) {
+        const auto usage = std::ranges::find(usages, route->name(), &state::waiting_usage::route);
+        if (usage == usages.end() && !may_have_waiting(route)) continue;
+        const auto report = std::ranges::find(reports, route->name(), &route_report::name);
+        if (report == reports.end()) continue;
+        report->waiting = state::waiting_json(usage == usages.end() ? state::waiting_usage{} : *usage, filter, core::wall_time_ns());
+    }
+}
+
+// After add_details.
+void add_waiting_details(const std::vector<state::waiting_usage>& usages, json::object& status) {
+    json::array orphans;
+    for (const state::waiting_usage& usage : usages) {
+        json::value* const route = status.at("routes").as_object().if_contains(usage.route);
+        json::value* const details = route != nullptr ? route->as_object().if_contains("details") : nullptr;
+        if (details == nullptr)
+            orphans.push_back(json::object{{"route", usage.route}, {"count", usage.count}});
+        else if (usage.next)
+            details->as_object()["next_attempt_seconds"] = usage.next->next_attempt(core::wall_time_ns()) / 1'000'000'000;
+    }
+    status.at("host").at("details").as_object()["orphaned_waiting"] = std::move(orphans);
 }
 
 std::string open_files_json(const supervisor& routes) {
@@ -229,8 +262,15 @@ std::string replay_request(std::string_view route, const replay_options& options
 std::string host_requests::status() const {
     std::vector<route_report> routes = all_.all_reports();
     for (route_report& route : routes) route.warnings = log_.recent_warnings(route.name);
+    if (const auto& usages = letters_.waiting()) add_waiting(*usages, all_, clean_, routes);
     const std::string text = with_plugins(status_json(host_, routes, clean_), reloads_.plugins(), clean_);
     return with_refused_files(text, reloads_.refused_files(), clean_);
+}
+
+void host_requests::survey_waiting(const std::function<void()>& then) {
+    const bool had_some = letters_.waiting() && !letters_.waiting()->empty();
+    if (!had_some && std::ranges::none_of(all_.deployed(), may_have_waiting)) return then();
+    letters_.read_usage([then](const letter_queries::usage*) { then(); });
 }
 
 void host_requests::start_recording() {
@@ -247,6 +287,7 @@ void host_requests::send_details(const answer& give, bool has_step_metrics) {
             add_details(all.as_object(), all_, reloads_, retention_, usage ? &*usage : nullptr);
             all.at("host").at("details").as_object()["start_seconds"] =
                 std::chrono::duration<double>(host_.since.time_since_epoch()).count();
+            if (const auto& usages = letters_.waiting()) add_waiting_details(*usages, all.as_object());
             history_.note_fresh_lags();
             history_.add_rates(all.as_object());
             if (has_step_metrics) all.as_object()["step_metrics"] = step_metrics_json(all_, clean_);
@@ -288,7 +329,8 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
     const std::string what = text_at(asked, "do");
     const std::string route = text_at(asked, "route");
     if (what == "status") {
-        reloads_.survey_plugins([this, give] { all_.ask_lags([this, give] { give(status()); }); });
+        const auto respond = [this, give] { all_.ask_lags([this, give] { give(status()); }); };
+        reloads_.survey_plugins([this, respond] { survey_waiting(respond); });
         return nullptr;
     }
     if (what == "details") return send_details(give, asked.contains("with_step_metrics")), nullptr;

@@ -32,6 +32,8 @@ public:
     // From then on, pause and resume apply to all hosts.
     void share_pauses(deployment_member& member) noexcept { member_ = &member; }
     [[nodiscard]] std::string status() const;
+    // Reads what the next status says about waiting messages, if a route can have some. Then it calls `then`.
+    void survey_waiting(const std::function<void()>& then = [] {});
 
 private:
     void send_details(const answer& give, bool has_step_metrics);

@@ -53,7 +53,12 @@ void letter_queries::read_usage(std::function<void(const usage*)> then) {
     thread_.post([this] {
         auto archive = location_.open();
         core::result<usage> found = archive ? archive->usage_by_route() : core::result<usage>{archive.error()};
-        boost::asio::post(control_, [this, found = std::move(found)] {
+        archive = core::failure{};  // on a full disk, it locks other connections out
+        std::optional<std::vector<state::waiting_usage>> waiting;
+        if (found)
+            if (auto usages = state::waiting_archive{location_}.usage_by_route()) waiting = std::move(*usages);
+        boost::asio::post(control_, [this, found = std::move(found), waiting = std::move(waiting)] {
+            waiting_ = waiting;
             is_reading_usage_ = false;
             report_usage(found ? &*found : nullptr);
         });
@@ -62,6 +67,7 @@ void letter_queries::read_usage(std::function<void(const usage*)> then) {
 
 void letter_queries::report_usage(const usage* found) {
     usage_timer_.cancel();
+    if (found == nullptr) waiting_.reset();
     for (const auto& waiter : std::exchange(usage_waiters_, {})) waiter(found);
 }
 

@@ -5,7 +5,7 @@
 #include "host/server/admin/letter_search.hpp"
 #include "host/server/admin/server.hpp"
 #include "host/server/state/wait_for_idle.hpp"
-#include "host/state/letter_archive.hpp"
+#include "host/state/waiting_archive.hpp"
 
 #include <boost/asio/steady_timer.hpp>
 
@@ -21,6 +21,8 @@ public:
 
     // Passes null if the store cannot be read, or if a state server takes more than two seconds.
     void read_usage(std::function<void(const usage*)> then);
+    // As the latest read_usage found them. None if that failed.
+    [[nodiscard]] const std::optional<std::vector<state::waiting_usage>>& waiting() const noexcept { return waiting_; }
     void list(const letter_search& search, requests::answer give);
     void group(const std::string& route, const std::string& error_part, requests::answer give);
     // The preview of the message, with its `record`, whether the preview is `editable`, and that of the `original` if it was edited.
@@ -42,6 +44,7 @@ private:
     const state::letter_location location_;
     const scrubber& clean_;
     std::vector<std::function<void(const usage*)>> usage_waiters_;
+    std::optional<std::vector<state::waiting_usage>> waiting_;
     bool is_reading_usage_ = false;
     boost::asio::steady_timer usage_timer_{control_};
     std::optional<state::task_thread> trace_thread_;  // a search waits for the writers, which must not delay the metrics

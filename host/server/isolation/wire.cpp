@@ -32,9 +32,9 @@ MQB_WIRE_MEMBERS(core::route_definition, name, input, output, drain, connect_onl
                  send_window, concurrency, has_one_stack, commit_concurrency_limit, order_by, order_by_is_lane, max_deliveries, first_again,
                  longest_again, on_error, dead_letters, keep_order, allows_faults, startup_timeout, empty_batch_delay, reconnect_interval,
                  shutdown_timeout, requires_at_least_once, counts_source_deliveries, replayed_route, borrows_output, requires_exactly_once,
-                 sends_requests, may_reply, trace, byte_share, send_window_ceiling, steps_keep_order)
+                 sends_requests, may_reply, trace, byte_share, send_window_ceiling, steps_keep_order, waits_in, has_stored_messages)
 MQB_WIRE_MEMBERS(core::ledger_totals, received, delivered, replied, filtered, duplicate, discarded, dead_lettered, rejected, nacked,
-                 returned, in_flight)
+                 returned, in_flight, postponed)
 MQB_WIRE_MEMBERS(core::control_outcome, answer, text)
 MQB_WIRE_MEMBERS(core::source_lag, messages, bytes)
 MQB_WIRE_MEMBERS(core::limiting_part, kind, path, type, percent)

@@ -36,7 +36,7 @@ std::string_view restart_obstacle(const config::planned_route& plan, const route
     }
     if (plan.definition.on_error == core::error_policy::stop) return "it has on_error: stop";
     if (report.snapshot.needs_operator) return "the failure would recur";
-    const bool has_had_effect = totals.delivered + totals.replied + totals.dead_lettered != 0;
+    const bool has_had_effect = totals.delivered + totals.replied + totals.dead_lettered + totals.postponed != 0;
     if (has_had_effect && !plan.input_resumes) return "its input keeps no position and would deliver its messages again";
     return {};
 }

@@ -21,7 +21,7 @@ planned_replay plan_replay(const core::route_definition& route, replay_options o
     planned_replay out;
     state::letter_screen admits;
     if (options.mode == replay_mode::checked) {
-        out.screen = std::make_shared<replay_screen>(route, endpoints, middlewares, is_route_running);
+        out.screen = std::make_shared<replay_screen>(route, endpoints, middlewares, is_route_running, options.which);
         admits = [screen = out.screen](const state::letter& record) { return screen->admits(record); };
     }
     auto source = std::make_shared<state::dead_letter_source_factory>(kept.directory.letters_file(), kept.clean, std::move(admits));

@@ -33,6 +33,7 @@ constexpr std::array columns{column{"received", &core::ledger_totals::received, 
                              column{"duplicate", &core::ledger_totals::duplicate, false},
                              column{"discarded", &core::ledger_totals::discarded, false},
                              column{"dead_lettered", &core::ledger_totals::dead_lettered, false},
+                             column{"postponed", &core::ledger_totals::postponed, false},
                              column{"rejected", &core::ledger_totals::rejected, false},
                              column{"nacked", &core::ledger_totals::nacked, false},
                              column{"returned", &core::ledger_totals::returned, false},
@@ -52,7 +53,9 @@ std::string time_or_null(std::optional<std::chrono::system_clock::time_point> at
 
 std::string counters_json(const core::route_snapshot& of) {
     std::string out, counts;
-    for (const column& c : columns) out += ",\"" + std::string{c.name} + "\":" + std::to_string(of.totals.*c.value);
+    for (const column& c : columns)
+        if (c.value != &core::ledger_totals::postponed || of.totals.postponed != 0)
+            out += ",\"" + std::string{c.name} + "\":" + std::to_string(of.totals.*c.value);
     for (const auto& [name, count] : of.counts)
         counts += (counts.empty() ? "" : ",") + config::json_string(name) + ':' + std::to_string(count);
     return counts.empty() ? out : out + ",\"counts\":{" + counts + '}';
@@ -230,6 +233,7 @@ std::string status_json(const host_facts& host, std::span<const route_report> ro
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
         out += ",\"stall\":" + stall_json(s.stall, clean);
+        if (!routes[i].waiting.empty()) out += ",\"waiting\":" + routes[i].waiting;
         if (const std::string tables = tables_json(routes[i].tables, clean); !tables.empty()) out += ",\"tables\":" + tables;
         out += limits_json(routes[i]) + warnings_json(routes[i].warnings);
         if (s.is_idle) out += ",\"idle\":true";

@@ -25,6 +25,7 @@ struct route_report {
     bool has_ended = false;      // the supervisor has seen the end of its run
     std::string tables = {};     // the merged response to the control `tables`, if any
     std::string guarantee = {};  // empty if unknown
+    std::string waiting = {};    // JSON; empty unless the route can have stored messages
 
     [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }
 

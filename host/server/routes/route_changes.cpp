@@ -30,14 +30,19 @@ bool is_same_endpoint(const core::endpoint_definition& first, const core::endpoi
            std::ranges::equal(first.middlewares, second.middlewares, is_same_middleware);
 }
 
+bool have_same_waiting_place(const config::planned_route& first, const config::planned_route& second) {
+    return !first.long_backoff || first.definition.waits_in == second.definition.waits_in;
+}
+
 bool is_same_route(const deployed_route& first, const deployed_route& second) {
     const core::route_definition &a = first.plan.definition, &b = second.plan.definition;
     const auto &dead_a = a.dead_letters.endpoint, &dead_b = b.dead_letters.endpoint;
     return first.plan.options_json == second.plan.options_json && first.plan.broken.empty() == second.plan.broken.empty() &&
            a.shutdown_timeout == b.shutdown_timeout && a.send_window == b.send_window && a.trace == b.trace &&
-           a.send_window_ceiling == b.send_window_ceiling && have_same_lease(first, second) &&
-           a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches && is_same_endpoint(a.input, b.input) &&
-           is_same_endpoint(a.output, b.output) && (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
+           a.send_window_ceiling == b.send_window_ceiling && have_same_waiting_place(first.plan, second.plan) &&
+           have_same_lease(first, second) && a.dead_letters.replays_to_failed_branches == b.dead_letters.replays_to_failed_branches &&
+           is_same_endpoint(a.input, b.input) && is_same_endpoint(a.output, b.output) &&
+           (dead_a && dead_b ? is_same_endpoint(*dead_a, *dead_b) : !dead_a && !dead_b);
 }
 
 void erase_credentials(boost::json::value& options) {

@@ -62,6 +62,7 @@ public:
     // Before the start.
     void set_watcher(std::shared_ptr<core::ledger_watcher> watcher) noexcept { watcher_ = std::move(watcher); }
     [[nodiscard]] core::ledger_watcher* watcher() noexcept override { return watcher_.get(); }
+    [[nodiscard]] core::ledger_watcher* watcher_of_stored() noexcept override { return watcher_.get(); }
 
     [[nodiscard]] bool drains_at_stop() const noexcept override { return drains_; }
     void on_received(const core::message_list& messages) noexcept override { probes_->tap.offer(messages); }

@@ -107,6 +107,7 @@ core::route_environment with_shared_files(const core::route_environment& environ
     shared.clocks = environment.clocks;
     shared.unconnected_routes = environment.unconnected_routes;
     shared.observer = environment.observer;
+    shared.waiting = environment.waiting;
     return shared;
 }
 

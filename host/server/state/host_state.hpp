@@ -11,6 +11,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <set>
 
 namespace mqb::host {
 
@@ -20,6 +21,7 @@ struct host_state {
     state::text_filter clean;  // takes secrets out of a text
     std::unique_ptr<state::sqlite_dead_letters> letters;
     std::shared_ptr<state::state_server> server = state::process_server();  // null: the state is local
+    std::set<std::string> routes_with_waiting = {};                         // when the host started; known only to `run`
 
     [[nodiscard]] state::letter_location letters_location() const { return {directory.letters_file(), server}; }
     [[nodiscard]] core::dead_letter_stores* letters_for(const core::route_definition& route) const noexcept {

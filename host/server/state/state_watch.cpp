@@ -1,7 +1,7 @@
 #include "host/server/state/state_watch.hpp"
 
 #include "host/server/state/buffer_watch.hpp"
-#include "host/state/letter_archive.hpp"
+#include "host/state/waiting_archive.hpp"
 
 #include <fmt/format.h>
 
@@ -30,6 +30,7 @@ state_watch::state_watch(const state::state_directory& directory, core::logger& 
     try {
         read_records();
     } catch (const std::runtime_error& error) { warn(fmt::format("{}; state that has vanished is not noticed", error.what())); }
+    if (!shared_.server || is_server_read_) routes_with_waiting_ = state::routes_with_waiting({letters_file_, shared_.server});
 }
 
 state_watch::~state_watch() {
@@ -62,6 +63,8 @@ void state_watch::read_records() {
     }
     if (!routes_with_letters({letters_file_}).empty())
         warn(letters_file_.string() + " has dead letters that the deployment does not see; run `mqbridge state move --to server`");
+    if (!state::routes_with_waiting({letters_file_}).empty())
+        warn(letters_file_.string() + " has waiting messages that the deployment does not send; run `mqbridge state move --to server`");
     refuse_unfinished(shared_);
     const std::optional<state_record> record = shared_.read_record();
     current_.shared = record.value_or(state_record{});
@@ -163,6 +166,10 @@ void state_watch::report_orphans() const {
         if (!current_.routes.contains(route))
             log_.write(core::log_level::info, "", "",
                        fmt::format(R"(the dead letters of "{}" have no route; see `mqbridge state list`)", route));
+    for (const std::string& route : shared_.server ? routes_with_waiting_ : state::routes_with_waiting({letters_file_}))
+        if (!current_.routes.contains(route))
+            log_.write(core::log_level::info, "", "",
+                       fmt::format(R"(the waiting messages of "{}" have no route, and are not sent; see `mqbridge state list`)", route));
 }
 
 void state_watch::warn(const std::string& text) const { log_.write(core::log_level::warning, "", "", text); }

@@ -21,6 +21,8 @@ public:
 
     // Why no route may start with this state. Empty if they may.
     [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
+    // As the constructor found them. Empty if the store could not be read.
+    [[nodiscard]] const std::set<std::string>& routes_with_waiting() const noexcept { return routes_with_waiting_; }
     void check(const loaded_routes& loaded, config::findings& found);
     // Records the state of the last check, whose routes now run.
     void commit();
@@ -49,6 +51,7 @@ private:
     records current_;
     records proposed_;
     std::set<std::string> buffers_;  // of the last check
+    std::set<std::string> routes_with_waiting_;
     std::string refusal_;
     bool is_server_read_ = false;
     bool is_server_new_ = false;

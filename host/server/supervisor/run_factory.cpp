@@ -11,7 +11,9 @@
 namespace mqb::host {
 
 run_factory::run_factory(boost::asio::io_context& control, const host_state* kept, core::logger& log)
-    : control_(control), kept_(kept), log_(log), pool_(own_process_limits().pool_threads()) {}
+    : control_(control), kept_(kept), log_(log), pool_(own_process_limits().pool_threads()) {
+    if (kept != nullptr) routes_with_waiting_ = kept->routes_with_waiting;
+}
 
 void run_factory::begin_group(std::span<watched_route* const> routes) {
     if (std::ranges::none_of(routes, [](const watched_route* route) { return route->plan.is_drained_at_stop; })) return;
@@ -21,6 +23,9 @@ void run_factory::begin_group(std::span<watched_route* const> routes) {
 
 void run_factory::create(watched_route& route, std::shared_ptr<const lease_term> term, stop_hooks hooks) {
     const core::route_definition& definition = route.plan.definition;
+    const std::optional<config::long_backoff_plan>& backoff = route.plan.long_backoff;
+    route.plan.definition.has_stored_messages = routes_with_waiting_.contains(route.name());
+    if (backoff && backoff->place == core::waiting_place::store) routes_with_waiting_.insert(route.name());
     const bool is_unfenced = !term && !route.replay;
     if (is_unfenced && kept_ != nullptr && kept_->server)
         kept_->server->adopt_fence({route.name(), 0});  // it may have been exclusive before a reload
@@ -38,6 +43,7 @@ void run_factory::create(watched_route& route, std::shared_ptr<const lease_term>
     if (kept_ != nullptr) {
         kept_->warn_of_volatile_letters(definition, log_);
         environment.dead_letters = kept_->letters_for(definition);
+        environment.waiting = kept_->letters.get();
         environment.directory_of = kept_->instance_directories(definition, log_);
     }
     const std::optional<replay_order> order = route.replay ? route.replay->order : std::nullopt;

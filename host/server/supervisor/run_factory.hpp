@@ -6,6 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include <set>
 #include <span>
 
 namespace mqb::host {
@@ -29,6 +30,7 @@ private:
     const host_state* kept_;
     core::logger& log_;
     std::shared_ptr<std::atomic<std::size_t>> unconnected_routes_;  // see route_environment
+    std::set<std::string> routes_with_waiting_;                     // they may have stored messages, whatever a reload has made of them
     thread_pool pool_;
 };
 

@@ -63,7 +63,7 @@ message_tracker::~message_tracker() {
 
 core::message_list message_tracker::on_received(const core::ledger_batch& batch) {
     const std::lock_guard lock{mutex_};
-    tracked_batch& tracked = batches_[batch.sequence];
+    tracked_batch& tracked = batches_[batch_key{batch.sequence, &batch}];
     if (!spare_batches_.empty()) {
         tracked = std::move(spare_batches_.back());
         spare_batches_.pop_back();
@@ -86,7 +86,7 @@ core::message_list message_tracker::on_received(const core::ledger_batch& batch)
 
 void message_tracker::on_final(const core::ledger_batch& batch, std::uint32_t first, std::uint32_t count) {
     const std::lock_guard lock{mutex_};
-    tracked_batch& tracked = batches_.at(batch.sequence);
+    tracked_batch& tracked = batches_.at(batch_key{batch.sequence, &batch});
     entry_.received_ms = tracked.received_ms;
     entry_.time_ms = state::journal_now_ms();
     for (std::uint32_t i = first; i < first + count; ++i) {
@@ -101,7 +101,7 @@ void message_tracker::on_final(const core::ledger_batch& batch, std::uint32_t fi
 
 void message_tracker::on_released(const core::ledger_batch& batch) {
     const std::lock_guard lock{mutex_};
-    auto released = batches_.extract(batch.sequence);
+    auto released = batches_.extract(batch_key{batch.sequence, &batch});
     released.mapped().copy.metadata = {};
     if (spare_batches_.size() < max_spare_batches) spare_batches_.push_back(std::move(released.mapped()));
 }

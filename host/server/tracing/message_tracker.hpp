@@ -32,6 +32,8 @@ public:
     bool copy_trail(const core::message& message, trail& copy);
 
 private:
+    // The route's ledger and that of its waiting messages number their batches separately.
+    using batch_key = std::pair<std::uint64_t, const core::ledger_batch*>;
     struct tracked_batch {
         std::vector<trail> trails;  // may be longer than the batch; the rest is not open
         source_positions::batch_copy copy;
@@ -58,7 +60,7 @@ private:
     std::optional<core::expressions::program> key_;
 
     std::mutex mutex_;  // guards the rest
-    std::map<std::uint64_t, tracked_batch> batches_;
+    std::map<batch_key, tracked_batch> batches_;
     std::vector<tracked_batch> spare_batches_;
     trail_index index_;
     std::uint64_t next_serial_ = core::random_seed();

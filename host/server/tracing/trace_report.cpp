@@ -1,11 +1,13 @@
 #include "host/server/tracing/trace_report.hpp"
 
+#include "core/wall_time.hpp"
 #include "host/state/journal_file.hpp"
 #include "host/state/journal_search.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/server_letters.hpp"
 #include "host/state/utf8.hpp"
+#include "host/state/waiting_json.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/utf8.hpp>
@@ -106,6 +108,32 @@ void add_dead_letters(const std::filesystem::path& file, const std::vector<state
     }
 }
 
+// The store has no index by message id, so this reads it for two seconds at most.
+void add_waiting_messages(const std::filesystem::path& file, const std::vector<state::journal_entry>& entries, json::array& shown) {
+    std::map<std::size_t, std::string> wanted_ids;  // by entry
+    for (std::size_t i = 0; i < entries.size(); ++i)
+        if (entries[i].outcome == "postponed") wanted_ids[i] = base::to_hex(entries[i].id);
+    state::waiting_archive archive{state::letter_location{file, state::process_server()}};
+    const state::text_filter unchanged = [](std::string_view text) { return std::string{text}; };
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{2};
+    std::int64_t after = 0;
+    while (!wanted_ids.empty()) {
+        const auto heads = archive.list({}, after, 1024);
+        if (!heads || heads->empty()) return;
+        after = heads->back().record.id;
+        for (const state::waiting_head& head : *heads) {
+            std::erase_if(wanted_ids, [&](const auto& wanted) {
+                if (entries[wanted.first].route != head.record.route || !head.record.source.contains(wanted.second)) return false;
+                const json::value stored = stored_json(state::waiting_json(head, unchanged, core::wall_time_ns()));
+                json::object& waiting = shown[wanted.first].get_object()["waiting"].emplace_object();
+                for (const char* const key : {"id", "attempts", "error", "behind", "next_attempt"}) waiting[key] = stored.at(key);
+                return true;
+            });
+        }
+        if (std::chrono::steady_clock::now() >= deadline) return;
+    }
+}
+
 void clean_strings(json::value& value, const scrubber& clean) {
     constexpr std::size_t max_text_bytes = 4096;
     if (json::string* const text = value.if_string()) {
@@ -132,6 +160,7 @@ std::string trace_report(const std::filesystem::path& state_directory, const std
     json::array entries;
     for (const state::journal_entry& entry : found.entries) entries.push_back(entry_json(entry));
     add_dead_letters(state_directory / "letters.db", found.entries, entries);
+    add_waiting_messages(state_directory / "letters.db", found.entries, entries);
     json::array gaps;
     for (const state::journal_gap& gap : found.gaps)
         gaps.push_back(json::object{

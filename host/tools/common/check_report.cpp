@@ -1,6 +1,7 @@
 #include "host/tools/common/check_report.hpp"
 
 #include "host/config/scalar.hpp"
+#include "host/config/waiting_plan.hpp"
 #include "host/tools/common/terminal.hpp"
 
 #include <unistd.h>
@@ -42,6 +43,7 @@ std::string route_json(const config::planned_route& r, const scrubber& clean) {
         out += member("delivery", json_string(config::to_text(r.has->how))) + member("weakened_by", text_or_null(r.has->weakness)) +
                member("ordered", r.has->is_ordered ? "true" : "false") + member("disordered_by", text_or_null(r.has->disorder));
     }
+    if (r.long_backoff) out += member("long_backoff", config::backoff_json(*r.long_backoff));
     return out + member("replies", r.replies ? "true" : "false") + member("limits", texts_json(r.limits, clean)) + '}';
 }
 
@@ -99,6 +101,9 @@ void print_check(const loaded_routes& loaded, bool begins_with_verdict) {
         if (r.has) std::cout << ", " << r.has->text();
         std::cout << (r.is_enabled ? "" : ", disabled") << '\n';
         if (r.replies) std::cout << r.definition.name << ": replies: the output's responses go to the senders\n";
+        if (r.long_backoff)
+            for (const std::string& line : config::backoff_lines(*r.long_backoff))
+                std::cout << r.definition.name << ": retry: " << clean.clean(line) << '\n';
         for (const std::string& limit : r.limits) std::cout << r.definition.name << ": limit: " << clean.clean(limit) << '\n';
     }
     std::cout.flush();

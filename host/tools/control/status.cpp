@@ -45,9 +45,9 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 15> no_counters{"state",           "since",  "cause",     "next_try",      "lag",
-                                                       "in_flight_bytes", "counts", "warnings",  "warning_times", "limited_by",
-                                                       "tables",          "idle",   "guarantee", "points",        "stall"};
+constexpr std::array<std::string_view, 16> no_counters{"state",     "since",    "cause",         "next_try",   "lag",    "in_flight_bytes",
+                                                       "counts",    "warnings", "warning_times", "limited_by", "tables", "idle",
+                                                       "guarantee", "points",   "stall",         "waiting"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
@@ -59,6 +59,11 @@ std::vector<std::string> counters_to_show(const json::object& routes) {
         for (const auto& r : routes) is_shown = is_shown || (r.value().is_object() && text_at(r.value().get_object(), key.c_str()) != "0");
         if (is_shown) out.push_back(key);
     }
+    // Only a route that has postponed a message has this counter.
+    const auto has_postponed = [](const auto& route) {
+        return route.value().is_object() && route.value().get_object().contains("postponed");
+    };
+    if (!std::ranges::contains(out, "postponed") && std::ranges::any_of(routes, has_postponed)) out.emplace_back("postponed");
     return out;
 }
 
@@ -90,6 +95,21 @@ std::string stall_lines(const std::string& name, const json::object& route) {
     const std::string error = text_at(stall, "error");
     if (error != "-" && error != text_at(route, "cause")) lines += ": " + error;
     return lines + fmt::format("\n{}: {}\n", name, text_at(stall, "remedy"));
+}
+
+// As in "orders: 12 waiting (3 behind their keys); next attempt in 45s; attempt 2 failed: status 409".
+std::string waiting_line(const std::string& name, const json::object& route) {
+    const json::value* const found = route.if_contains("waiting");
+    if (found == nullptr || !found->is_object() || text_at(found->get_object(), "count") == "0") return {};
+    const json::object& waiting = found->get_object();
+    std::string line = fmt::format("{}: {} waiting", name, text_at(waiting, "count"));
+    if (text_at(waiting, "behind") != "0") line += fmt::format(" ({} behind their keys)", text_at(waiting, "behind"));
+    const std::uint64_t now = core::wall_time_ns();
+    if (const auto next = read_moment(text_at(waiting, "next_attempt"), now))
+        line += *next > now ? "; next attempt in " + age(now, *next) : "; next attempt is due";
+    if (text_at(waiting, "error") != "-")
+        line += fmt::format("; attempt {} failed: {}", text_at(waiting, "attempts"), text_at(waiting, "error"));
+    return line + '\n';
 }
 
 // As in "orders: limited by steps[1] (lookup) 81%, then output (file) 14%".
@@ -175,6 +195,7 @@ void print(const json::object& status, const status_options& options) {
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
         if (options.shows_points) points += points_table(name, of);
         causes += backlog_line(name, of);
+        causes += waiting_line(name, of);
         const std::string stall = stall_lines(name, of);
         causes += stall.empty() ? limit_line(name, of) : stall;
         causes += table_lines(name, r.value());

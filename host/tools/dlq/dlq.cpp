@@ -6,6 +6,7 @@
 #include "host/server/exit_code.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
 #include "host/tools/dlq/dlq_text.hpp"
+#include "host/tools/dlq/dlq_waiting.hpp"
 
 #include <iostream>
 
@@ -95,6 +96,7 @@ int dlq_list(const dlq_list_options& options) {
 }
 
 int dlq_show(const dlq_show_options& options) {
+    if (options.is_waiting) return dlq_show_waiting(options);
     const state::text_filter clean = cleaner(options.place);
     auto archive = open_archive(options.place);
     if (!archive) return failed(archive.error(), clean);

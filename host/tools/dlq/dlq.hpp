@@ -47,8 +47,9 @@ struct dlq_show_options {
     dlq_place place;
     std::int64_t id = 0;
     bool json = false;
-    bool reveal = false;    // credentials in the metadata are not masked
-    bool original = false;  // the payload from before any edit
+    bool reveal = false;      // credentials in the metadata are not masked
+    bool original = false;    // the payload from before any edit
+    bool is_waiting = false;  // the id is that of a waiting message
 };
 [[nodiscard]] int dlq_show(const dlq_show_options& options);
 

@@ -19,6 +19,7 @@
 
 #include <unistd.h>
 #include <algorithm>
+#include <array>
 #include <iostream>
 #include <optional>
 #include <utility>
@@ -39,6 +40,8 @@ struct share {
     std::uint64_t skipped = 0;                   // of those left: not attempted
     std::shared_ptr<replay_screen> screen = {};  // of a replay in this process
     std::string target = {};                     // the route that sends them
+    std::uint64_t past_input_steps = 0;          // of its letters: those that were waiting messages
+    std::optional<bool> selects_past_input_steps = {};
 };
 
 core::failure failed_with(std::string text) { return {core::status::retry, std::move(text)}; }
@@ -54,6 +57,7 @@ core::result<std::vector<share>> shares_of(const dlq_place& place, const state::
             auto at = std::ranges::find(out, l.route, &share::route);
             if (at == out.end()) at = out.insert(at, share{l.route, 0, 0, {}});
             ++at->letters;
+            if (state::is_past_input_steps(l)) ++at->past_input_steps;
         }
     });
     if (!count) return count.error();
@@ -64,7 +68,29 @@ core::result<std::vector<share>> shares_of(const dlq_place& place, const state::
 replay_options options_for(const share& of, replay_options all) {
     all.which.route = of.route;
     all.which.limit = of.letters;
+    all.which.is_past_input_steps = of.selects_past_input_steps;
     return all;
+}
+
+// A letter that was a waiting message bypasses the input's steps, so it needs a replay of its own.
+std::vector<share> shares_of_pass(const std::vector<share>& all, bool is_past_input_steps) {
+    std::vector<share> pass;
+    for (share one : all) {
+        if (one.past_input_steps != 0) one.selects_past_input_steps = is_past_input_steps;
+        one.letters = is_past_input_steps ? one.past_input_steps : one.letters - one.past_input_steps;
+        if (one.letters != 0) pass.push_back(std::move(one));
+    }
+    return pass;
+}
+
+void add_results(const std::vector<share>& pass, std::vector<share>& all) {
+    for (const share& part : pass) {
+        share& whole = *std::ranges::find(all, part.route, &share::route);
+        whole.replayed += part.replayed;
+        whole.dropped += part.dropped;
+        whole.skipped += part.skipped;
+        if (!part.cause.empty() && part.cause != whole.cause) whole.cause += (whole.cause.empty() ? "" : "; ") + part.cause;
+    }
 }
 
 std::uint64_t acknowledged(const core::ledger_totals& t) {
@@ -232,15 +258,20 @@ int dlq_replay(const dlq_replay_options& options) {
     how.rate = options.rate;
     if (options.force) how.mode = replay_mode::forced;
     if (options.unchanged) how.mode = replay_mode::unchanged;
-    const auto asked = has_same_store ? ask_host_to_replay(directory->socket_file(), how, *all) : core::result<bool>{false};
-    if (!asked) return failed(asked.error());
-    if (!*asked) {
-        const std::string why =
-            has_same_store ? why_nobody_answers(*directory) : "no host of this deployment uses the state directory " + path->string();
-        if (has_same_store && directory->holder()) return failed(failed_with(why));
-        if (options.place.files.empty())
-            return failed(failed_with(why + ": to replay without a host, pass the route file as an argument"), exit_bad_input);
-        if (const int code = replay_here(options, *path, how, *all); code != exit_done) return code;
+    const std::array passes{shares_of_pass(*all, false), shares_of_pass(*all, true)};
+    for (std::vector<share> pass : passes) {
+        if (pass.empty()) continue;
+        const auto asked = has_same_store ? ask_host_to_replay(directory->socket_file(), how, pass) : core::result<bool>{false};
+        if (!asked) return failed(asked.error());
+        if (!*asked) {
+            const std::string why =
+                has_same_store ? why_nobody_answers(*directory) : "no host of this deployment uses the state directory " + path->string();
+            if (has_same_store && directory->holder()) return failed(failed_with(why));
+            if (options.place.files.empty())
+                return failed(failed_with(why + ": to replay without a host, pass the route file as an argument"), exit_bad_input);
+            if (const int code = replay_here(options, *path, how, pass); code != exit_done) return code;
+        }
+        add_results(pass, *all);
     }
     return tell(*all, clean, options.json);
 }

@@ -3,6 +3,7 @@
 #include "host/server/plans/state_option.hpp"
 #include "host/server/state/letter_hint.hpp"
 #include "host/state/state_directory.hpp"
+#include "host/state/stored_letter.hpp"
 #include "host/tools/common/terminal.hpp"
 
 #include <fmt/format.h>
@@ -89,6 +90,10 @@ state::text_filter cleaner(const dlq_place& place) {
 
 bool take_ids(std::vector<std::string>& arguments, letter_selection& into) {
     for (const std::string& word : take_plain_words(arguments)) {
+        if (state::waiting_id(word)) {
+            std::cerr << fmt::format("mqbridge dlq: {} is a waiting message; use `dlq waiting`, `dlq send-now` or `dlq give-up`\n", word);
+            return false;
+        }
         std::int64_t id = 0;
         const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), id);
         if (error != std::errc{} || end != word.data() + word.size()) {

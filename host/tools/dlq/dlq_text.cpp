@@ -88,8 +88,12 @@ void print_letter(std::ostream& to, const state::letter& l, const state::letter_
     to << "dead letter " << l.id << "\n  route     " << harmless(l.route) << "\n  endpoint  " << harmless(clean(l.endpoint))
        << "\n  class     " << state::class_name(l.why) << "\n  error     " << harmless(clean(l.error)) << "\n  attempts  " << l.attempts
        << ", the first at " << state::rfc3339(l.first_at) << ", the last at " << state::rfc3339(l.last_at) << " (" << age(l.last_at, now_ns)
-       << " ago)" << (l.may_have_arrived ? "\n  arrived   possibly: an attempt ended without a response" : "") << "\n  source    "
-       << harmless(clean(state::shown_source(l)));
+       << " ago)" << (l.may_have_arrived ? "\n  arrived   possibly: an attempt ended without a response" : "");
+    print_content(to, l, content, clean);
+}
+
+void print_content(std::ostream& to, const state::letter& l, const state::letter_content& content, const state::text_filter& clean) {
+    to << "\n  source    " << harmless(clean(state::shown_source(l)));
     state::metadata_walk walk{content.metadata};
     const char* title = "\n  metadata  ";
     while (const auto entry = walk.next()) {

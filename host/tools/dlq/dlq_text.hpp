@@ -34,5 +34,7 @@ private:
 
 void print_letter(std::ostream& to, const state::letter& l, const state::letter_content& content, const state::text_filter& clean,
                   std::uint64_t now_ns);
+// The rest of print_letter from the source on. It begins by ending the current line.
+void print_content(std::ostream& to, const state::letter& l, const state::letter_content& content, const state::text_filter& clean);
 
 }  // namespace mqb::host

@@ -2,8 +2,10 @@
 
 #include "core/route/route_chain.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "host/config/waiting_plan.hpp"
 #include "host/server/plans/memory_budget.hpp"
 
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 namespace mqb::host {
@@ -165,6 +167,7 @@ std::string explanation_text(const std::vector<route_outline>& routes, const con
         add_section("limits", one.route->limits, out);
         add_section("pipeline", way, out, SIZE_MAX);
         add_section("failure", {facts.failure}, out);
+        if (one.route->long_backoff) add_section("retry", config::backoff_lines(*one.route->long_backoff), out);
         add_section("memory", facts.memory, out);
         add_section("crash", facts.crash, out);
     }
@@ -181,6 +184,8 @@ std::string explanation_json(const std::vector<route_outline>& routes, const con
             {"ordered", has.is_ordered},          {"way", way_json(one.main)},
             {"failure", facts.failure},           {"max_bytes", facts.most_bytes},
             {"max_being_sent", facts.being_sent}, {"crash", boost::json::array(facts.crash.begin(), facts.crash.end())}};
+        if (const auto& backoff = one.route->long_backoff)
+            all.at(one.route->definition.name).as_object()["long_backoff"] = boost::json::parse(config::backoff_json(*backoff));
     }
     boost::json::object document{{"routes", std::move(all)}};
     for (const route_outline& one : routes)

@@ -40,7 +40,8 @@ std::vector<std::filesystem::path> section_files(const workspace& site, const st
     if (!path.empty()) return files_of_option(path);
     std::vector<std::filesystem::path> files = files_below(site.local.directory / "instances");
     std::ranges::copy(files_below(site.local.directory / state::route_origins_folder), std::back_inserter(files));
-    for (const char* const name : {"letters.db", "letters.db-wal", "letters.last", "readers.json", state_record_note, step_record_note})
+    for (const char* const name :
+         {"letters.db", "letters.db-wal", "letters.last", "letters.writes", "readers.json", state_record_note, step_record_note})
         if (std::filesystem::exists(site.local.directory / name)) files.push_back(site.local.directory / name);
     return files;
 }

@@ -3,6 +3,7 @@
 #include "host/server/fleet/registry.hpp"
 #include "host/state/letter_archive.hpp"
 #include "host/state/route_file_copy.hpp"
+#include "host/state/waiting_archive.hpp"
 #include "host/tools/state/actions.hpp"
 #include "host/tools/state/parked_files.hpp"
 
@@ -50,6 +51,7 @@ public:
             if (!tables_.contains(state::route_files_table(route)))
                 rows_.push_back({route, "checkpoints", condition_of(route), folder.string(), size_of_files(files_below(folder))});
         if (std::filesystem::exists(site_.letters_file())) add_letters({site_.letters_file()}, site_.letters_file().string());
+        add_waiting({site_.letters_file()}, site_.letters_file().string());
         std::ranges::stable_sort(rows_, {}, &state_row::route);
         return rows_;
     }
@@ -76,6 +78,7 @@ private:
         if (!record_.deployment.empty() && !site_.active.read_record())
             rows_.push_back({"", "deployment", "vanished", site_.server->address()});
         add_letters({site_.letters_file(), site_.server}, "state:letters");
+        add_waiting({{}, site_.server}, "state:waiting");
         const pause_orders orders = read_pause_orders(*site_.server).value();
         for (const auto& [route, order] : orders)
             if (order.is_pause()) rows_.push_back({route, "pause", condition_of(route), "state:pauses"});
@@ -108,6 +111,16 @@ private:
         for (const state::letter_archive::usage& usage : usages) {
             const std::string condition = location.server == site_.server ? condition_of(usage.route) : "not_moved";
             if (usage.letters != 0) rows_.push_back({usage.route, "dead_letters", condition, name, usage.bytes, usage.letters});
+        }
+    }
+
+    // On a full disk, only the dead letters can be read.
+    void add_waiting(const state::letter_location& location, const std::string& name) {
+        const auto usages = state::waiting_archive{location}.usage_by_route();
+        if (!usages) return site_.warn("waiting messages are not listed: " + usages.error().text);
+        for (const state::waiting_usage& usage : *usages) {
+            const std::string condition = location.server == site_.server ? condition_of(usage.route) : "not_moved";
+            rows_.push_back({usage.route, "waiting", condition, name, usage.bytes, usage.count});
         }
     }
 

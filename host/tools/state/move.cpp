@@ -6,6 +6,7 @@
 #include "host/server/state/step_record.hpp"
 #include "host/state/letter_transfer.hpp"
 #include "host/state/route_file_copy.hpp"
+#include "host/state/waiting_transfer.hpp"
 #include "host/tools/state/actions.hpp"
 #include "host/tools/state/entry_table.hpp"
 #include "host/tools/state/parked_files.hpp"
@@ -100,6 +101,7 @@ public:
         }
         const std::uint64_t letters = state::copy_letters_to_server(site_.letters_file(), server).value();
         purge_letters({site_.letters_file()}, letters);
+        report_waiting(state::move_waiting({site_.letters_file()}, {{}, site_.server}).value());
         site_.active.write(readers_note, position_record_text(readers));
         record_move_to_server();
         finish();
@@ -130,6 +132,7 @@ public:
         unpark_all();
         const std::uint64_t letters = state::copy_letters_from_server(server, site_.letters_file()).value();
         purge_letters({site_.letters_file(), site_.server}, letters);
+        report_waiting(state::move_waiting({{}, site_.server}, {site_.letters_file()}).value());
         site_.local.write(readers_note, position_record_text(readers));
         site_.active.write(readers_note, "");
         origins.remove_from_server().value();
@@ -316,7 +319,9 @@ private:
             report(site_.folder_of(old_name).string());
         }
         report_letters(state::rename_letters({site_.letters_file()}, old_name, new_name).value());
+        report_waiting(state::rename_waiting({site_.letters_file()}, old_name, new_name).value());
         if (!site_.server) return;
+        report_waiting(state::rename_waiting({{}, site_.server}, old_name, new_name).value());
         report_letters(state::rename_letters({site_.letters_file(), site_.server}, old_name, new_name).value());
         const std::string table{pause_table};
         const std::optional<state::server_entry> paused = site_.server->get(table, old_name).value();
@@ -373,6 +378,10 @@ private:
 
     void report_letters(std::uint64_t count) {
         if (count != 0) report(fmt::format("dead letters: {}", count));
+    }
+
+    void report_waiting(std::uint64_t count) {
+        if (count != 0) report(fmt::format("waiting messages: {}", count));
     }
 
     void report(const std::string& text) {

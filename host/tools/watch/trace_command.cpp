@@ -73,6 +73,12 @@ void print_trace_entry(const boost::json::value& entry) {
         print_trace_row("error", lenient::text(letter, "error"));
         print_trace_row("dead letter", fmt::format("mqbridge dlq show {}", lenient::number(letter, "id")));
     }
+    if (const boost::json::value& waiting = lenient::member(entry, "waiting"); !waiting.is_null()) {
+        const bool is_behind = lenient::member(waiting, "behind") == true;
+        print_trace_row("error", lenient::text(waiting, "error"));
+        print_trace_row("next attempt", is_behind ? "after the earlier messages of its key" : lenient::text(waiting, "next_attempt"));
+        print_trace_row("waiting", "mqbridge dlq show " + lenient::text(waiting, "id"));
+    }
     std::cout << '\n';
 }
 

@@ -8,7 +8,7 @@ import "./search.js";
 import { showStall, stallTitle } from "./stall.js";
 
 const POLL_MS = 2000;
-const OUTCOMES = ["replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned"];
+const OUTCOMES = ["replied", "filtered", "duplicate", "discarded", "dead_lettered", "postponed", "rejected", "nacked", "returned"];
 const ENDED = ["completed", "stopped"];
 const RESUME_LABELS = { paused: "Resume", failed: "Restart" }; // by state
 
@@ -53,7 +53,8 @@ function showList() {
     row.dataset.state = route.state;
     row.setAttribute("aria-selected", name === page.selected);
     setText(state, route.state);
-    setText(path, `${route.details.input} → ${route.details.output}${stored ? ` · ${whole(stored)} dead` : ""}`);
+    const counts = [route.waiting?.count && `${whole(route.waiting.count)} waiting`, stored && `${whole(stored)} dead`].filter(Boolean);
+    setText(path, [`${route.details.input} → ${route.details.output}`, ...counts].join(" · "));
     setText(rate, route.idle ? "idle" : `${compact(deliveryRate(name, route))}/s`);
     const ownCause = route.cause === route.state ? "" : route.cause;
     setText(cause, [route.stall && stallTitle(route.stall), ownCause].filter(Boolean).join(": "));
@@ -105,6 +106,15 @@ function tableLines(tables) {
   return counts.length > 0 ? [`Tables: ${counts.join(", ")}`, ...lines] : [];
 }
 
+/** @param {Waiting | undefined} waiting */
+function waitingText(waiting) {
+  if (!waiting?.count) return "";
+  const parts = [`${whole(waiting.count)} waiting${waiting.behind ? ` (${whole(waiting.behind)} behind their keys)` : ""}`];
+  if (waiting.next_attempt) parts.push(`next attempt at ${new Date(waiting.next_attempt).toLocaleString()}`);
+  if (waiting.error) parts.push(`attempt ${waiting.attempts} failed: ${waiting.error}`);
+  return parts.join(" · ");
+}
+
 function showRoute(route) {
   byId("route").dataset.state = route.state;
   setText(byId("name"), page.selected);
@@ -113,6 +123,7 @@ function showRoute(route) {
   setText(byId("since"), `for ${age(route.since)}${restart}${route.details.exclusive ? " · exclusive" : ""}`);
   setText(byId("cause"), route.cause === route.state ? "" : (route.cause ?? ""));
   showStall(route.stall);
+  setText(byId("waiting"), waitingText(route.waiting));
   const warnings = (route.warnings ?? []).map((text, index) => (route.warning_times ? `${age(route.warning_times[index])} ago: ${text}` : text));
   setText(byId("tables"), tableLines(route.tables ?? []).join("\n"));
   setText(byId("warnings"), warnings.join("\n"));

@@ -18,14 +18,16 @@ function destinationText({ path, type, address, delivered, failed }) {
 
 /** @param {TraceEntry} entry */
 function drawEntry(entry) {
-  const { step, dead_letter: letter } = entry;
+  const { step, dead_letter: letter, waiting } = entry;
   const facts = {
     Source: entry.source,
     Position: Object.entries(entry.position).map((pair) => pair.join(" ")).join(", "),
     "Decided by": step && `${step.name || step.type} (${step.path})`,
     "Failed, passed on": entry.passed_failures.map(({ name, type, path }) => `${name || type} (${path})`).join("\n"),
     Destinations: entry.destinations.map(destinationText).join("\n"),
-    Error: letter?.error,
+    Error: letter?.error ?? waiting?.error,
+    "Waiting as": waiting?.id,
+    "Next attempt": waiting && (waiting.behind ? "after the earlier messages of its key" : timeText(waiting.next_attempt)),
     Attempts: entry.attempts,
     Key: entry.key,
     "Sender's id": entry.sender_id,

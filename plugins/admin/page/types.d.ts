@@ -21,7 +21,16 @@ interface Stall {
   can_skip: boolean;
 }
 
+interface Waiting {
+  count: number;
+  behind: number;
+  next_attempt: string | null;
+  attempts: number;
+  error: string | null;
+}
+
 interface Route {
+  waiting?: Waiting;
   received: number;
   delivered: number;
   replied: number;
@@ -100,6 +109,7 @@ interface TraceEntry {
   passed_failures: { path: string; name: string | null; type: string }[];
   destinations: { path: string; type: string; address: string; delivered: number; failed: number }[];
   dead_letter: { id: number; error: string } | null;
+  waiting?: { id: string; error: string | null; behind: boolean; next_attempt: string | null };
 }
 
 interface Trace {
