@@ -99,7 +99,9 @@ public:
     void publish(std::string_view exchange, std::string_view key, bool is_mandatory, sdk::message_view message,
                  const broker::addressing* address);
     void acknowledge(std::uint64_t tag, bool and_earlier);
-    void reject(std::uint64_t tag, bool requeues);
+    void reject(std::uint64_t tag);
+    // Returns a message that has not failed.
+    void requeue(std::uint64_t tag);
     void add_consumer(std::string_view queue, std::uint32_t consumer, std::uint16_t prefetch,
                       std::optional<amqp_field_value_t> stream_offset);
     void cancel_consumer(std::uint32_t consumer);

@@ -104,7 +104,9 @@ bool connection::take_method(const amqp_method_t& method) {
             return is_blocked_ = true, false;
         case AMQP_CONNECTION_UNBLOCKED_METHOD: return host_.connected(), is_blocked_ = false;
         case AMQP_BASIC_CANCEL_METHOD:
-            throw consumer_cancelled(sdk::join(address_, ": the queue \"", config_.queue, "\" was deleted or is unavailable"));
+            throw consumer_cancelled(
+                sdk::join(address_, " has cancelled the consumer of the queue \"", config_.queue,
+                          "\": the queue was deleted or is unavailable, or a message has reached the consumer timeout"));
         case AMQP_CONNECTION_CLOSE_METHOD: throw closed_by_broker(address_, as<amqp_connection_close_t>(method));
         case AMQP_CHANNEL_CLOSE_METHOD: {
             constexpr std::string_view before_limit = "max size ";
@@ -186,9 +188,16 @@ void connection::acknowledge(std::uint64_t tag, bool and_earlier) {
     require(amqp_basic_ack(get(), channel, tag, and_earlier));
 }
 
-void connection::reject(std::uint64_t tag, bool requeues) {
+void connection::reject(std::uint64_t tag) {
     cork(true);
-    require(amqp_basic_reject(get(), channel, tag, requeues));
+    require(amqp_basic_reject(get(), channel, tag, false));
+}
+
+// From RabbitMQ 4.3 on, only basic.reject counts against a quorum queue's delivery limit. basic.nack is an extension of the protocol.
+void connection::requeue(std::uint64_t tag) {
+    cork(true);
+    const bool has_nack = capability("basic.nack").value_or(false);
+    require(has_nack ? amqp_basic_nack(get(), channel, tag, false, true) : amqp_basic_reject(get(), channel, tag, true));
 }
 
 }  // namespace mqb::amqp

@@ -146,7 +146,7 @@ void consumer::requeue_backlog() {
     subscription_.suspend();
     for (int answers = 0; answers < 2;) {
         if (ask_counts()) ++answers;
-        for (const incoming& delivery : backlog_) connection_.reject(delivery.tag, true);
+        for (const incoming& delivery : backlog_) connection_.requeue(delivery.tag);
         connection_.flush();
         backlog_.clear();
         backlog_bytes_ = 0;
@@ -190,9 +190,10 @@ void consumer::fill_backlog() try {
     last_full_at_ = broker::clock::now();
     connection_.keep_alive();
 } catch (const consumer_cancelled&) {
-    // Another client may declare the queue again before this input has reconnected, or may have done so already.
+    // Another client may declare the queue again before this input has reconnected, or may have done so already. But a quorum queue
+    // also cancels a consumer at its timeout, and keeps the messages.
     const queue_state state = topology_.state_of(queue_);
-    if (state == queue_state::absent || state == queue_state::present) history_.note_deleted();
+    if (state == queue_state::absent || (state == queue_state::present && topology_.is_lasting_classic(queue_))) history_.note_deleted();
     throw;
 } catch (const sdk::failure& failure) {
     if (std::string_view(failure.what()).find("consumers per channel") == std::string_view::npos) throw;
@@ -242,7 +243,7 @@ void consumer::accept(incoming& delivery) {
 void consumer::requeue_returned() {
     if (*is_stream_) throw sdk::disconnected("reading the stream \"", queue_, "\" again from its oldest unsettled message");
     subscription_.note_released(returned_);
-    for (const std::uint64_t tag : std::exchange(returned_, {})) unsettled_.erase(tag), connection_.reject(tag, true);
+    for (const std::uint64_t tag : std::exchange(returned_, {})) unsettled_.erase(tag), connection_.requeue(tag);
     connection_.flush();
 }
 
@@ -321,7 +322,7 @@ void consumer::flush() {
     if (!acknowledged_.empty() || !rejected_.empty()) adapt_prefetch();
     subscription_.note_released(acknowledged_);
     subscription_.note_released(rejected_);
-    for (const std::uint64_t tag : std::exchange(rejected_, {})) connection_.reject(tag, false);
+    for (const std::uint64_t tag : std::exchange(rejected_, {})) connection_.reject(tag);
     std::ranges::sort(acknowledged_);
     auto behind = unsettled_.empty() ? acknowledged_.end() : std::ranges::lower_bound(acknowledged_, *unsettled_.begin());
     if (behind != acknowledged_.begin()) connection_.acknowledge(behind[-1], true);

@@ -1,6 +1,7 @@
 #include "properties.hpp"
 
 #include "support/expired_message.hpp"
+#include "support/repeated_headers.hpp"
 
 namespace mqb::amqp {
 
@@ -87,7 +88,10 @@ basic& property_writer::of(sdk::message_view message, const broker::addressing* 
     if (!sender_id.empty()) set_text(message_id_key, sender_id);
     broker::each_header(
         config_, dialect, message, left_out_,
-        [&](const sdk::metadata_entry& entry) { return (address && address->replaces(entry.key())) || set_property(entry); },
+        [&](const sdk::metadata_entry& entry) {
+            if (address && address->replaces(entry.key())) return true;
+            return support::is_replaced_field(message, entry, left_out_) || set_property(entry);
+        },
         [&](std::string_view name, const sdk::metadata_entry& entry) { add_header(name, entry); });
     if (passed_expiry_ms_ && (made_._flags & AMQP_BASIC_EXPIRATION_FLAG) == 0) {
         if (!address) support::refuse_expired(message, *passed_expiry_ms_);
@@ -142,6 +146,9 @@ bool property_writer::set_property(const sdk::metadata_entry& entry) {
 void property_writer::add_header(std::string_view name, const sdk::metadata_entry& entry) {
     if (name.size() > longest_short_text) return left_out_.add(name, "an AMQP header name has at most 255 bytes");
     if (name == "CC" || name == "BCC") return left_out_.add(name, "the broker would route the message to these queues once more");
+    // RabbitMQ 4 and the usual clients keep only one value of a name.
+    if (std::erase_if(headers_, [name](const amqp_table_entry_t& earlier) { return view_of(earlier.key) == name; }) != 0)
+        left_out_.add(name, support::repeated_name_reason);
     for (const amqp_table_entry_t& was : entries_of(original_)) {
         if (view_of(was.key) != name) continue;
         broker::arrival as_read;

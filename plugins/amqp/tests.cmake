@@ -11,5 +11,6 @@ mqb_add_python_test(e2e.amqp_window amqp_window_test.py PLUGINS amqp http SHARED
 mqb_add_python_test(e2e.amqp_options amqp_options_test.py PLUGINS amqp http SHARED amqp)
 mqb_add_python_test(e2e.amqp_topology amqp_topology_test.py PLUGINS amqp http SHARED amqp)
 mqb_add_python_test(e2e.amqp_permissions amqp_permissions_test.py PLUGINS amqp http SHARED amqp COST 30)
+mqb_add_python_test(e2e.amqp_example_checks brokers/broker_example_checks_test.py Rabbit PLUGINS amqp)
 mqb_add_python_test(e2e.amqp_peek brokers/peek_test.py Rabbit PLUGINS amqp SHARED amqp)
 mqb_add_python_test(e2e.amqp_idle brokers/idle_test.py Rabbit PLUGINS amqp SHARED amqp)

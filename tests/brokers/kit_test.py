@@ -11,8 +11,6 @@ class Kit(bridge.Case):
         text = (servers.HERE / "../../plugins" / kind.type / "conformance.json").read_text()
         text = text.replace("${CLEAR_QUEUE}", f"{servers.HERE}/start-mqi.sh {server.folder} {server.port}")
         text = text.replace("${STORE}", server.url().replace("/?", "/kit?"))
-        if servers.CURRENT and kind is servers.Rabbit:  # RabbitMQ 4 keeps one header of each name
-            text = text.replace('"keeps_types"', '"keeps_repeated": false, "keeps_types"')
         config = self.write("conformance.json", text.replace("${URL}", server.url()).replace("${MQBRIDGE}", bridge.BINARY))
         done = subprocess.run([bridge.BINARY, "conformance", bridge.PLUGINS / f"libmqb_{kind.type}.so", "--config", config, "--limit", "90000"],
                               cwd=self.folder, env=bridge.environment(), stdout=subprocess.PIPE, text=True)

@@ -1,11 +1,13 @@
 """RabbitMQ under retention, dead connections and full queues, with pika at the other end."""
 
 import json
+import struct
 
 import pika
 
 import bridge
 import broker_faults
+import proxy
 import servers
 from routes import file, numbers, route
 
@@ -125,6 +127,22 @@ class Rabbit(broker_faults.Case):
         self.state_file("source-*").write_text("damaged")
         self.channel.queue_delete(self.name)
         self.assertEqual(self.drain_again(source), ([], {"source_gaps": 1}))
+
+    def test_the_consumer_timeout_of_a_quorum_queue_is_no_gap(self):
+        """RabbitMQ 4.3 sends basic.cancel and requeues the messages. Here that frame takes the place of a delivery."""
+        method = struct.pack(">HHB1sB", 60, 30, 1, b"2", 1)
+        cancels = [struct.pack(">BHI", 1, 1, len(method)) + method + b"\xce"]
+        link = self.enterContext(proxy.Proxy())
+        link.target = self.server.port
+        link.rewrite = lambda data: cancels.pop() if cancels and data[7:11] == struct.pack(">HH", 60, 60) else data
+        self.channel.queue_declare(self.name, durable=True, arguments={"x-queue-type": "quorum"})
+        running = self.until_state(self.resume(self.server.input(self.name, url=self.server.url(port=link.port))))
+        self.until(lambda: self.channel.queue_declare(self.name, passive=True).method.consumer_count == 1)
+        self.publish(["kept"])
+        self.until_delivered(running, "kept")
+        self.stop(running)
+        self.assertIn("consumer timeout", running.text)
+        self.assertEqual(self.counts(running), {})
 
     def test_a_queue_that_another_client_recreates_at_once_is_one_gap(self):
         self.channel.queue_declare(self.name, durable=True)
