@@ -26,8 +26,8 @@ target_link_libraries(mqb_mqtt_websocket PRIVATE mqb::sdk mqb_asio PkgConfig::mq
 set_target_properties(mqb_mqtt_websocket PROPERTIES POSITION_INDEPENDENT_CODE ON CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 
 mqb_add_plugin(mqtt SURFACE surface.json LIBS mqb_mqtt_websocket PkgConfig::mqtt_client
-    SOURCES capabilities.cpp client_id.cpp config.cpp consumer.cpp envelope.cpp filter_record.cpp message.cpp plugin.cpp publisher.cpp
-        session.cpp trial.cpp)
+    SOURCES address_race.cpp capabilities.cpp client_id.cpp config.cpp consumer.cpp envelope.cpp filter_record.cpp message.cpp plugin.cpp
+        publisher.cpp session.cpp trial.cpp)
 
 if(COMMAND mqb_add_test)
     mqb_add_test(mqtt_unit SINGLE_THREADED LABEL unit LIBS mqb::sdk SOURCES confirmation_wait_test.cpp)

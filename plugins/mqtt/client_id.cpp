@@ -25,7 +25,7 @@ std::string default_id(const sdk::context& made) {
 }  // namespace
 
 client_id::client_id(const sdk::context& made, const config& with)
-    : server_(with.servers().front().address()), owner_(sdk::join(made.route(), '.', made.path())),
+    : server_(with.identity_of(with.servers().front())), owner_(sdk::join(made.route(), '.', made.path())),
       may_change_(!with.client_id && !with.resume), text_(with.client_id.value_or(default_id(made))) {}
 
 client_id::~client_id() {

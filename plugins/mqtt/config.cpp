@@ -52,13 +52,14 @@ broker::settings config::common() const {
 
 std::vector<broker::url> config::servers() const {
     std::vector<broker::url> all;
-    for (const std::string& text : broker::split_servers(url)) {
-        broker::url& server = all.emplace_back(parse_server(text, tls.is_on() || psk));
-        // The client tries only the first address of a name, and brokers seldom listen at ::1.
-        if (server.host == "localhost" && !server.has_tls && !tls.is_on()) server.host = "127.0.0.1";
-    }
+    for (const std::string& text : broker::split_servers(url)) all.push_back(parse_server(text, tls.is_on() || psk));
     if (all.empty()) throw sdk::bad_config("url: at least one server is required");
     return all;
+}
+
+std::string config::identity_of(broker::url server) const {
+    if (server.host == "localhost" && !server.has_tls && !tls.is_on()) server.host = "127.0.0.1";
+    return server.address();
 }
 
 void config::check(std::uint32_t side) const {

@@ -200,6 +200,8 @@ struct config : broker::settings, broker::header_settings {
     void check(std::uint32_t side) const;
     // The `path` of a WebSocket server is its request target, as written. That of any other is empty.
     std::vector<broker::url> servers() const;
+    // The address under which a session is recorded in the state directory. Two spellings of the local broker share it.
+    std::string identity_of(broker::url server) const;
     // With the defaults that depend on the route; warns of risks.
     config in_route(const sdk::context& made) const;
     // With the credentials and the scheme of one server's URL.

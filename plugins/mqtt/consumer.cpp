@@ -40,7 +40,7 @@ void consumer::open() {
     const bool keeps_session = promise(config_).has(MQB_KEEPS_POSITION);
     if (keeps_session && !had_session_) load_record();
     failover_.connect(config_.servers(), [&](const broker::url& server) {
-        if (config_.resume) removed_filters_ = filter_record_.open(id, server.address());
+        if (config_.resume) removed_filters_ = filter_record_.open(id, config_.identity_of(server));
         const subscriptions wanted{.filters = config_.topic.names(),
                                    .removed = removed_filters_,
                                    .former = filter_record_.former(),

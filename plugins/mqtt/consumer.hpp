@@ -25,7 +25,7 @@ public:
         : broker::consumer<receipt>(made), config_(with.in_route(made)), id_(made, config_), guarantee_(made),
           shutdown_timeout_(made.shutdown_timeout()), is_check_(support::is_connect_check(made)),
           requires_at_least_once_(made.requires_at_least_once()),
-          record_(made, sdk::join("the session \"", id_.text(), "\" on ", config_.servers().front().address())),
+          record_(made, sdk::join("the session \"", id_.text(), "\" on ", config_.identity_of(config_.servers().front()))),
           filter_record_(made, config_.topic.names()), overlap_(made) {}
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);

@@ -1,6 +1,7 @@
 #include "message.hpp"
 
 #include "support/expired_message.hpp"
+#include "support/repeated_headers.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
 
@@ -81,9 +82,9 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
             to.size += 5 + name.size() + value.size();
     };
     const auto field = [&](const sdk::metadata_entry& entry) {
-        const bool is_last = from.metadata().get(entry.key())->key().data() == entry.key().data();  // a property stands there once
-        if (is_last && !address && entry.key() == keys::expiry) check_expiry(entry, from, now);
-        return !is_last || (address && address->replaces(entry.key())) || add_property(to, entry, from, now);
+        if ((address && address->replaces(entry.key())) || support::is_replaced_field(from, entry, left_out)) return true;
+        if (!address && entry.key() == keys::expiry) check_expiry(entry, from, now);
+        return add_property(to, entry, from, now);
     };
     broker::each_header(settings, of_properties, from, left_out, field,
                         [&](std::string_view name, const sdk::metadata_entry& entry) { add(name, sdk::text_form(entry)); });

@@ -34,7 +34,7 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
 // Returns the enclosed payload, or none if `payload` is no envelope.
 std::optional<std::string> open_envelope(std::string_view payload, broker::arrival& to, broker::omissions& left_out);
 // Empty: it has no metadata, and goes as it is.
-std::string envelope_of(sdk::message_view message, const broker::addressing* address, broker::id_policy ids);
+std::string envelope_of(sdk::message_view message, const broker::addressing* address, broker::id_policy ids, broker::omissions& left_out);
 // Counts the metadata that an envelope would have carried.
 void omit_metadata(sdk::message_view message, const config& settings, broker::omissions& left_out);
 

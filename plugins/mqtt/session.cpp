@@ -1,5 +1,6 @@
 #include "session.hpp"
 
+#include "address_race.hpp"
 #include "net/tls.hpp"
 
 #include <mqb/sdk/broker/connect_error.hpp>
@@ -50,7 +51,7 @@ bool concerns_login(int code) noexcept {
 
 sdk::failure refusal(const std::string& address, int code, const config& options) {
     const bool may_pass = code == MQTT_RC_SERVER_UNAVAILABLE || code == MQTT_RC_SERVER_BUSY || code == MQTT_RC_QUOTA_EXCEEDED ||
-                          code == MQTT_RC_CONNECTION_RATE_EXCEEDED || code == MQTT_RC_UNSPECIFIED;
+                          code == MQTT_RC_CONNECTION_RATE_EXCEEDED || code == MQTT_RC_USE_ANOTHER_SERVER || code == MQTT_RC_UNSPECIFIED;
     return {may_pass ? sdk::status::retry : sdk::status::bad_config,
             sdk::join("cannot connect to ", address, ": ", mosquitto_reason_string(code), remedy_for_refusal(code, options))};
 }
@@ -131,7 +132,7 @@ session::session(const config& with, const broker::url& server, const std::strin
     set_callbacks();
     set_access();
     set_will();
-    connect();
+    connect(is_stopping);
     wait_until([&] { return is_connected_; }, is_stopping);
     try {
         for (const std::string& filter : wanted.filters) announced_.check_filter(filter, address_);
@@ -154,7 +155,7 @@ void session::set_will() {
         mosquitto_will_set(get(), will.topic.c_str(), static_cast<int>(will.payload.size()), will.payload.data(), will.qos, will.retain));
 }
 
-void session::connect() {
+void session::connect(const std::function<bool()>& is_stopping) {
     if (is_v5_ && config_.resume) {
         // Only the connect that blocks takes properties (C036). Without a host it keeps them for the next one, and fails.
         property_list wanted;
@@ -162,6 +163,7 @@ void session::connect() {
         mosquitto_connect_bind_v5(get(), nullptr, 0, 0, nullptr, wanted.first);
     }
     require(mosquitto_connect_async(get(), server_.host.c_str(), server_.port, config_.keep_alive_seconds()));
+    race_addresses(socket(), server_, std::chrono::milliseconds(config_.connect_timeout_ms), is_stopping);
     if (is_websocket(server_)) relay_.emplace(socket(), websocket_server_of(server_, config_.tls));
 }
 
@@ -438,17 +440,20 @@ void session::keep_alive() {
 }
 
 // To close with bytes unread resets the connection, and the broker may drop what it has not read (C035).
+// libmosquitto 2.1 keeps a written DISCONNECT in its queue, so that packet is queued only when the others have left.
 bool session::part(bool with_queue, std::chrono::milliseconds patience) noexcept {
     const sdk::unique_fd own(::fcntl(mosquitto_socket(get()), F_DUPFD_CLOEXEC, 0));
     if (!own) return false;
-    if (with_queue) mosquitto_disconnect(get());
     char unread[16384];
-    bool writes = with_queue, is_shut = false;
+    bool writes = with_queue, has_left = false, is_shut = false;
     for (broker::pace waited; !waited.is_due(patience);) {
-        writes = writes && mosquitto_loop_write(get(), 1) == MOSQ_ERR_SUCCESS && has_unwritten();
+        if (writes && !has_unwritten() && !std::exchange(has_left, true)) mosquitto_disconnect(get());
+        writes = writes && mosquitto_loop_write(get(), 1) == MOSQ_ERR_SUCCESS && (!has_left || has_unwritten());
+        const bool has_backlog = writes && !has_left;
         if (!writes && !std::exchange(is_shut, true)) ::shutdown(own.get(), SHUT_WR);
-        pollfd ready{own.get(), static_cast<short>(writes ? POLLIN | POLLOUT : POLLIN), 0};
-        if (::poll(&ready, 1, 50) == 1 && (ready.revents & ~POLLOUT) != 0 && ::read(own.get(), unread, sizeof unread) <= 0) return !writes;
+        pollfd ready{own.get(), static_cast<short>(has_backlog ? POLLIN | POLLOUT : POLLIN), 0};
+        if (::poll(&ready, 1, 50) == 1 && (ready.revents & ~POLLOUT) != 0 && ::read(own.get(), unread, sizeof unread) <= 0)
+            return !has_backlog;
     }
     return false;
 }
@@ -465,7 +470,7 @@ int session::publish(const std::string& topic, int qos, bool retains, sdk::messa
     if (config_.is_v5())
         write_properties(message, address, config_, wall_time(), properties, left_out_);
     else if (config_.envelope)
-        envelope = envelope_of(message, address, config_.message_id_header);
+        envelope = envelope_of(message, address, config_.message_id_header, left_out_);
     else
         omit_metadata(message, config_, left_out_);
     const std::string_view payload = envelope.empty() ? message.text() : envelope;

@@ -106,7 +106,7 @@ private:
     void set_callbacks();
     void set_access();
     void set_will();
-    void connect();
+    void connect(const std::function<bool()>& is_stopping);
     // Queues the requests. read() throws if the broker refuses one.
     void subscribe(subscriptions wanted);
     void check_grants(int packet, std::span<const int> granted);

@@ -80,11 +80,18 @@ class Mosquitto(Case):
         self.assertIn("Packet too large", letter["error"])
 
     def test_a_confirmation_that_names_the_size_needs_no_other_message(self):
-        if servers.CURRENT:
+        if servers.Mosquitto.is_newest:
             self.use_current_library("libmosquitto.so.1")
         server = self.enterContext(servers.Mosquitto("message_size_limit 1000"))
         (letter,) = self.dead_letters(self.send([OVERSIZED], server.output(self.name), require=["ordered"]))
         self.assertIn("Packet too large", letter["error"])
+
+    def test_a_broker_that_names_another_server_for_now_is_tried_again(self):
+        connack, refusals = 0x20, [bytes([0x20, 3, 0, 0x9C, 0])]
+        self.link.rewrite = lambda data: refusals.pop() if refusals and data[0] == connack else data
+        running = self.send(["x"], self.server.output(self.name, url=self.url))
+        self.assertIn("Use another server", running.text)
+        self.assertEqual(running.ledgers()["r"]["delivered"], 1)
 
     def test_no_subscribe_packet_has_more_than_eight_filters(self):
         requests = bytearray()
@@ -114,7 +121,7 @@ class RabbitMq(Case):
         server.environ = {"MQB_RABBITMQ_PLUGINS": "rabbitmq_mqtt"}
         self.enterContext(server).control("set_topic_permissions", "guest", "amq.topic", "^open", ".*")
         lines = [json.dumps({"to": "closed" if n == 10 else "open", "n": n}) for n in range(21)]
-        for protocol in ("v3", "v5") if servers.CURRENT else ("v3",):
+        for protocol in ("v3", "v5") if server.is_newest else ("v3",):
             arrived = self.subscribe(port, f"+/{protocol}")
             target = {"url": f"mqtt://127.0.0.1:{port}", "topic": "${payload:to}/" + protocol, "protocol": protocol}
             running = self.send(lines, {"mqtt": target})
