@@ -61,7 +61,7 @@ endif()
 
 mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws mqb::support SQLite3::SQLite3
     SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp group_lag.cpp
-            connection_error.cpp consumer_direct.cpp permissions.cpp topic_selection.cpp
+            connection_error.cpp consumer_direct.cpp membership.cpp permissions.cpp topic_selection.cpp
             plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
             mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp

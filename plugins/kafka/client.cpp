@@ -3,6 +3,7 @@
 #include "connection_error.hpp"
 #include "fetch_limits.hpp"
 #include "login/diagnosis.hpp"
+#include "membership.hpp"
 #include "permissions.hpp"
 
 #include <mqb/base/text.hpp>
@@ -335,6 +336,7 @@ void client::note(rd_kafka_event_t* error) {
         case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED: throw sdk::bad_config(fetch_denial(error));
         case RD_KAFKA_RESP_ERR_INVALID_SESSION_TIMEOUT: throw sdk::bad_config(text);
         case RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL:
+            if (config_.group) require_consumer_group(*this, *config_.group);
             throw sdk::bad_config(text, ": set partition.assignment.strategy in consumer_options to that of the other group members");
         case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART: return set_trouble(text);
         default:

@@ -68,6 +68,7 @@ void consumer::open() {
     records_ = client_->new_queue();
     commits_ = client_->new_queue();
     if (mirror_) mirror_->open(*client_);
+    require_group_protocol(*client_, config_);
     if (!config_.group) selection_.emplace(*client_, topics_);
     require_topics();
     if (std::exchange(reports_retention_, false)) {
@@ -91,7 +92,9 @@ void consumer::require_topics() {
     if (patterns.empty() || mirror_) return;
     try {
         const topic_selection selection(*client_, patterns);
-        for (const std::string& pattern : selection.unmatched_patterns(selection.look_up(config_.connect_timeout_ms)))
+        const std::vector<std::string> unmatched = selection.unmatched_patterns(selection.look_up(config_.connect_timeout_ms));
+        has_no_topic_ = unmatched.size() == topics_.size();
+        for (const std::string& pattern : unmatched)
             host().warning("no topic matches ", broker::quoted(pattern),
                            ", so the input waits for one; check the pattern, and that the user has Read on the topics");
     } catch (const sdk::failure& failed) {
@@ -105,7 +108,7 @@ std::vector<std::string> consumer::topics_to_read() {
     std::vector<std::string> topics;
     std::vector<std::string> patterns;
     for (const std::string& topic : topics_) (topic.starts_with('^') ? patterns : topics).push_back(topic);
-    if (patterns.empty() || mirror_ || value_of(config_.consumer_options, "group.protocol") == "consumer") return topics;
+    if (patterns.empty() || mirror_ || uses_consumer_protocol(config_)) return topics;
     const std::size_t max_size = topics.size() + max_matches;
     for (const auto& [topic, partitions] : topic_selection(*client_, patterns).look_up(config_.connect_timeout_ms))
         if (topics.size() < max_size && std::ranges::find(topics, topic) == topics.end()) topics.push_back(topic);
@@ -135,6 +138,7 @@ void consumer::close() noexcept {
     replies_.reset();
     client_.reset();
     assigned_at_.reset();
+    membership_.reset();
     has_joined_ = was_assigned_ = has_lost_offsets_ = has_reply_error_ = false;
     replies_in_flight_.clear();
     reply_sizes_ = unconfirmed_records();

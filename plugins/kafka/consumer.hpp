@@ -5,6 +5,7 @@
 #include "commit_pace.hpp"
 #include "commit_window.hpp"
 #include "gap_tracker.hpp"
+#include "membership.hpp"
 #include "mirror/input.hpp"
 #include "offset_marks.hpp"
 #include "record.hpp"
@@ -87,6 +88,7 @@ private:
     void serve_transaction();
     void finish_transaction();
     void join(const std::vector<std::string>& topics);
+    void watch_membership();
     void follow_mirrored_topics();
     void rebalance(event change);
     void position(rd_kafka_topic_partition_list_t& assigned);
@@ -143,7 +145,9 @@ private:
                                                         : commit_pace::default_interval};
     bool has_reported_throttle_ = false;
     bool has_joined_ = false, was_assigned_ = false;
-    std::set<std::uint64_t> replies_in_flight_;  // by their numbers
+    bool has_no_topic_ = false;                   // its patterns matched nothing when it connected
+    std::optional<membership_watch> membership_;  // from the subscription until it is a member
+    std::set<std::uint64_t> replies_in_flight_;   // by their numbers
     unconfirmed_records reply_sizes_;
     std::uint64_t last_reply_ = 0;
     partition_list next_commit_;  // waits for the replies up to this one:

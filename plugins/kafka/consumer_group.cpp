@@ -33,6 +33,7 @@ void consumer::serve() {
         join(topics_);
     while (event one = client_->next_event())
         if (rd_kafka_event_type(one.get()) == RD_KAFKA_EVENT_REBALANCE) rebalance(std::move(one));
+    if (membership_) watch_membership();
     detect_quiet();
     if (transaction_) return serve_transaction();
     if (client_->take_throttle()) note_throttle();
@@ -94,10 +95,19 @@ void consumer::finish_transaction() {
 // With the first receive: `check --connect` is no rebalance for a group that is at work.
 void consumer::join(const std::vector<std::string>& topics) {
     const partition_list wanted(rd_kafka_topic_partition_list_new(1));
-    for (const std::string& topic : topics) rd_kafka_topic_partition_list_add(wanted.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
+    for (const std::string& topic : topics)
+        rd_kafka_topic_partition_list_add(wanted.get(), subscription_of(config_, topic).c_str(), RD_KAFKA_PARTITION_UA);
     if (const auto error = rd_kafka_subscribe(client_->get(), wanted.get()))
         throw sdk::bad_config("topic: a name is listed twice, or a pattern is invalid: ", rd_kafka_err2str(error));
+    // With the classic protocol, librdkafka joins only when a topic matches.
+    if (!has_joined_ && (!has_no_topic_ || uses_consumer_protocol(config_))) membership_.emplace(config_);
     has_joined_ = true;
+}
+
+void consumer::watch_membership() {
+    if (!membership_->check(*client_, was_assigned_)) return;
+    membership_.reset();
+    if (!was_assigned_ && uses_consumer_protocol(config_)) assigned_at_ = broker::clock::now();  // an empty share has no event there
 }
 
 void consumer::follow_mirrored_topics() {
@@ -111,6 +121,7 @@ void consumer::follow_mirrored_topics() {
 void consumer::try_permissions() {
     for (const std::string& topic : topics_to_read()) try_fetching(topic);
     if (config_.group) require_group_permission(*client_, *config_.group, config_.connect_timeout_ms / 2);
+    if (config_.group) require_consumer_group(*client_, *config_.group);
     while (client_->next_event()) {}
 }
 

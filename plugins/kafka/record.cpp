@@ -1,6 +1,7 @@
 #include "record.hpp"
 
 #include "mirror/origin.hpp"
+#include "support/repeated_headers.hpp"
 
 #include <mqb/sdk/broker/association.hpp>
 
@@ -135,6 +136,8 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     std::optional<sdk::time_point> letter_time;
     bool has_only_fields = true;  // as a record without headers has
     for (const sdk::metadata_entry& entry : message.metadata()) {
+        if (own_key && entry.key() == keys::key && entry.value() != own_key->value())
+            left_out_.add(keys::key, support::repeated_name_reason);
         if (entry.type() < MQB_META_PRIVATE && field(entry)) continue;
         has_only_fields = false;
         is_associated |= entry.key() == broker::association::role_key;

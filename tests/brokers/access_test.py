@@ -75,8 +75,8 @@ TEST = {{
             return {"url": f"localhost:{port}", "producer_options": [[name.replace("_", "."), value] for name, value in options.items()]}
 
         def allow(*words):
-            jars = f'. {servers.HERE}/common.sh; exec java -XX:TieredStopAtLevel=1 -cp "$KAFKA_JARS/*" "$@"'
-            subprocess.run(["bash", "-c", jars, "-", "kafka.admin.AclCommand", "--bootstrap-server", self.server.url(), "--add",
+            java = ["java", "-XX:TieredStopAtLevel=1", "-cp", self.server.class_path()]
+            subprocess.run([*java, self.server.acl_command, "--bootstrap-server", self.server.url(), "--add",
                             "--allow-principal", "User:bob", *words], check=True, capture_output=True)
 
         keytab, port, self.server = self.start_kerberos(), servers.free_port(), servers.Kafka()

@@ -7,7 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 
 jars=$KAFKA_JARS
 stamp=$jars.done
-[ ! -e "$stamp" ] || exit 0
+if [ -e "$stamp" ] && [ -d "$jars" ]; then exit 0; fi
 need mvn
 echo "dev: installing Kafka into $jars"
 rm -rf "$jars" "$jars.jsa"

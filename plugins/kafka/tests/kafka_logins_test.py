@@ -41,6 +41,7 @@ sasl.oauthbearer.jwks.endpoint.url=file:{folder}/keys.json
 # The default validator of Kafka 4.1 accepts any signature.
 sasl.oauthbearer.jwt.validator.class={SECURITY}.oauthbearer.BrokerJwtValidator
 sasl.oauthbearer.expected.audience=kafka
+sasl.oauthbearer.expected.issuer=authority
 sasl.oauthbearer.clock.skew.seconds=0
 listener.name.jwt.sasl.enabled.mechanisms=OAUTHBEARER,SCRAM-SHA-512
 listener.name.jwt.scram-sha-512.sasl.jaas.config={SECURITY}.scram.ScramLoginModule required;

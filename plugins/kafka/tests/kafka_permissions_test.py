@@ -89,9 +89,8 @@ super.users=User:ANONYMOUS
         cls.server.environ["MQB_KAFKA_LISTENER"] = listener
         cls.enterClassContext(cls.server)
         cls.client = {"bootstrap.servers": cls.server.url(), "log_level": 0}
-        # The jars of the current broker lack the tool, and the older one speaks to both.
         program = pathlib.Path(__file__).with_name("AclCommands.java")
-        java = ["java", "-XX:TieredStopAtLevel=1", "-cp", servers.Kafka.class_path(), str(program)]
+        java = ["java", "-XX:TieredStopAtLevel=1", "-cp", servers.Kafka.class_path(), str(program), cls.server.acl_command]
         commands = "".join(f"--bootstrap-server {cls.server.url()} --add {words}\n" for words in acl_commands())
         done = subprocess.run(java, input=commands, text=True, capture_output=True, check=False)
         assert done.returncode == 0, done.stdout + done.stderr

@@ -87,7 +87,8 @@ class Authority:
 
     def jwt(self, lifetime=600):
         now = int(time.time())
-        parts = {"alg": "RS256", "kid": "test"}, {"sub": "bridge", "aud": "kafka", "iat": now - 60, "exp": now + lifetime}
+        claims = {"sub": "bridge", "iss": "authority", "aud": "kafka", "iat": now - 60, "exp": now + lifetime}
+        parts = {"alg": "RS256", "kid": "test"}, claims
         signed = ".".join(base64url(json.dumps(part).encode()) for part in parts)
         return f"{signed}.{base64url(self.key.sign(signed.encode(), padding.PKCS1v15(), hashes.SHA256()))}"
 
