@@ -6,6 +6,7 @@ mqb_add_room(sdk/lib/formats)
 # The state machine of the input. It does no I/O, and needs nothing of the SDK but a hash.
 add_library(file_progress STATIC
     progress/completeness.cpp progress/content_match.cpp progress/file_tracker.cpp progress/fingerprint.cpp progress/progress_table.cpp
+    progress/reconcile_candidates.cpp progress/reconcile_copies.cpp progress/reconcile_known.cpp progress/reconcile_new.cpp
     progress/reconciliation.cpp progress/rotation_names.cpp)
 target_link_libraries(file_progress PUBLIC mqb::files)
 target_include_directories(file_progress PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
@@ -22,8 +23,9 @@ add_library(file_parts OBJECT
     checkpoint/shared_front.cpp
     inbox/inbox.cpp inbox/late_writes.cpp inbox/outcome_report.cpp inbox/removal.cpp
     input/change_watcher.cpp input/disk_probe.cpp input/file_input.cpp input/file_lister.cpp input/gap_finder.cpp input/idle_wait.cpp
-    input/input_file.cpp input/input_plan.cpp input/path_pattern.cpp input/queue_cutter.cpp input/record_stamps.cpp
-    input/streamed_reader.cpp input/tracked_files.cpp input/whole_reader.cpp input/writer_evidence.cpp)
+    input/input_file.cpp input/input_plan.cpp input/link_targets.cpp input/path_pattern.cpp input/queue_cutter.cpp input/record_stamps.cpp
+    input/streamed_reader.cpp input/tracked_descriptors.cpp input/tracked_files.cpp input/tracked_listing.cpp input/tracked_positions.cpp
+    input/tracked_reading.cpp input/whole_reader.cpp input/writer_evidence.cpp)
 target_link_libraries(file_parts PUBLIC file_progress mqb::files mqb::formats Boost::json ZLIB::ZLIB)
 target_include_directories(file_parts PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
 set_target_properties(file_progress file_parts PROPERTIES

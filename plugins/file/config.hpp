@@ -234,7 +234,7 @@ struct config : format_options {
                 .by_default(false)
                 .consumer_only()
                 .uri_query()
-                .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message, and in an inbox also "
+                .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message, and for text also "
                      "`mqb.src.file_line`."),
             sdk::option("detect_replacement", &config::detect_replacement)
                 .by_default(false)

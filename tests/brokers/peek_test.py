@@ -72,7 +72,8 @@ class Files(Case):
     def test_a_terminal_shows_the_position_above_each_payload(self):
         self.append(["a", "b"], "in.txt")
         shown = self.on_terminal("peek", "in.txt").replace("\r", "")
-        self.assertRegex(shown, r"^# file_path=\S*in.txt file_record=0\na\n# file_path=\S*in.txt file_record=1\nb\npeek: ")
+        first, second = (rf"# file_line={n + 1} file_path=\S*in.txt file_record={n}\n" for n in range(2))
+        self.assertRegex(shown, rf"^{first}a\n{second}b\npeek: ")
         self.assertNotIn("# file_path", self.on_terminal("peek", "in.txt", "--json"))
 
     def test_a_malformed_record_is_shown_too(self):

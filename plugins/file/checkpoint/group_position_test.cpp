@@ -247,10 +247,11 @@ TEST_CASE("a position that cannot be written is refused at the start, and is no 
     consumer_under_test c(config(dir / "in"));
     CHECK(c.connect() == "");
     c.receive(1);
-    std::filesystem::create_directory(dir / "in.g.offset.tmp");
-    CHECK(c.settle(1) == -2);
+    {
+        const file_size_limit limit(0);
+        CHECK(c.settle(1) == -2);
+    }
     CHECK(sidecar(dir) == "00000000000000000000");
-    std::filesystem::remove(dir / "in.g.offset.tmp");
     CHECK(c.settle(1) == 1);
     CHECK(sidecar(dir) == "00000000000000000002");
     c.free_batch();

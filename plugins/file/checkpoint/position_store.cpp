@@ -174,7 +174,7 @@ void position_store::apply_sidecar(std::string_view sidecar, const sidecar_mirro
         is_set_back = file && file->inode() == entry->id.inode && is_record_start(plan_.settings, *file, *offset);
     }
     if (is_set_back) {
-        entry->settled.position = *offset;
+        entry->settled = {*offset};
         entry->settled_size.reset();
         return;
     }
@@ -230,12 +230,10 @@ sidecar_mirror position_store::mirror_of(const progress_table& table) const {
 
 void position_store::save(progress_table& table) {
     constexpr std::uint64_t spare_lines = 1000;
+    if (!table.has_changes() && (descriptor_ || plan_.settings.removes_files())) return;
     const table_changes changes = table.changes();
-    const bool has_changes = !changes.changed.empty() || !changes.erased.empty();
-    if (!has_changes && (descriptor_ || plan_.settings.removes_files())) return;
     const sidecar_mirror mirror = has_sidecar() ? mirror_of(table) : sidecar_mirror{};
     const bool has_moved = has_sidecar() && (!mirror_ || mirror_->number != mirror.number || mirror_->position != mirror.position);
-    const bool is_first = !mirror_;
     if (!descriptor_ || lines_ > 2 * table.entries().size() + spare_lines) {
         rewrite(table, mirror);
     } else {
@@ -246,15 +244,24 @@ void position_store::save(progress_table& table) {
         append(lines, changes.changed.size() + changes.erased.size() + (has_moved ? 1 : 0));
     }
     if (has_moved) {
-        // A sidecar that a power cut sets back costs only repeats, but a missing one would void the journal.
-        if (const int error = replace_small_file(sidecar_, position_text(mirror.position), is_first); error != 0) {
-            if (is_first) descriptor_ = {};
-            throw unwritten(sidecar_, error);
-        }
-        if (is_first) base::sync_directory_of(sidecar_);
+        write_sidecar(mirror.position);
         mirror_ = mirror;
     }
     table.forget_changes();
+}
+
+// A sidecar that a power cut sets back costs only repeats, but a missing one would void the journal.
+// It is overwritten where possible, because ext4 flushes a file that is renamed over another one.
+void position_store::write_sidecar(std::uint64_t position) {
+    const std::string text = position_text(position);
+    const bool is_first = !mirror_;
+    const sdk::unique_fd file(is_first ? -1 : ::open(sidecar_.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+    if (file && base::write_all(file.get(), text) == 0) return;
+    if (const int error = replace_small_file(sidecar_, text, is_first); error != 0) {
+        if (is_first) descriptor_ = {};
+        throw unwritten(sidecar_, error);
+    }
+    if (is_first) base::sync_directory_of(sidecar_);
 }
 
 void position_store::rewrite(progress_table& table, const sidecar_mirror& mirror) {
@@ -270,25 +277,35 @@ void position_store::rewrite(progress_table& table, const sidecar_mirror& mirror
     descriptor_ = sdk::unique_fd(::open(journal_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC | O_NOFOLLOW));
     if (!descriptor_) throw unwritten(location(), errno);
     size_ = text.size();
+    is_synced_ = true;
     lines_ = changes.changed.size();
     if (!has_sidecar()) ::unlink((journal_ + ".waiting").c_str());  // of 0.5.0; the table has the files with waiting records
 }
 
 void position_store::append(const std::string& lines, std::size_t count) {
-    int error = base::write_all(descriptor_.get(), lines);
-    if (error == 0 && ::fdatasync(descriptor_.get()) != 0) error = errno;
-    if (error != 0) {
+    if (const int error = base::write_all(descriptor_.get(), lines); error != 0) {
         // Half a line would spoil the next one.
         if (::ftruncate(descriptor_.get(), static_cast<off_t>(size_)) != 0) descriptor_ = {};
         throw unwritten(location(), error);
     }
     size_ += lines.size();
     lines_ += count;
+    is_synced_ = false;
+}
+
+// A failed flush has dropped its data, so the next save rewrites the journal.
+void position_store::sync() {
+    if (std::exchange(is_synced_, true) || !descriptor_ || ::fdatasync(descriptor_.get()) == 0) return;
+    const int error = errno;
+    descriptor_ = {};
+    throw unwritten(location(), error);
 }
 
 void position_store::forget(progress_table& table, std::uint64_t number) {
+    const bool was_saved = table.entries().at(number).is_saved;
     table.unsave(number);
     save(table);
+    if (was_saved) sync();
 }
 
 void position_store::remove() {

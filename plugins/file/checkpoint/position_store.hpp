@@ -32,7 +32,10 @@ public:
     // `list` is called only for a form of 0.5.0 that has no names.
     [[nodiscard]] stored_positions load(file_probe& probe, const std::function<file_listing()>& list) const;
     // The first call rewrites the files, which also shows that they can be written.
+    // What it appends to the journal outlasts a kill at once, and a power failure after sync().
     void save(progress_table& table);
+    void sync();
+    [[nodiscard]] bool is_synced() const noexcept { return is_synced_; }
     // The next run starts this file at its beginning, unless it is saved again.
     void forget(progress_table& table, std::uint64_t number);
     void remove();
@@ -45,6 +48,7 @@ private:
     void apply_sidecar(std::string_view sidecar, const sidecar_mirror& mirror, stored_positions& stored) const;
     [[nodiscard]] sidecar_mirror mirror_of(const progress_table& table) const;
     void rewrite(progress_table& table, const sidecar_mirror& mirror);
+    void write_sidecar(std::uint64_t position);
     void append(const std::string& lines, std::size_t count);
 
     const input_plan& plan_;
@@ -52,6 +56,7 @@ private:
     held_file lock_;
     sdk::unique_fd descriptor_;  // of the journal, once it has been rewritten
     std::uint64_t size_ = 0, lines_ = 0;
+    bool is_synced_ = true;
     std::optional<sidecar_mirror> mirror_;  // as in the sidecar
 };
 

@@ -1,5 +1,7 @@
 #include "inbox.hpp"
 
+#include <utility>
+
 #include <unistd.h>
 
 namespace mqb::file {
@@ -14,6 +16,7 @@ void inbox::finish(std::uint64_t number) {
     tracked_file* const entry = table.find(number);
     if (entry == nullptr || entry->role != file_role::followed || entry->state != file_state::present) return;
     if (entry->unsettled > 0 || entry->is_damaged || entry->settled_size != entry->size) return;
+    if (std::cmp_less(host_.now(), entry->next_removal_at)) return;
     const std::optional<std::string>& directory =
         entry->settled.dead_letters > 0 && settings_.failed_to ? settings_.failed_to : settings_.move_to;
     if (entry->has_cut_record && !directory) {
@@ -28,32 +31,45 @@ void inbox::finish(std::uint64_t number) {
         if (failed.answer == sdk::status::disconnected) throw;
         return;  // the next listing tells what has become of it
     }
-    const listed_file delivered = entry->as_listed();
     const writer_state writers = input_.probe.evidence().writers_of(file->bytes.descriptor(), entry->path);
-    if (writers == writer_state::present || !is_found_at(delivered, entry->path)) return;
+    if (writers == writer_state::present || !is_found_at(entry->as_listed(), entry->path)) return;
 
-    const file_outcome outcome{entry->path, settings_.relative_name(entry->path), entry->size, entry->settled.records,
-                               entry->settled.dead_letters};
-    if (reported_ != number) report_.send(outcome);
-    reported_ = number;
-    // A file that is moved back into the inbox must start at its beginning.
-    if (input_.store != nullptr) input_.store->forget(table, number);
-    const std::optional<std::string> new_path = remover_.remove(delivered, directory);
-    reported_ = 0;
+    std::optional<std::string> new_path;
+    try {
+        new_path = report_and_remove(*entry, directory);
+    } catch (const sdk::failure& failed) {
+        if (failed.answer != sdk::status::bad_config || !input_.plan.is_pattern) throw;
+        constexpr std::int64_t retry_pause = 60 * one_second;
+        entry->next_removal_at = static_cast<std::int64_t>(host_.now()) + retry_pause;
+        input_.skipped.report(sdk::join(subject_of(entry->path), " is delivered, but stays in the inbox: ", failed.what()), entry->id.born);
+    }
     if (!new_path) return table.touch(*entry);
-    report_.log(outcome, *new_path);
     remove_marker(*entry);
     if (writers != writer_state::absent && !settings_.done_marker) return keep_following(*entry, *new_path, std::move(file));
     table.erase(number);
 }
 
-void inbox::report_unread_writes() noexcept try {
+// A removal that is tried again does not repeat the report.
+std::optional<std::string> inbox::report_and_remove(tracked_file& entry, const std::optional<std::string>& directory) {
+    const file_outcome outcome{entry.path, settings_.relative_name(entry.path), entry.size, entry.settled.records,
+                               entry.settled.dead_letters};
+    if (entry.reported_change != entry.changed) report_.send(outcome);
+    entry.reported_change = entry.changed;
+    // A file that is moved back into the inbox must start at its beginning.
+    if (input_.store != nullptr) input_.store->forget(input_.tracker.table(), entry.number);
+    std::optional<std::string> new_path = remover_.remove(entry.as_listed(), directory);
+    entry.reported_change.reset();
+    if (new_path) report_.log(outcome, *new_path);
+    return new_path;
+}
+
+void inbox::report_unread_writes() {
     for (const auto& [number, file] : input_.descriptors) {
         const tracked_file* const entry = input_.tracker.table().find(number);
         if (entry == nullptr || entry->role != file_role::removed || entry->state != file_state::detached) continue;
         if (entry->settled_size != file->bytes.size()) late_writes_.report_loss(file->origin);
     }
-} catch (const std::exception& failed) { host_.warning("file source '", settings_.path, "': ", failed.what()); }
+}
 
 // The marker `a.done` stays as long as another file such as `a.xml` needs it.
 void inbox::remove_marker(const tracked_file& entry) {

@@ -36,9 +36,10 @@ public:
     void note_released(const open_file& file) { late_writes_.watch(file.bytes.descriptor(), file.origin); }
     void report_late_writes() { late_writes_.report(); }
     // At the end: what was added to a deleted file and is not settled goes with its descriptor.
-    void report_unread_writes() noexcept;
+    void report_unread_writes();
 
 private:
+    std::optional<std::string> report_and_remove(tracked_file& entry, const std::optional<std::string>& directory);
     void remove_marker(const tracked_file& entry);
     void keep_following(tracked_file& entry, const std::string& new_path, std::shared_ptr<open_file> file);
 
@@ -49,7 +50,6 @@ private:
     file_remover remover_;
     late_writes late_writes_;
     std::map<std::string, std::uint64_t> numbers_by_path_;  // made when a marker first needs it
-    std::uint64_t reported_ = 0;                            // the entry, so that a removal that is tried again does not repeat its report
 };
 
 }  // namespace mqb::file

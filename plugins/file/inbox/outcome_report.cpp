@@ -71,8 +71,8 @@ void outcome_report::send(const file_outcome& outcome) const {
         }
     }
     if (result.result == MQB_DONE) return;
-    const std::string text = sdk::join("report_to: the report of '", outcome.path,
-                                       "' was not sent, so the file stays: ", call.text(0).empty() ? call.text() : call.text(0));
+    const std::string text =
+        sdk::join("report_to: the report of '", outcome.path, "' was not sent: ", call.text(0).empty() ? call.text() : call.text(0));
     throw sdk::failure(result.result == MQB_REFUSED ? sdk::status::bad_config : sdk::status::retry, text);
 }
 

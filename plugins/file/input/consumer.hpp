@@ -55,7 +55,7 @@ public:
     void free_batch(void* batch) { input_.free_batch(batch); }
     sdk::status control(sdk::control_call& call) { return input_.control(call); }
     void idle(std::uint32_t /*unsettled*/) { input_.report_late_writes(); }
-    void disconnect() { input_.report_late_writes(); }
+    void disconnect() { input_.disconnect(); }
     void wake() noexcept {
         const std::lock_guard lock(mutex_);
         is_woken_ = true;

@@ -207,7 +207,9 @@ TEST_CASE("a CSV header that cannot be read is no broken record: nothing behind 
 
 TEST_CASE("a message says where it is from if that is wanted, beside the metadata that it has") {
     scratch dir;
-    const std::string from = "mqb.src.file_path=" + (dir / "in") + ";mqb.src.file_record=";
+    const auto from = [&](int line, int record) {
+        return mqb::sdk::join("mqb.src.file_line=", line, ";mqb.src.file_path=", dir / "in", ";mqb.src.file_record=", record, ';');
+    };
     const auto read = [&](const std::string& text, const std::string& more) {
         write_file(dir / "in", text);
         consumer_under_test c(config(dir / "in", more + R"(,"source_metadata":true)"));
@@ -217,21 +219,21 @@ TEST_CASE("a message says where it is from if that is wanted, beside the metadat
         for (const letter& one : c.letters(2)) all.push_back(one.payload + ":" + one.metadata);
         return all;
     };
-    const std::string raw = ":mq_bridge.original_format=raw;" + from;
-    CHECK(read("a\n\nb\nc", R"("format":"lines")") == texts{"a" + raw + "0;", "b" + raw + "1;", "c" + raw + "2;"});
-    CHECK(read("a\n1\n2\n", R"("format":"csv")") == texts{R"({"a":"1"}:)" + from + "0;", R"({"a":"2"}:)" + from + "1;"});
+    const std::string raw = ":mq_bridge.original_format=raw;";
+    CHECK(read("a\n\nb\nc", R"("format":"lines")") == texts{"a" + raw + from(1, 0), "b" + raw + from(3, 1), "c" + raw + from(4, 2)});
+    CHECK(read("a\n1\n2\n", R"("format":"csv")") == texts{R"({"a":"1"}:)" + from(2, 0), R"({"a":"2"}:)" + from(3, 1)});
     CHECK(read("{\"message_id\":1,\"payload\":\"x\",\"metadata\":{\"k\":\"v\"}}\n", R"("format":"envelope")") ==
-          texts{"x:k=v;" + from + "0;"});
+          texts{"x:k=v;" + from(1, 0)});
     // The number of a group begins anew with each start, and its epoch tells one start from another.
     const std::string group = R"("format":"lines","resume":true,"group":"g")";
-    CHECK(read("a\n", group) == texts{"a" + raw + "0;mqb.src.file_epoch=5;"});
-    CHECK(read("a\nb\n", group) == texts{"b" + raw + "0;mqb.src.file_epoch=5;"});
+    CHECK(read("a\n", group) == texts{"a" + raw + from(1, 0) + "mqb.src.file_epoch=5;"});
+    CHECK(read("a\nb\n", group) == texts{"b" + raw + from(2, 0) + "mqb.src.file_epoch=5;"});
 
     ::setenv("MQB_SOURCE_METADATA", "1", 1);
     consumer_under_test asked(config(dir / "in", R"("format":"lines")"));
     ::unsetenv("MQB_SOURCE_METADATA");
     asked.connect();
-    CHECK(asked.letters(1).at(0).metadata == raw.substr(1) + "0;");
+    CHECK(asked.letters(1).at(0).metadata == raw.substr(1) + from(1, 0));
     consumer_under_test silent(config(dir / "in", R"("format":"lines")"));
     silent.connect();
     CHECK(silent.letters(1).at(0).metadata == "mq_bridge.original_format=raw;");
@@ -248,8 +250,8 @@ TEST_CASE("a path as long as can be and a batch of many do not lose the metadata
     REQUIRE(all.size() == 3000);
     for (std::size_t i = 0; i < all.size(); ++i) {
         REQUIRE(all[i].payload == std::to_string(i));
-        REQUIRE(all[i].metadata ==
-                "mq_bridge.original_format=raw;mqb.src.file_path=" + (dir / "in") + ";mqb.src.file_record=" + std::to_string(i) + ";");
+        REQUIRE(all[i].metadata == mqb::sdk::join("mq_bridge.original_format=raw;mqb.src.file_line=", i + 1,
+                                                  ";mqb.src.file_path=", dir / "in", ";mqb.src.file_record=", i, ';'));
     }
 }
 

@@ -14,13 +14,14 @@ class disk_probe final : public file_probe {
 public:
     // The references must outlive it.
     disk_probe(sdk::host_ref host, const input_plan& plan, const file_lister& lister, const open_files& descriptors)
-        : host_(host), plan_(plan), lister_(lister), descriptors_(descriptors) {}
+        : host_(host), plan_(plan), lister_(lister), descriptors_(descriptors),
+          evidence_(plan.rules.follows_rotation() ? writer_evidence::of_process() : std::make_shared<writer_evidence>()) {}
 
     std::expected<std::unique_ptr<probed_file>, probe_failure> open(const listed_file& file) override;
     bool is_at_its_path(const listed_file& file) override;
     bool matches(const std::string& path) override { return lister_.matches(path); }
 
-    writer_evidence& evidence() noexcept { return evidence_; }
+    writer_evidence& evidence() noexcept { return *evidence_; }
     // Comparing a large file takes several time slices.
     [[nodiscard]] bool is_comparing() const noexcept { return comparison_ != nullptr; }
     void continue_comparison();
@@ -44,7 +45,7 @@ private:
         file_outline result;
     };
 
-    std::optional<text_outline> outline(const listed_file& file, const input_file& bytes, const text_outline& empty, bool unpacks);
+    std::optional<text_outline> outline(const listed_file& file, int descriptor, const text_outline& empty, bool unpacks);
     // Returns true when it is complete.
     bool advance(comparison& job);
 
@@ -52,7 +53,7 @@ private:
     const input_plan& plan_;
     const file_lister& lister_;
     const open_files& descriptors_;
-    writer_evidence evidence_;
+    const std::shared_ptr<writer_evidence> evidence_;
     std::unique_ptr<comparison> comparison_;
     std::list<file_outline> outlines_;  // of the comparisons that took longer
 };

@@ -75,6 +75,7 @@ void file_input::fill(sdk::batch& batch, batch_origin& origin, const sdk::receiv
     origin.lane = lane_;
     origin.records = origin.settled = origin.applied = 0;
     origin.ends.clear();
+    origin.lines.clear();
     origin.stamped.reset();
     for (time_slice slice(host_); batch.size() == 0;) {
         is_busy_ = !slice.allows_read();
@@ -104,6 +105,11 @@ void file_input::report_late_writes() {
     if (files_ != nullptr) files_->report_late_writes();
 }
 
+void file_input::disconnect() {
+    report_late_writes();
+    if (files_ != nullptr) files_->report_unread_writes();
+}
+
 void file_input::settle(sdk::settle_call& call) {
     batch_origin& origin = batches_.of(call)->extra;
     if (origin.lane != lane_) return call.all_gone();
@@ -113,7 +119,8 @@ void file_input::settle(sdk::settle_call& call) {
         if (plan_.settings.removes_files())
             for (const sdk::settle_entry entry : call)
                 dead_letters += entry.index() >= origin.applied && entry.reason() == "dead_lettered" ? 1U : 0U;
-        const std::uint64_t records = plan_.rules.counts_bytes ? 0 : origin.records + end;
+        const std::uint64_t lines = origin.lines.empty() ? 0 : origin.lines[end - 1];
+        const std::uint64_t records = plan_.rules.counts_bytes ? lines : origin.records + end;
         supply_->settle(origin.number, end - origin.applied, {origin.ends[end - 1], records, dead_letters});
         origin.applied = end;
     }

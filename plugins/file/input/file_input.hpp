@@ -31,6 +31,7 @@ public:
     // The same: the file, if nothing but a change of it can bring one.
     [[nodiscard]] const input_file* only_source() const;
     void report_late_writes();
+    void disconnect();
     [[nodiscard]] const config& settings() const noexcept { return plan_.settings; }
 
 private:

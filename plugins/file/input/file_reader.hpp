@@ -9,12 +9,15 @@
 
 namespace mqb::file {
 
+inline constexpr std::string_view line_key = "mqb.src.file_line";
+
 // What is known of a batch that was given. All its messages are of one file.
 struct batch_origin {
     std::uint64_t lane = 0;
-    std::uint64_t number = 0;         // of the entry
-    std::uint64_t records = 0;        // before the batch
-    std::vector<std::uint64_t> ends;  // the position after each message, if positions are kept or stamped
+    std::uint64_t number = 0;          // of the entry
+    std::uint64_t records = 0;         // before the batch
+    std::vector<std::uint64_t> ends;   // the position after each message, if positions are kept or stamped
+    std::vector<std::uint64_t> lines;  // of a streamed file before each of `ends`, if they are counted
     std::uint32_t settled = 0;
     std::uint32_t applied = 0;  // to the table; ahead of `settled` if that could not be saved
     std::shared_ptr<incarnation> stamped;

@@ -19,10 +19,12 @@ public:
     // After next() has returned null: how long there will be nothing, in ns.
     [[nodiscard]] virtual std::int64_t idle_time() const = 0;
 
+    // Whether the reader should treat the file as ended although it has grown, so that the other files are read too.
+    [[nodiscard]] virtual bool is_turn_over(const open_file& /*file*/) const { return false; }
     // The reader has read all bytes that are there.
     virtual ending judge_end(open_file& file) = 0;
     virtual void note_given(open_file& file, std::uint32_t messages, const read_progress& progress) = 0;
-    virtual void note_end(open_file& file, std::uint64_t position, bool has_rest) = 0;
+    virtual void note_end(open_file& file, const read_progress& progress, bool has_rest) = 0;
     virtual void note_cut(open_file& /*file*/) {}
     virtual void note_damage(open_file& /*file*/) {}
     virtual void note_cut_record(open_file& /*file*/) {}

@@ -279,8 +279,9 @@ TEST_CASE("each CSV file has its header, and a message says of which file it is"
     c.free_batch();
     std::string all;
     for (const letter& one : c.letters()) all += one.payload + one.metadata.substr(0, one.metadata.find(";mqb.src.file_epoch"));
-    CHECK(all == R"({"x":"3","y":"4"}mqb.src.file_path=)" + (dir / "a.log") + R"(;mqb.src.file_record=1{"z":"5"}mqb.src.file_path=)" +
-                     (dir / "b.log") + ";mqb.src.file_record=0");
+    CHECK(all == R"({"x":"3","y":"4"}mqb.src.file_line=3;mqb.src.file_path=)" + (dir / "a.log") +
+                     R"(;mqb.src.file_record=1{"z":"5"}mqb.src.file_line=2;mqb.src.file_path=)" + (dir / "b.log") +
+                     ";mqb.src.file_record=0");
 }
 
 TEST_CASE("a compressed file of a pattern is followed and resumed inside its text") {

@@ -43,7 +43,7 @@ public:
         return plan_.rules.record_timeout && now - unchanged_since_ >= *plan_.rules.record_timeout ? ending::idle : ending::open;
     }
     void note_given(open_file& /*file*/, std::uint32_t /*messages*/, const read_progress& /*progress*/) override {}
-    void note_end(open_file& file, std::uint64_t /*position*/, bool /*has_rest*/) override {
+    void note_end(open_file& file, const read_progress& /*progress*/, bool /*has_rest*/) override {
         has_ended_ = copy_ || file.bytes.is_over();
         is_empty_now_ = true;
     }

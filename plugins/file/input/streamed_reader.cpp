@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "progress/rotation_names.hpp"
+
 namespace mqb::file {
 namespace {
 
@@ -25,11 +27,11 @@ streamed_reader::streamed_reader(const sdk::context& context, const input_plan& 
 bool streamed_reader::fill(const std::shared_ptr<open_file>& file, sdk::batch& batch, batch_origin& origin, const sdk::receive_call& call,
                            time_slice& slice) try {
     if (file != file_ || reading_ != file->reading) begin(file);
-    const bool needs_ends = plan_.awaits_acknowledgements() || stamps_ != nullptr || settings_.is_array();
+    const bool needs_ends = plan_.awaits_acknowledgements() || stamps_ != nullptr || settings_.is_array() || lines_before_;
     decoder_.begin_batch(origin.lane, needs_ends ? &origin.ends : nullptr);
     do {
         if (!take(batch, origin, call, {}) || !slice.allows_read()) return false;
-    } while (read_bytes(call.drains()));
+    } while (!supply_.is_turn_over(*file_) && read_bytes(call.drains()));
     return reach_end(batch, origin, call);
 } catch (const undecodable& error) {
     skip_rest(error);
@@ -74,6 +76,13 @@ void streamed_reader::start_decoding() {
         start();
     }
     const std::uint64_t position = file_->start.position;
+    // A queue loses its first lines, and a position that was set or adopted has no count.
+    const bool has_lines = !is_binary(settings_.format) && !settings_.is_array();
+    const bool knows_lines = has_lines && !settings_.remove && (position == 0 || file_->start.records > 0);
+    lines_before_.reset();
+    if (settings_.source_metadata && knows_lines) lines_before_ = position == 0 ? 0 : file_->start.records;
+    lines_ = lines_before_.value_or(0);
+    decoder_.number_lines(lines_before_ ? line_key : "", lines_before_.value_or(0));
     if (position == 0) return;
     if (packed_) {
         passed_.emplace();
@@ -136,7 +145,7 @@ bool streamed_reader::pass_text() {
 }
 
 // Returns false if the batch is full. The host deals with a malformed record, and reading goes on behind it.
-bool streamed_reader::take(sdk::batch& batch, const batch_origin& origin, const sdk::receive_call& call, data_end end) {
+bool streamed_reader::take(sdk::batch& batch, batch_origin& origin, const sdk::receive_call& call, data_end end) {
     if (passed_) return true;
     const auto note_given = [&](std::uint32_t before) {
         // Appending to an array replaces what follows its last element.
@@ -144,13 +153,15 @@ bool streamed_reader::take(sdk::batch& batch, const batch_origin& origin, const 
             position_ = decoder_.offset();
         else if (!origin.ends.empty())
             position_ = origin.ends.back();
-        if (batch.size() > before) supply_.note_given(*file_, batch.size() - before, {position_});
+        if (lines_before_) count_lines_of(batch, before, origin);
+        if (batch.size() > before) supply_.note_given(*file_, batch.size() - before, {position_, lines_});
     };
     do {
         if (decoder_.has_malformed()) {
             if (!decoder_.add_malformed(batch, call)) return false;
             name_source({batch, batch.size() - 1}, decoder_.records() - 1);
             note_given(batch.size() - 1);
+            if (lines_before_) origin.lines.back() = lines_;  // it is named by its first line
         }
         const std::uint32_t before = batch.size();
         const bool has_room = decoder_.take(batch, call, end);
@@ -165,15 +176,28 @@ bool streamed_reader::take(sdk::batch& batch, const batch_origin& origin, const 
     return true;
 }
 
+// A last record without its delimiter ends no line.
+void streamed_reader::count_lines_of(const sdk::batch& batch, std::uint32_t first, batch_origin& origin) {
+    lines_ = lines_before_.value_or(0) + decoder_.lines();
+    for (std::uint32_t index = first; index < batch.size(); ++index) {
+        const auto line = sdk::message_view(&batch[index]).metadata().get(line_key);
+        origin.lines.push_back(std::min(lines_, static_cast<std::uint64_t>(line ? line->as_int().value_or(0) : 0)));
+    }
+}
+
 // All bytes are read. Returns false if the batch has no room for the last records.
-bool streamed_reader::reach_end(sdk::batch& batch, const batch_origin& origin, const sdk::receive_call& call) {
+bool streamed_reader::reach_end(sdk::batch& batch, batch_origin& origin, const sdk::receive_call& call) {
     if (input().is_cut()) {
         supply_.note_cut(*file_);
         return true;
     }
     const bool is_inside = is_inside_member();
-    const bool may_end = is_inside || decoder_.unfinished_bytes() > 0 || call.drains() || input().is_over();
+    // In these, the end can show a fault although no byte is left over.
+    const bool has_structure = packed_ || settings_.is_array() || is_table(settings_.format) || is_binary(settings_.format);
+    const bool may_end = is_inside || decoder_.unfinished_bytes() > 0 || (call.drains() && has_structure) || input().is_over();
     ending end = may_end ? supply_.judge_end(*file_) : ending::open;
+    // Nothing is appended to a rotation that has been compressed.
+    if (packed_ && !is_inside && input().path() != file_->origin && !has_compressed_name(file_->origin)) end = ending::finished;
     // A position saved inside a character would shift everything after it.
     const bool splits_character = decoder_.ends_inside_character() && !packed_ && plan_.awaits_acknowledgements();
     if (end == ending::finished && splits_character && input().named_by(file_->origin) == naming::same) end = ending::open;
@@ -188,7 +212,7 @@ bool streamed_reader::reach_end(sdk::batch& batch, const batch_origin& origin, c
         host_.warning("file source '", input().path(), "' ends with ", rest,
                       ", which is left for the next run; the file is still being written or is truncated");
     }
-    supply_.note_end(*file_, position_, has_rest);
+    supply_.note_end(*file_, {position_, lines_}, has_rest);
     return true;
 }
 

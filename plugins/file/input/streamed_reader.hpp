@@ -36,8 +36,9 @@ private:
     void choose_epoch();
     bool read_bytes(bool drains);
     bool pass_text();
-    bool take(sdk::batch& batch, const batch_origin& origin, const sdk::receive_call& call, data_end end);
-    bool reach_end(sdk::batch& batch, const batch_origin& origin, const sdk::receive_call& call);
+    bool take(sdk::batch& batch, batch_origin& origin, const sdk::receive_call& call, data_end end);
+    void count_lines_of(const sdk::batch& batch, std::uint32_t first, batch_origin& origin);
+    bool reach_end(sdk::batch& batch, batch_origin& origin, const sdk::receive_call& call);
     [[nodiscard]] bool is_inside_member() const;
     [[nodiscard]] std::uint64_t unfinished_bytes() const noexcept;
     void skip_rest(const undecodable& error);
@@ -58,8 +59,10 @@ private:
     std::optional<packed_input> packed_;
     std::optional<passed_text> passed_;
     std::uint64_t position_ = 0;
-    std::uint64_t began_ = 0;  // when this reading began, in ms since 1970; another one each time
-    std::uint64_t epoch_ = 0;  // not 0: the numbers of this reading may be those of other records in another one
+    std::optional<std::uint64_t> lines_before_;  // this reading, if its messages name their lines
+    std::uint64_t lines_ = 0;                    // before `position_`, or 0 if they do not
+    std::uint64_t began_ = 0;                    // when this reading began, in ms since 1970; another one each time
+    std::uint64_t epoch_ = 0;                    // not 0: the numbers of this reading may be those of other records in another one
 };
 
 }  // namespace mqb::file

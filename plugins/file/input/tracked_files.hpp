@@ -1,4 +1,5 @@
 // Supplies the files of a path or a pattern. It connects the state machine with the listing, the open descriptors and the saved positions.
+// Each of those has a source file `tracked_*.cpp`.
 #pragma once
 
 #include "checkpoint/position_store.hpp"
@@ -27,9 +28,10 @@ public:
     std::shared_ptr<open_file> next(bool drains) override;
     [[nodiscard]] bool is_exhausted(bool drains) const override;
     [[nodiscard]] std::int64_t idle_time() const override;
+    [[nodiscard]] bool is_turn_over(const open_file& file) const override;
     ending judge_end(open_file& file) override;
     void note_given(open_file& file, std::uint32_t messages, const read_progress& progress) override;
-    void note_end(open_file& file, std::uint64_t position, bool has_rest) override;
+    void note_end(open_file& file, const read_progress& progress, bool has_rest) override;
     void note_cut(open_file& file) override;
     void note_damage(open_file& file) override;
     void note_cut_record(open_file& file) override;
@@ -46,19 +48,31 @@ public:
     // Before anything is given: reading, and the saved positions, move back as far as these need.
     void go_back(std::span<const lost_records> lost);
     void report_late_writes();
+    // At the end of the run.
+    void report_unread_writes();
 
 private:
+    static constexpr std::int64_t min_listing_pause = one_second / 10;
+    static constexpr int max_eager_listings = 8;
+    static constexpr std::size_t max_unsettled_files = 64;
+    // Descriptors let the input finish a file that is removed.
+    static constexpr std::size_t max_idle_descriptors = 16, max_waiting_descriptors = 256;
+
     void restore();
+    void finish_queue();
     void log_start(bool was_saved) const;
     void list();
     [[nodiscard]] bool is_listing_due(bool drains);
     [[nodiscard]] bool has_path_changed() const;
     void report_gaps();
+    void report_missed_targets(const std::vector<std::uint64_t>& numbers);
     void report_waiting();
     void release_descriptors();
     void release_oldest_descriptors();
     void release(std::uint64_t number);
     void hold_path();
+    [[nodiscard]] bool is_sync_due() const;
+    void sync();
     std::shared_ptr<open_file> open(const tracked_file& entry, std::uint64_t position);
     std::shared_ptr<open_file> open_next();
     std::shared_ptr<open_file> begin_reading(const tracked_file& entry);
@@ -92,6 +106,7 @@ private:
 
     std::int64_t listed_at_ = 0, listing_pause_ = 0;  // the pause keeps a large listing from being most of the work
     int eager_listings_ = 0;                          // since the last one that had waited for its time
+    std::int64_t synced_at_ = 0;                      // the saved positions
     bool has_read_since_listing_ = false;
     bool has_reported_waiting_ = false;
 };

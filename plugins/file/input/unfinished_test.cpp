@@ -4,6 +4,7 @@
 
 #include "file_look.hpp"
 #include "matched_test.hpp"
+#include "packed/packed_test.hpp"
 #include "writer_evidence.hpp"
 
 using namespace mqb::file::testing;
@@ -60,16 +61,21 @@ TEST_CASE("a drain without a next run waits for the writer of its last record") 
     CHECK(input.last == MQB_END);
 }
 
-TEST_CASE("a followed file gives its last record after the quiet time, unless it has a writer") {
+TEST_CASE("a followed file gives its last record after five seconds, unless it has a writer") {
     const scratch dir;
     write_file(dir / "a.log", "closed");
     std::ofstream writer(dir / "b.log");
     writer << "open" << std::flush;
+    write_file(dir / "c.log", "of a killed output");
+    write_file(dir / "c.log.writing", "");
     reader input(dir, group);
     CHECK(input.all().empty());
-    input.host.time += 58 * second_ns;
+    input.host.time += 3 * second_ns;
     CHECK(input.next().empty());
     CHECK(input.next() == texts{"closed"});
+    input.host.time += 53 * second_ns;
+    CHECK(input.next().empty());
+    CHECK(input.next() == texts{"of a killed output"});
     CHECK(input.next().empty());
 }
 
@@ -84,6 +90,56 @@ TEST_CASE("without evidence, the quiet time counts from the last change of the f
         CHECK(input.all() == expected);
         CHECK(input.last == MQB_END);
     }
+}
+
+TEST_CASE("another user's log keeps its unfinished line while its writer has it open" * doctest::skip(::geteuid() != 0)) {
+    for (const char* path : {"a.log", "*.log"}) {
+        CAPTURE(path);
+        const scratch dir;
+        std::ofstream writer(dir / "a.log");
+        const another_user service(dir);
+        reader input(dir, group, false, path);
+        CHECK(input.all().empty());
+        writer << "1000\n12" << std::flush;
+        CHECK(input.next() == texts{"1000"});
+        input.host.time += 3600 * second_ns;
+        CHECK(input.next().empty());
+        writer << "50\n7";
+        writer.close();
+        CHECK(input.next() == texts{"1250"});
+        input.host.time += 60 * second_ns;
+        CHECK(input.next() == texts{"7"});
+    }
+}
+
+TEST_CASE("a log that is unreadable for a moment does not fail the input" * doctest::skip(::geteuid() != 0)) {
+    namespace fs = std::filesystem;
+    const scratch dir;
+    write_file(dir / "a.log", "1\n");
+    const another_user service(dir);
+    reader input(dir, group, false, "a.log");
+    CHECK(input.all() == texts{"1"});
+    fs::rename(dir / "a.log", dir / "a.log.1");
+    write_file(dir / "a.log", "2\n");
+    fs::permissions(dir / "a.log", fs::perms::none);
+    CHECK(input.next().empty());
+    CHECK(input.last == MQB_RETRY);
+    fs::permissions(dir / "a.log", fs::perms::owner_read);
+    texts given = input.next();
+    given.append_range(input.next());
+    CHECK(given == texts{"2"});
+}
+
+TEST_CASE("a drain gives the last record of a compressed rotation at once" * doctest::skip(::geteuid() != 0)) {
+    const scratch dir;
+    write_file(dir / "a.log", "1\n");
+    CHECK(reader(dir, group, true).all() == texts{"1"});
+    write_file(dir / "a.log.1.gz", member_of(mqb::codec::compression::gzip, "1\n2"));
+    std::filesystem::remove(dir / "a.log");
+    write_file(dir / "a.log", "3\n");
+    for (const auto& file : std::filesystem::directory_iterator(dir.path)) std::filesystem::permissions(file, std::filesystem::perms::all);
+    const another_user service(dir);
+    CHECK(reader(dir, group, true).all() == texts{"2", "3"});
 }
 
 TEST_CASE("events show the writer of another user's file" * doctest::skip(::geteuid() != 0)) {
@@ -106,7 +162,7 @@ TEST_CASE("events show the writer of another user's file" * doctest::skip(::gete
     writer.close();
     CHECK(writers("renamed") == writer_state::closed);
     std::filesystem::resize_file(dir / "renamed", 0);
-    CHECK(writers("renamed") == writer_state::unknown);
+    CHECK(writers("renamed") == writer_state::unclosed);
     std::filesystem::rename(dir / "before", dir / "still unknown");
     CHECK(writers("still unknown") == writer_state::unknown);
 }

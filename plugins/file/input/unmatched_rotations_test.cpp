@@ -1,6 +1,7 @@
 #include <functional>
 #include <optional>
 
+#include "file_look.hpp"
 #include "matched_test.hpp"
 #include "packed/packed_test.hpp"
 #include "testing/file_times.hpp"
@@ -208,4 +209,94 @@ TEST_CASE("a new file with the name of one that an earlier run has found removed
     reader input(dir, group, true);
     CHECK(input.all() == texts{"2"});
     CHECK(input.host.warnings.empty());
+}
+
+TEST_CASE("a restore that is followed by a rotation repeats no compressed rotation") {
+    for (const char* path : {"a.log", "*.log", "a.log*"}) {
+        CAPTURE(path);
+        const scratch dir;
+        write_file(dir / "a.log", "the line of Monday\n");
+        CHECK(reader(dir, group, true, path).all().size() == 1);
+        rotate(dir, "a.log.1.gz", compression::gzip);
+        write_file(dir / "a.log", "the line of Tuesday\n");
+        CHECK(reader(dir, group, true, path).all().size() == 1);
+        await_next_file_time(dir);
+        for (const char* name : {"a.log.1.gz", "a.log"}) {
+            fs::copy_file(dir / name, dir / "restored");
+            fs::last_write_time(dir / "restored", fs::last_write_time(dir / name));
+            fs::rename(dir / "restored", dir / name);
+        }
+        fs::rename(dir / "a.log.1.gz", dir / "a.log.2.gz");
+        rotate(dir, "a.log.1.gz", compression::gzip);
+        write_file(dir / "a.log", "the line of Wednesday\n");
+        reader input(dir, group, true, path);
+        CHECK(input.all() == texts{"the line of Wednesday"});
+        CHECK(input.host.warnings.empty());
+    }
+}
+
+TEST_CASE("a file that a link has named only during downtime is a gap") {
+    for (const bool has_missed : {false, true})
+        for (const bool moves_link : {false, true}) {
+            CAPTURE(has_missed);
+            CAPTURE(moves_link);
+            const scratch dir;
+            fs::create_directory(dir / "logs");
+            const std::string first = moves_link ? "logs/one-9.txt" : "logs/one.txt";
+            write_file(dir / (moves_link ? "logs/one-8.txt" : "logs/one.txt.7"), "older\n");
+            await_next_file_time(dir);
+            write_file(dir / first.c_str(), "1\n");
+            fs::create_symlink(first, dir / "a.log");
+            CHECK(reader(dir, group, true, "a.log").all() == texts{"1"});
+            write_file(dir / "a.log", "2\n", true);
+            if (!moves_link) fs::rename(dir / first.c_str(), dir / "logs/one.txt.8");
+            write_file(dir / "logs/two-10.txt", "of another program\n");
+            if (has_missed) write_file(dir / (moves_link ? "logs/one-10.txt" : "logs/one.txt.9"), "missed\n");
+            const std::string last = moves_link ? "logs/one-11.txt" : first;
+            write_file(dir / last.c_str(), "3\n");
+            fs::remove(dir / "a.log");
+            fs::create_symlink(last, dir / "a.log");
+            for (const bool is_first_run : {true, false}) {
+                reader input(dir, group, true, "a.log");
+                CHECK(input.all() == (is_first_run ? texts{"2", "3"} : texts{}));
+                CHECK(input.host.counts["source_gaps"] == (has_missed && is_first_run ? 1 : 0));
+            }
+        }
+}
+
+TEST_CASE("a log that grows as fast as it is read lets the other files have their turn") {
+    const scratch dir;
+    write_file(dir / "a.log", "busy\nbusy\n");
+    reader input(dir, group);
+    CHECK(input.all().size() == 2);
+    write_file(dir / "b.log", "quiet\n");
+    texts given;
+    for (int round = 0; round < 20; ++round) {
+        write_file(dir / "a.log", "busy\nbusy\n", true);
+        REQUIRE(input.receive(2) == MQB_OK);
+        for (const letter& one : input.got) given.push_back(one.payload);
+        input.settle(static_cast<std::uint32_t>(input.got.size()));
+        input.free_batch();
+        if (round > 0) input.host.time += 1'000'000'000;
+    }
+    CHECK(std::ranges::count(given, "quiet") == 1);
+    given.append_range(input.next());
+    CHECK(given.size() == 41);
+}
+
+TEST_CASE("a rotation that has just been compressed precedes the new log") {
+    for (const char* path : {"*.log", "a.log*"}) {
+        CAPTURE(path);
+        const scratch dir;
+        write_file(dir / "a.log", "0\n");
+        CHECK(reader(dir, group, true, path).all() == texts{"0"});
+        write_file(dir / "a.log", "1\n", true);
+        rotate(dir, "a.log.1.gz", compression::gzip);
+        write_file(dir / "a.log", "2\n");
+        reader input(dir, group, false, path);
+        input.host.wall = static_cast<std::uint64_t>(mqb::file::look_at_path(dir / "a.log.1.gz").value().changed);
+        texts given = input.all();
+        given.append_range(input.next());
+        CHECK(given == texts{"1", "2"});
+    }
 }

@@ -43,7 +43,7 @@ bool whole_reader::fill(const std::shared_ptr<open_file>& file, sdk::batch& batc
         if (settings_.is_whole() && batch.size() > 0) add_name(batch);
         give(batch, origin);
         if (!is_at_end) return false;
-        supply_.note_end(*file, reading_->progress.position, false);
+        supply_.note_end(*file, reading_->progress, false);
     }
     reading_.reset();
     return true;
@@ -72,7 +72,7 @@ void whole_reader::open_reader(std::uint64_t lane) {
     }
     if (settings_.encryption && !settings_.format.is_plugin()) now.decrypted = std::make_unique<sealed_blocks>(now.source, settings_);
     read_settings options{path, now.progress.position, lane};
-    if (settings_.source_metadata && plan_.is_record_inbox()) options.line_key = "mqb.src.file_line";
+    if (settings_.source_metadata && plan_.is_record_inbox()) options.line_key = line_key;
     if (!format_->info().compresses_itself)
         options.detected_compression = settings_.detect_compression(path, now.file->bytes.first_bytes(codec::longest_magic));
     now.records_to_skip = now.progress.position == 0 ? now.progress.records : 0;
@@ -123,7 +123,7 @@ void whole_reader::report_damage(sdk::batch& batch, batch_origin& origin) {
     if (settings_.removes_files())
         supply_.note_damage(file);
     else
-        supply_.note_end(file, reading_->progress.position, false);
+        supply_.note_end(file, reading_->progress, false);
 }
 
 void whole_reader::add_name(sdk::batch& batch) const {

@@ -24,7 +24,27 @@ writer_state ask_kernel_for_writers(int descriptor) {
     return writer_state::absent;
 }
 
+std::shared_ptr<writer_evidence> writer_evidence::of_process() {
+    static std::mutex mutex;
+    static std::weak_ptr<writer_evidence> current;
+    const std::scoped_lock lock(mutex);
+    std::shared_ptr<writer_evidence> evidence = current.lock();
+    if (!evidence) evidence = std::make_shared<writer_evidence>();
+    current = evidence;
+    return evidence;
+}
+
 void writer_evidence::watch(const std::string& directory) {
+    const std::scoped_lock lock(mutex_);
+    add_watch(directory);
+}
+
+void writer_evidence::read_events() {
+    const std::scoped_lock lock(mutex_);
+    take_events();
+}
+
+void writer_evidence::add_watch(const std::string& directory) {
     constexpr std::uint32_t mask = IN_CREATE | IN_OPEN | IN_MODIFY | IN_CLOSE | IN_MOVE | IN_DELETE | IN_EXCL_UNLINK | IN_ONLYDIR;
     constexpr std::size_t max_directories = 10'000;
     if (watches_.contains(directory) || watches_.size() >= max_directories) return;
@@ -37,7 +57,7 @@ void writer_evidence::watch(const std::string& directory) {
     if (watch_id >= 0) directories_.emplace(watch_id, directory);
 }
 
-void writer_evidence::read_events() {
+void writer_evidence::take_events() {
     constexpr std::size_t max_files = 200'000, max_renamed = 1000;
     constexpr int max_reads = 256;
     std::array<char, 16 * (sizeof(inotify_event) + NAME_MAX + 1)> bytes;
@@ -64,23 +84,20 @@ void writer_evidence::read_events() {
     }
 }
 
-// A link is created without being opened, and truncate() modifies a file that is not open. No closing follows those.
 void writer_evidence::note(const inotify_event& event, const std::string& path) {
-    file_events& file = files_[path];
+    writer_events& file = files_[path];
     if ((event.mask & IN_CREATE) != 0) {
         file = {activity::created};
     } else if ((event.mask & IN_OPEN) != 0) {
-        ++file.open_count;
-        if (file.last == activity::created) file.last = activity::opened;
+        file.note_opening();
     } else if ((event.mask & IN_MODIFY) != 0) {
-        file.last = file.last == activity::opened || file.last == activity::written ? activity::written : activity::modified;
+        file.note_change();
     } else if ((event.mask & IN_CLOSE) != 0) {
-        if (file.open_count > 0) --file.open_count;
-        if ((event.mask & IN_CLOSE_WRITE) != 0) file.last = activity::closed;
+        file.note_closing((event.mask & IN_CLOSE_WRITE) != 0);
     } else if ((event.mask & IN_MOVED_TO) != 0) {
         // A file that comes from another directory was renamed into place.
         const auto renamed = renamed_.extract(event.cookie);
-        file = renamed ? renamed.mapped() : file_events{activity::closed};
+        file = renamed ? renamed.mapped() : writer_events{activity::closed};
     } else {
         if ((event.mask & IN_MOVED_FROM) != 0) renamed_[event.cookie] = file;
         file = {};
@@ -91,13 +108,11 @@ void writer_evidence::note(const inotify_event& event, const std::string& path) 
 writer_state writer_evidence::writers_of(int descriptor, const std::string& path) {
     const writer_state certain = ask_kernel_for_writers(descriptor);
     if (certain != writer_state::unknown || path.empty()) return certain;
-    watch(std::string(directory_of(path)));
-    read_events();
+    const std::scoped_lock lock(mutex_);
+    add_watch(std::string(directory_of(path)));
+    take_events();
     const auto known = files_.find(path);
-    if (known == files_.end()) return writer_state::unknown;
-    // One opening is that of `descriptor`. Another one can be a second writer, or one that has come back.
-    if (known->second.last == activity::closed && known->second.open_count <= 1) return writer_state::closed;
-    return known->second.last == activity::written ? writer_state::present : writer_state::unknown;
+    return known == files_.end() ? writer_state::unknown : known->second.state();
 }
 
 }  // namespace mqb::file

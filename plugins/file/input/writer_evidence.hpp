@@ -5,11 +5,13 @@
 #pragma once
 
 #include <map>
+#include <memory>
+#include <mutex>
 #include <string>
 
 #include <mqb/sdk/unique_fd.hpp>
 
-#include "progress/file_probe.hpp"
+#include "progress/writer_events.hpp"
 
 struct inotify_event;
 
@@ -18,9 +20,12 @@ namespace mqb::file {
 // `unknown` for another user's or a remote file.
 writer_state ask_kernel_for_writers(int descriptor);
 
-// Without inotify, for example at its limits, the answer is `unknown`. Threads: one at a time.
+// Without inotify, for example at its limits, the answer is `unknown`. Any thread.
 class writer_evidence {
 public:
+    // A user has few inotify instances, so the inputs that follow logs share one.
+    static std::shared_ptr<writer_evidence> of_process();
+
     // `directory` is empty or ends with a slash.
     void watch(const std::string& directory);
     // Call regularly, or the kernel's queue overflows and all evidence is forgotten.
@@ -29,20 +34,18 @@ public:
     writer_state writers_of(int descriptor, const std::string& path);
 
 private:
-    enum class activity { none, created, opened, written, modified, closed };
-    struct file_events {
-        activity last = activity::none;
-        // Of readers and writers. The kernel merges equal events that follow each other, so this is only evidence.
-        unsigned open_count = 0;
-    };
+    using activity = writer_events::activity;
 
+    void add_watch(const std::string& directory);
+    void take_events();
     void note(const inotify_event& event, const std::string& path);
 
+    std::mutex mutex_;
     sdk::unique_fd events_;
     std::map<std::string, int> watches_;  // by directory; -1 if it cannot be watched
     std::multimap<int, std::string> directories_;
-    std::map<std::string, file_events> files_;
-    std::map<std::uint32_t, file_events> renamed_;  // by the cookie of the event
+    std::map<std::string, writer_events> files_;
+    std::map<std::uint32_t, writer_events> renamed_;  // by the cookie of the event
 };
 
 }  // namespace mqb::file

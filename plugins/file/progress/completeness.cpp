@@ -23,7 +23,7 @@ bool is_complete(const tracked_file& entry, const tracking_rules& rules, moment 
     if (rules.stated_quiet_time) return quiet >= *rules.stated_quiet_time && writers() != writer_state::present;
     if (!rules.drains && !has_rested(entry, rules, now)) return false;
     const writer_state state = writers();
-    if (state == writer_state::unknown) return quiet >= default_quiet_time;
+    if (state == writer_state::unknown || state == writer_state::unclosed) return quiet >= default_quiet_time;
     return state != writer_state::present;
 }
 
@@ -33,6 +33,13 @@ bool has_waited_without_writer(const tracked_file& entry, bool is_superseded, co
     if (rules.drains) return true;
     if (is_superseded || (entry.is_packed && rules.is_pattern)) return true;
     return quiet_for(entry, rules, now) >= std::max(rules.quiet_time(), rules.record_timeout.value_or(0));
+}
+
+// The quiet time stands in for evidence, so only a `stable_for` that is set delays a file that the kernel shows without a writer.
+bool has_waited_for_reopening(const tracked_file& entry, const tracking_rules& rules, moment now) {
+    constexpr std::int64_t pause_between_appends = 5 * one_second;  // of a script that opens its log for each part of a line
+    if (rules.last_record_time || rules.stated_quiet_time) return false;
+    return observed_quiet(entry, now) >= std::max(pause_between_appends, rules.record_timeout.value_or(0));
 }
 
 }  // namespace
@@ -53,13 +60,15 @@ ending ending_of(const tracked_file& entry, bool is_superseded, const tracking_r
     if (entry.is_packed && !rules.is_pattern && !rules.drains && !is_superseded) return ending::open;
     const std::int64_t quiet = quiet_for(entry, rules, now);
     const bool has_waited = has_waited_without_writer(entry, is_superseded, rules, now);
-    if (has_waited || quiet >= rules.quiet_time()) {
+    const bool trusts_kernel = has_waited_for_reopening(entry, rules, now);
+    if (has_waited || trusts_kernel || quiet >= rules.quiet_time()) {
         // A log can have several writers, so one that closes a rotated file proves nothing.
         const writer_state state = writers();
         const bool is_unwritten = state == writer_state::absent || (state == writer_state::closed && (entry.is_packed || !is_superseded));
-        if (has_waited && is_unwritten) return ending::finished;
-        if (state != writer_state::present && quiet >= std::max(rules.quiet_time(), rules.record_timeout.value_or(0)))
-            return ending::finished;
+        if ((has_waited && is_unwritten) || (trusts_kernel && state == writer_state::absent)) return ending::finished;
+        // A program that logs through a buffer can pause inside a line for any time.
+        const bool is_open = state == writer_state::present || state == writer_state::unclosed;
+        if (!is_open && quiet >= std::max(rules.quiet_time(), rules.record_timeout.value_or(0))) return ending::finished;
     }
     if (rules.record_timeout && (rules.drains ? quiet : observed_quiet(entry, now)) >= *rules.record_timeout) return ending::idle;
     return rules.last_record_time && !has_waited ? ending::closing : ending::open;

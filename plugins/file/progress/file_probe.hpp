@@ -47,9 +47,10 @@ struct moment {
 };
 
 enum class writer_state {
-    absent,   // no process has the file open for writing
-    closed,   // the last one that wrote has closed it
-    present,  // a process has it open for writing
+    absent,    // no process has the file open for writing
+    closed,    // the last one that wrote has closed it
+    unclosed,  // it has changed, and no closing has followed; a change by its path, such as a truncation, has none
+    present,   // a process has it open for writing
     unknown,
 };
 

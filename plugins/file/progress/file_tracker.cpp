@@ -35,8 +35,8 @@ bool lacks_later_rotation(const tracked_file& entry, unsigned number, const file
 std::optional<gap_kind> gap_of(const tracked_file& entry, const tracking_rules& rules, file_probe& probe) {
     if (entry.role != file_role::followed || entry.end == end_state::reported || entry.kind == selection::excluded) return std::nullopt;
     if (entry.is_blank() && entry.end == end_state::seen) return std::nullopt;
-    const bool is_rotated_name = rules.is_pattern && std::ranges::any_of(originals_of(entry.path),
-                                                                         [&](const original_name& one) { return probe.matches(one.path); });
+    const auto is_rotated_from = [&](const original_name& one) { return probe.matches(one.path) && !may_name_instance(entry.path, one); };
+    const bool is_rotated_name = rules.is_pattern && std::ranges::any_of(originals_of(entry.path), is_rotated_from);
     const bool has_own_name = entry.path == entry.origin && !is_rotated_name;
     if (entry.state == file_state::overwritten && has_own_name && entry.end != end_state::seen) return gap_kind::truncated;
     const std::uint64_t read_size = entry.read_size.value_or(entry.is_packed || !rules.counts_bytes ? 0 : entry.read.position);
@@ -156,6 +156,7 @@ const tracked_file* file_tracker::next() {
         const bool is_next = entry != nullptr && is_due(*entry);
         queue_.pop_front();
         if (is_next) return entry;
+        if (entry != nullptr && is_resting_rotation(*entry)) postpone_origin(*entry);
     }
     return nullptr;
 }
@@ -184,6 +185,12 @@ bool file_tracker::is_due(const tracked_file& entry) {
         const tracked_file* const earlier = state_.table.find(rotated.second);
         return earlier != nullptr && !earlier->is_at_origin() && is_changing_over(*earlier, listed_at_, writers_of(*earlier));
     });
+}
+
+// A rotation that has just been compressed is read in a moment, and precedes the later files.
+bool file_tracker::is_resting_rotation(const tracked_file& entry) const {
+    if (!rules_.follows_rotation() || rules_.drains || !entry.is_packed || entry.path == entry.origin) return false;
+    return is_readable(entry) && entry.has_unread() && listed_at_.steady - entry.unchanged_since < reopening_time;
 }
 
 bool file_tracker::is_superseded(const tracked_file& entry) const {
@@ -250,6 +257,7 @@ void file_tracker::note_end(std::uint64_t number, const reached_end& end, bool h
     if (entry == nullptr) return;
     note_size(*entry, end, now);
     entry->read.position = end.position;
+    if (rules_.counts_bytes) entry->read.records = end.lines;
     entry->read_print = end.print;
     entry->read_size = end.size;
     entry->has_rest = has_rest;
@@ -338,7 +346,10 @@ void file_tracker::note_outdated(std::uint64_t number) {
 void file_tracker::give_up(tracked_file& entry) {
     entry.is_verified = entry.is_drained = false;
     state_.wants_listing = true;
-    if (!rules_.follows_rotation()) return;
+    if (rules_.follows_rotation()) postpone_origin(entry);
+}
+
+void file_tracker::postpone_origin(const tracked_file& entry) {
     std::erase_if(queue_, [&](std::uint64_t number) {
         const tracked_file* const other = state_.table.find(number);
         return other == nullptr || other->origin == entry.origin;

@@ -27,6 +27,7 @@ struct reached_end {
     std::int64_t changed = 0;
     std::uint64_t position = 0;
     fingerprint print;
+    std::uint64_t lines = 0;  // before `position` in a streamed file, if they are counted
 };
 
 // A file that is not read yet because its writer may not have finished.
@@ -101,11 +102,13 @@ private:
     void check_numbers(const file_listing& listing);
     void forget_old_entries(std::size_t new_entries);
     bool is_due(const tracked_file& entry);
+    [[nodiscard]] bool is_resting_rotation(const tracked_file& entry) const;
     [[nodiscard]] bool is_superseded(const tracked_file& entry) const;
     [[nodiscard]] writer_query writers_of(const tracked_file& entry) const;
     void note_size(tracked_file& entry, const reached_end& end, moment now);
     void save_if_finished(tracked_file& entry);
     void give_up(tracked_file& entry);
+    void postpone_origin(const tracked_file& entry);
 
     tracking_rules rules_;
     file_probe& probe_;

@@ -13,7 +13,7 @@ namespace mqb::file {
 
 struct read_progress {
     std::uint64_t position = 0;  // in bytes of text, or as a format plugin counts
-    std::uint64_t records = 0;
+    std::uint64_t records = 0;   // in a streamed file, its lines instead; 0 if they were not counted
     std::uint64_t dead_letters = 0;
 
     bool operator==(const read_progress&) const = default;
@@ -87,10 +87,12 @@ struct tracked_file : saved_file {
     bool has_seen_timeout = false;  // the reader has been told that the rest is idle
     bool is_saved = false;
 
-    std::uint64_t placed_in = 0;  // the listing in which it got its content, or lost its place
+    std::optional<std::int64_t> reported_change;  // `changed` when an inbox reported its outcome, until it is removed
+    std::uint64_t placed_in = 0;                  // the listing in which it got its content, or lost its place
     // Steady times.
     std::int64_t listed_at = 0;
     std::int64_t unchanged_since = 0;
+    std::int64_t next_removal_at = 0;        // by an inbox, after one has failed
     std::optional<std::int64_t> rotated_at;  // when it left its origin's name
     std::optional<std::int64_t> hole_since;  // a rotation after it has been missing since then
 
@@ -128,6 +130,7 @@ public:
     void touch(const tracked_file& entry) { changed_.insert(entry.number); }
     // The entry stays, but only in memory.
     void unsave(std::uint64_t number);
+    [[nodiscard]] bool has_changes() const noexcept { return !changed_.empty() || !erased_.empty(); }
     [[nodiscard]] table_changes changes() const;
     // The changes have been saved.
     void forget_changes();

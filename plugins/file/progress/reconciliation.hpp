@@ -38,7 +38,12 @@ struct tracking_state {
     bool wants_search = false;           // the next one is to be wide
 };
 
-// The steps of one listing.
+// The path of the file, as if it were not in a subdirectory.
+inline std::string home_of(const listed_file& file) {
+    return file.kind == selection::elsewhere ? without_last_directory(file.path) : file.path;
+}
+
+// The steps of one listing. Each has a source file `reconcile_*.cpp`.
 class reconciliation {
 public:
     reconciliation(tracking_state& state, const tracking_rules& rules, file_probe& probe, const file_listing& listing, moment now)
@@ -51,7 +56,7 @@ private:
     struct candidate {
         const listed_file* file = nullptr;
         tracked_file* blank = nullptr;
-        std::string home;                      // its path, as if it were not in a subdirectory
+        std::string home;
         std::vector<original_name> originals;  // of `home`
         fingerprint head;
         bool is_packed = false;

@@ -72,4 +72,34 @@ std::string family_of(std::string_view path) {
 
 bool has_compressed_name(std::string_view path) noexcept { return without_compression(path).size() < path.size(); }
 
+bool is_compressed_name_of(std::string_view path, std::string_view plain) {
+    return has_compressed_name(path) && path.substr(0, path.rfind('.')) == plain;
+}
+
+bool is_rotation_of(const std::vector<original_name>& originals, const std::string& path) {
+    return std::ranges::any_of(originals, [&](const original_name& one) { return one.kind != renaming::compression && one.path == path; });
+}
+
+std::string shape_of(std::string_view path) {
+    constexpr std::size_t min_date_digits = 6;
+    if (has_compressed_name(path)) path = path.substr(0, path.rfind('.'));
+    std::string shape;
+    for (path.remove_prefix(directory_of(path).size()); !path.empty();) {
+        const std::size_t digits = std::min(path.find_first_not_of("0123456789"), path.size());
+        shape += digits == 0 ? path.front() : digits < min_date_digits ? '0' : '1';
+        path.remove_prefix(std::max<std::size_t>(digits, 1));
+    }
+    return shape;
+}
+
+bool may_name_instance(std::string_view path, const original_name& original) {
+    return original.kind == renaming::infix && original.number && !shape_of(path).contains(".0.") && !has_compressed_name(path);
+}
+
+std::string without_last_directory(std::string_view path) {
+    const std::string_view directory = directory_of(path);
+    if (directory.empty()) return std::string(path);
+    return std::string(directory_of(directory.substr(0, directory.size() - 1))).append(path.substr(directory.size()));
+}
+
 }  // namespace mqb::file

@@ -3,6 +3,7 @@
 import gzip
 import json
 import os
+import re
 from typing import Any
 
 import bridge
@@ -44,6 +45,16 @@ class Outcomes(Files):
         sources = [letter["source"] for letter in json.loads(self.bridge("dlq", "list", "--json").stdout)]
         places = sorted((source["mqb.src.file_path"], source["mqb.src.file_line"]) for source in sources)
         self.assertEqual(places, [("inbox/zenith/bad.csv", "5"), ("inbox/zenith/bad.csv", "6")])
+        self.assertIn(" inbox/zenith/bad.csv:5: ", self.bridge("dlq", "list").stdout)
+
+    def test_the_lines_of_a_followed_file_are_counted_across_runs(self) -> None:
+        source, steps = {"path": "a.csv", "source_metadata": True}, [{"filter": "number(qty) + 1 > 0"}]
+        for more in ('qty,note\n1,"two\nlines"\nbad,x\n\n', "2,x\nworse,x", "\n\nworst,x\n"):
+            with open(self.folder / "a.csv", "a") as writer:
+                writer.write(more)
+            self.drain_again(source, 3, steps=steps)
+        listed = self.bridge("dlq", "list").stdout
+        self.assertEqual(sorted(re.findall(r" a\.csv:(\d+): ", listed)), ["4", "7", "9"], listed)
 
     def test_the_counts_of_a_file_outlast_a_restart(self) -> None:
         self.put("in/a.jsonl", b"bad\n" + b"1\n" * 30)

@@ -17,6 +17,7 @@ from routes import LONG
 
 FIRST_SEED = int(os.environ.get("MQB_SEED", "1"))
 SEEDS = int(os.environ.get("MQB_SEEDS", "200" if LONG else "8"))
+FINAL_CLOSING, BRIEF_CLOSING = 0, 2
 GAP = re.compile(r"was truncated|was replaced|removed before the input|rotation is missing|after its deletion")
 
 
@@ -50,13 +51,16 @@ class Player:
         match action:
             case "open":
                 self.handles[handle] = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
+                self.signal_host(signal.SIGCONT)
             case "write":
                 os.write(self.handles[handle], text.encode())
             case "pack":
                 packed = gzip.compress(text.encode(), mtime=0)
                 os.write(self.handles[handle], packed[len(packed) // 2 :] if number else packed[: len(packed) // 2])
             case "close":
-                if self.script["is_inbox"]:  # as if the quiet time had passed
+                if number == BRIEF_CLOSING:  # so that the host cannot see a longer one on a busy machine
+                    self.signal_host(signal.SIGSTOP)
+                if number == FINAL_CLOSING and self.script["is_inbox"]:  # as if the quiet time had passed
                     os.utime(self.handles[handle], (time.time() - 120,) * 2)
                 os.close(self.handles.pop(handle))
             case "rename":
@@ -71,6 +75,10 @@ class Player:
             case _:
                 return False
         return True
+
+    def signal_host(self, number: signal.Signals) -> None:
+        if self.running is not None:
+            self.running.process.send_signal(number)
 
     def control_host(self, action: str, number: int) -> None:
         match action:

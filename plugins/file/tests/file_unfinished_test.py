@@ -85,8 +85,23 @@ class Unfinished(OtherUser):
             writer.seek(0, os.SEEK_END)
             print("2,20", file=writer, flush=True)
             running.process.terminate()
-            running.end()
+            self.assertEqual(running.end(), 0, running.text)
         self.assertIn("'in/a.csv' was written after its deletion", running.text)
+        self.assertEqual(self.counts(running), {"source_gaps": 1})
+
+    def test_a_file_that_cannot_be_removed_is_delivered_once_and_the_others_continue(self) -> None:
+        for name, options in (("deleted", {"delete": True}), ("moved", {"move_to": "done"})):
+            with self.subTest(name):
+                for sender, mode in (("a", 0o755), ("b", 0o777)):
+                    (self.inbox / name / sender).mkdir(mode, parents=True)
+                    self.put_old(f"{name}/{sender}/x.csv", f"amount\n{sender}\n")
+                route = {"input": {"file": {"path": f"in/{name}/*/*.csv"} | options}, "output": {"file": {"path": f"{name}.jsonl"}}}
+                for _ in range(2):
+                    running = self.run_routes("--drain", r=route)
+                    self.assertEqual(running.end(), 1, running.text)
+                    self.assertIn(f"cannot delete or move 'in/{name}/a/x.csv': Permission denied", running.text)
+                self.assertEqual(self.amounts(f"{name}.jsonl"), ["a", "b"])
+                self.assertEqual(list((self.inbox / name).glob("*/*")), [self.inbox / name / "a/x.csv"])
 
     def test_touching_an_archived_file_repeats_nothing(self) -> None:
         route = {"input": {"file": {"path": "in/*.csv", "move_to": "done"}}, "output": OUT}

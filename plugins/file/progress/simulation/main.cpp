@@ -51,7 +51,7 @@ int count_failures(std::uint64_t first, std::uint64_t count) {
 }
 
 bool is_found(planted_fault fault) {
-    constexpr std::uint64_t max_seeds = 300;
+    constexpr std::uint64_t max_seeds = 2000;
     for (std::uint64_t seed = 1; seed <= max_seeds; ++seed) {
         const std::string violation = simulate(generate(seed), seed, fault);
         if (violation.empty()) continue;
@@ -74,7 +74,8 @@ int run(const std::string& command, std::uint64_t number) {
         return violation.empty() ? 0 : 1;
     }
     int failures = count_failures(std::stoull(command), number);
-    for (const auto fault : {planted_fault::rotations_unlisted, planted_fault::writers_unseen, planted_fault::saved_early})
+    for (const auto fault :
+         {planted_fault::rotations_unlisted, planted_fault::writers_unseen, planted_fault::saved_early, planted_fault::reopenings_unseen})
         failures += is_found(fault) ? 0 : 1;
     return failures == 0 ? 0 : 1;
 }

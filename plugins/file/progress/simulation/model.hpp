@@ -12,8 +12,8 @@ namespace mqb::file::simulation {
 enum class action {
     open,  // `handle` appends to `path`, which is created if it is missing
     write,
-    pack,  // `handle` gets the first (`number` 0) or the second half of `text` in compressed form
-    close,
+    pack,    // `handle` gets the first (`number` 0) or the second half of `text` in compressed form
+    close,   // `number` is a `closing`
     rename,  // `path` to `text`
     remove,
     truncate,
@@ -25,6 +25,12 @@ enum class action {
     kill,
     drain,  // a run that ends by itself
     sync,   // until the running input has delivered and saved all complete records
+};
+
+enum closing : int {
+    final_closing,
+    shared_closing,  // another writer still has the file open
+    brief_closing,   // the writer opens the file again within the reopening time
 };
 
 struct step {

@@ -50,7 +50,8 @@ private:
     }
     void close(int writer) {
         finish_record(writer);
-        if (files_.handles.contains(writer)) add({action::close, writer});
+        if (!files_.handles.contains(writer)) return;
+        add({.what = action::close, .handle = writer, .number = files_.handles[writer]->writers > 1 ? shared_closing : final_closing});
     }
     void close_all_in(const file_handle& file) {
         for (int writer = 0; writer < writer_count; ++writer)
@@ -195,6 +196,31 @@ private:
         // Otherwise a copy that reuses the old inode could not be told from the old file.
         if (!result_.has_births) sync();
     }
+    // From a backup that keeps the times of change. A file system without births could give each file the inode of another one.
+    void restore() {
+        if (!result_.has_births) return;
+        close_all_in(nullptr);
+        sync();
+        add({action::stop});
+        is_running_ = false;
+        for (const auto& [path, file] : std::map(files_.files)) {
+            add({action::open, tool, "in/.new"});
+            if (file->is_packed())
+                for (const int half : {0, 1}) add({action::pack, tool, {}, file->text(), half});
+            else if (!file->bytes.empty())
+                add({action::write, tool, {}, file->bytes});
+            add({action::close, tool});
+            add({action::copy_time, 0, "in/.new", path});
+            add({action::rename, 0, "in/.new", path});
+        }
+    }
+    // The log of another program, which the path does not match.
+    void write_neighbour() {
+        const std::string record = new_record();
+        result_.forbidden.insert(record);
+        write_file(neighbour_, record + '\n');
+        if (chance(40)) add({action::rename, 0, neighbour_, rotated_name(neighbour_, ++counts_[neighbour_])});
+    }
     void make_known(const std::string& log) {
         close_all_in(files_.at(log));
         write_file(log, new_record() + '\n');
@@ -221,7 +247,11 @@ private:
         const std::array paths{"in/app.log", "in/*.log", "in/*.log*"};
         result_.path = paths[static_cast<std::size_t>(below(3))];
         logs_ = {"in/app.log"};
-        if (result_.path != paths[0] && chance(40)) logs_.emplace_back("in/web.log");
+        const std::array other_logs{"in/web.log", "in/app-2.log", "in/app2.log", "in/app.error.log"};
+        const std::string other_log = other_logs[static_cast<std::size_t>(below(other_logs.size()))];
+        // Without births, a neighbour that gets the inode of an empty log could be its rotation.
+        if (result_.path == paths[0] && result_.has_births) neighbour_ = other_log;
+        if (result_.path != paths[0] && chance(40)) logs_.push_back(other_log);
         copies_ = chance(40);
         is_dated_ = chance(40);
         compression_ = below(3);
@@ -254,6 +284,8 @@ private:
     void take_step() {
         const std::string& log = log_of(below(writer_count));
         const int choice = below(100);
+        if (choice < 4 && !neighbour_.empty()) return write_neighbour();
+        if (choice == 4) return restore();
         if (choice < 38) return write_log(below(writer_count));
         if (choice < 48) return close(below(writer_count));
         if (choice < 62) return sleep();
@@ -265,22 +297,46 @@ private:
         if (is_lossy_) destroy(log);
     }
 
+    // ---- Uploads ----
+
+    // Events reveal a second writer only to an input that has seen the first one open the file.
+    void begin_upload(int writer) {
+        const int other = below(writer_count);
+        const bool joins = files_.handles.contains(other) && watched_uploads_.contains(uploads_[other]) &&
+                           !files_.handles[other]->bytes.empty() && chance(60);
+        uploads_[writer] = joins ? uploads_[other] : "in/upload-" + std::to_string(result_.steps.size()) + ".log";
+        if (is_running_) watched_uploads_.insert(uploads_[writer]);
+        add({action::open, writer, uploads_[writer]});
+    }
+    void continue_upload(int writer) {
+        write(writer, true);
+        if (!chance(30)) return;
+        add({.what = action::close, .handle = writer, .number = brief_closing});
+        add({.what = action::sleep, .number = below(900)});
+        add({action::open, writer, uploads_[writer]});
+    }
+    void switch_inbox() {
+        for (int writer = 0; writer < writer_count; ++writer)
+            if (files_.handles.contains(writer) && files_.handles[writer]->writers > 1) close(writer);
+        watched_uploads_.clear();
+        switch_input();
+    }
     void fill_inbox() {
         result_.path = "in/*.log";
         add({action::start});
         is_running_ = true;
         for (int count = 10 + below(40); count > 0; --count) {
             const int writer = below(writer_count), choice = below(100);
-            if (choice < 45 && !files_.handles.contains(writer))
-                add({action::open, writer, "in/upload-" + std::to_string(result_.steps.size()) + ".log"});
-            else if (choice < 45)
-                write(writer, true);
+            if (choice < 50 && !files_.handles.contains(writer))
+                begin_upload(writer);
+            else if (choice < 50)
+                continue_upload(writer);
             else if (choice < 65)
                 close(writer);
-            else if (choice < 85)
+            else if (choice < 90)
                 sleep();
             else
-                switch_input();
+                switch_inbox();
         }
         close_all_in(nullptr);
         if (is_running_) switch_input();
@@ -292,7 +348,10 @@ private:
     model files_;
     std::map<int, std::string> rests_;  // of the records that writers have begun
     std::vector<std::string> logs_;
-    std::map<std::string, int> counts_;  // of the rotations of each log
+    std::string neighbour_;
+    std::map<int, std::string> uploads_;     // by writer
+    std::set<std::string> watched_uploads_;  // since their creation
+    std::map<std::string, int> counts_;      // of the rotations of each log
     std::set<std::string> rotated_logs_;
     std::string rotations_;  // their directory
     int compression_ = 0;    // never, at once, or with the next rotation

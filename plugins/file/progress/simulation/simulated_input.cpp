@@ -8,6 +8,7 @@
 #include <fnmatch.h>
 
 #include "progress/file_tracker.hpp"
+#include "progress/writer_events.hpp"
 
 namespace mqb::file::simulation {
 namespace {
@@ -27,6 +28,7 @@ struct world {
     std::optional<std::map<std::uint64_t, saved_file>> saved{};
     std::set<std::string> delivered{};  // and acknowledged
     int gaps = 0;
+    std::optional<std::map<std::uint64_t, writer_events>> events{};  // by inode, while an inbox is watched
 
     bool chance(unsigned percent) { return random() % 100 < percent; }
     void trace(const std::string& text) const {
@@ -36,7 +38,14 @@ struct world {
         const step& one = history.steps[next_step++];
         trace("step " + std::to_string(static_cast<int>(one.what)) + " " + std::to_string(one.handle) + " " + one.path + " " +
               one.text.substr(0, 20) + " (" + std::to_string(one.text.size()) + ") " + std::to_string(one.number));
+        if (events && one.what == action::write) (*events)[disk.handles.at(one.handle)->inode].note_change();
+        if (events && one.what == action::close) (*events)[disk.handles.at(one.handle)->inode].note_closing(true);
+        const bool creates = one.what == action::open && !disk.at(one.path);
         disk.apply(one);
+        if (!events || one.what != action::open) return;
+        writer_events& seen = (*events)[disk.handles.at(one.handle)->inode];
+        if (creates) seen = {writer_events::activity::created};
+        if (creates || fault != planted_fault::reopenings_unseen) seen.note_opening();
     }
     // Files change between any two calls of the input.
     void race() {
@@ -67,8 +76,11 @@ public:
     writer_state writers() override {
         world_.race();
         if (world_.fault == planted_fault::writers_unseen) return writer_state::absent;
-        if (!world_.history.has_leases) return writer_state::unknown;
-        return file_->writers > 0 ? writer_state::present : writer_state::absent;
+        if (world_.history.has_leases) return file_->writers > 0 ? writer_state::present : writer_state::absent;
+        if (!world_.events) return writer_state::unknown;
+        writer_events seen = (*world_.events)[file_->inode];
+        seen.note_opening();
+        return seen.state();
     }
     std::optional<text_outline> outline(const text_outline& empty, bool unpacks) override {
         world_.race();
@@ -89,6 +101,8 @@ public:
     input_run(world& all, bool drains) : world_(all), tracker_(rules_of(all.history, drains), *this) {
         std::vector<saved_file> files;
         for (const auto& [number, file] : world_.saved.value_or(std::map<std::uint64_t, saved_file>())) files.push_back(file);
+        world_.events.reset();
+        if (all.history.is_inbox && !drains) world_.events.emplace();
         tracker_.restore(files, world_.saved ? std::nullopt : std::optional(missing_baseline{}));
     }
 

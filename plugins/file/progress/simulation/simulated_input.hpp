@@ -11,6 +11,7 @@ enum class planted_fault {
     rotations_unlisted,  // only matching names are listed
     writers_unseen,      // every file seems to have no writer
     saved_early,         // a position is saved when its records are given
+    reopenings_unseen,   // a closing ends an upload although the file was opened again
 };
 
 // Returns the first violation, or an empty text. `seed` decides how the steps of the input fall between those of the scenario.

@@ -169,11 +169,18 @@ look record_decoder::take_records(sdk::batch& batch, const batch_limits& limits,
 
 // To the last `count` messages, whose ends are still indexes into the buffer.
 void record_decoder::add_lines(sdk::batch& batch, std::uint32_t count) const {
-    std::uint64_t line = 1 + lines_;
+    if (count == 0) return;
+    const std::string_view text = unread();
+    const char line_end = intake_->line_end();
+    const std::span<const std::uint64_t> ends = std::span(*ends_).last(count);
+    // Counting all the text at once is much faster than counting each record.
+    const bool is_line_each = std::ranges::all_of(ends, [&](std::uint64_t end) { return text[end - 1] == line_end; }) &&
+                              count_lines(text.substr(0, ends.back()), line_end) == count;
+    std::uint64_t line = earlier_lines_ + lines_ + (is_line_each ? 0 : 1);
     std::size_t counted = 0;
     for (std::uint32_t index = 0; index < count; ++index) {
-        const std::size_t last_byte = (*ends_)[ends_->size() - count + index] - 1;
-        line += count_lines(unread().substr(counted, last_byte - counted), intake_->line_end());
+        const std::size_t last_byte = ends[index] - 1;
+        line += is_line_each ? 1 : count_lines(text.substr(counted, last_byte - counted), line_end);
         counted = last_byte;
         sdk::added_message(batch, batch.size() - count + index).number(line_key_, static_cast<std::int64_t>(line));
     }
@@ -265,9 +272,12 @@ void record_decoder::check_header() const {
 }
 
 std::string record_decoder::describe_malformed() const {
-    const std::string line = malformed_.line > 0 ? sdk::join("line ", malformed_.line, ", ") : "";
-    const std::string start = resumed_at_ > 0 ? sdk::join(" since byte ", resumed_at_) : "";
-    const std::string place = sdk::join(line, "record ", records_ + 1, start, ", at byte ", malformed_.begin);
+    const std::string line = malformed_.line > 0 ? sdk::join("line ", earlier_lines_ + malformed_.line) : "";
+    const std::string record = sdk::join("record ", records_ + 1);
+    std::string place = line.empty() ? record : sdk::join(line, ", ", record);
+    // Both count from the position at which reading has resumed, unless the earlier lines are known.
+    if (resumed_at_ > 0) place = earlier_lines_ > 0 ? line : sdk::join(line.empty() ? record : line, " after byte ", resumed_at_);
+    place += sdk::join(", at byte ", malformed_.begin);
     if (malformed_.is_invalid_text) return sdk::join(place, ": ", text_.encoding().why_invalid());
     if (malformed_.size > options_.max_record_bytes && malformed_.kind != found::wrong_type)
         return sdk::join(place, ", ", describe_oversized());
@@ -303,7 +313,8 @@ bool record_decoder::add_malformed(sdk::batch& batch, const batch_limits& limits
     std::string reason;
     base::append_as_utf8(with_subject(subject_, problem), reason);
     batch.add_broken(malformed_.bytes, reason).lane(lane_);
-    if (!line_key_.empty()) sdk::added_message(batch, batch.size() - 1).number(line_key_, static_cast<std::int64_t>(malformed_.line));
+    if (!line_key_.empty())
+        sdk::added_message(batch, batch.size() - 1).number(line_key_, static_cast<std::int64_t>(earlier_lines_ + malformed_.line));
     if (ends_ != nullptr) ends_->push_back(malformed_.end);
     if (!is_repeat_) host_.count(refused_records_counter, 1);
     ++records_;

@@ -59,8 +59,11 @@ public:
     // counted in metrics again.
     void begin_batch(std::uint64_t lane, std::vector<std::uint64_t>* ends, bool is_repeat = false) noexcept;
     void track_skipped_rows(std::vector<std::uint32_t>* places, bool adds) noexcept { intake_->track_skipped_rows(places, adds); }
-    // Each message gets the line on which its record ends as this metadata. It needs `ends`.
-    void number_lines(std::string_view key) noexcept { line_key_ = key; }
+    // Each message gets the line on which its record ends as this metadata. It needs `ends`. `earlier` lines precede the first supplied byte.
+    void number_lines(std::string_view key, std::uint64_t earlier = 0) noexcept {
+        line_key_ = key;
+        earlier_lines_ = earlier;
+    }
     // Returns false if the batch is full.
     bool take(sdk::batch& batch, const batch_limits& limits, data_end end);
     bool has_malformed() const noexcept { return malformed_.kind != found::more; }
@@ -69,6 +72,8 @@ public:
 
     // Since start(), malformed ones included.
     std::uint64_t records() const noexcept { return records_; }
+    // With number_lines(): those that end between the first supplied byte and offset().
+    std::uint64_t lines() const noexcept { return malformed_.size > 0 ? malformed_.line - 1 : lines_; }
     // The offset of the first byte that is in no message yet.
     std::uint64_t offset() const noexcept { return malformed_.size > 0 ? malformed_.begin : text_.offset(); }
     std::uint64_t unfinished_bytes() const noexcept { return text_.end_offset() - offset(); }
@@ -128,6 +133,7 @@ private:
     std::map<std::string, text_summary> summaries_;  // by subject, so that switching between growing files does not read them again
 
     std::string_view line_key_;
+    std::uint64_t earlier_lines_ = 0;
     std::uint64_t lane_ = 0;
     std::vector<std::uint64_t>* ends_ = nullptr;
     bool is_repeat_ = false;
