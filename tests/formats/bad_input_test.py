@@ -37,7 +37,8 @@ class Inputs(Case):
         for run in range(2):
             done = self.bridge("run", "--drain", self.routes({kind: options}))
             self.assertEqual(done.returncode, 1, done.stderr)
-            self.assertRegex(done.stderr, rf"{name}.*line {'3002' if run == 0 else '[0-9]+'}, .*not valid UTF-8; set `encoding`")
+            line = "3002" if run == 0 else "[0-9]+( after byte [0-9]+)?"
+            self.assertRegex(done.stderr, rf"{name}.*line {line}, .*not valid UTF-8; set `encoding`")
             self.assertTrue(self.lines() == ROWS[:3000] + others, (run, len(self.lines())))
             self.assertTrue((self.folder / "in" / name).exists())
         done = self.bridge("run", "--drain", self.routes({kind: options | {"encoding": "windows-1251"}}))
