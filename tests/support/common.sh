@@ -15,7 +15,7 @@ MQB_BROKER_CACHE=${MQB_BROKER_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/mqbridge-br
 
 # MQB_SERVERS=oldest selects the oldest supported brokers: Debian's, and Kafka 3.9. MQB_SERVERS=current selects the databases of
 # install-current-databases.sh instead of Debian's.
-KAFKA_VERSION=${MQB_KAFKA_VERSION:-3.9.2}
+KAFKA_VERSION=4.4.0
 [ "${MQB_SERVERS-}" != oldest ] || KAFKA_VERSION=3.9.2
 # shellcheck disable=SC2034 # used by the scripts that source this file
 KAFKA_JARS=$MQB_BROKER_CACHE/kafka-$KAFKA_VERSION

@@ -152,7 +152,7 @@ class Server:
 
 class Kafka(Server):
     type, script, program = "kafka", "kafka", "java"
-    is_newest = not OLDEST and "MQB_KAFKA_VERSION" in os.environ
+    is_newest = not OLDEST
     acl_command = "org.apache.kafka.tools.AclCommand" if is_newest else "kafka.admin.AclCommand"
 
     @staticmethod
