@@ -90,7 +90,13 @@ add_library(mqb_engine STATIC
     text/lenient_json.cpp
     text/near_match.cpp
     text/quotations.cpp
-    text/readable.cpp)
+    text/readable.cpp
+    waiting/held_batches.cpp
+    waiting/memory_shelf.cpp
+    waiting/resume_notes.cpp
+    waiting/store_client.cpp
+    waiting/stored_shelf.cpp
+    waiting/waiting_room.cpp)
 target_link_libraries(mqb_engine PRIVATE Boost::json OpenSSL::Crypto)
 
 # expressions: the expression language and templates.
@@ -206,6 +212,7 @@ add_library(mqb_builtins STATIC
     middlewares/random_panic.cpp
     middlewares/retry/ordered_retry_publisher.cpp
     middlewares/retry/retry.cpp
+    middlewares/retry/retry_handover.cpp
     middlewares/retry/retry_policy.cpp
     middlewares/retry/retry_publisher.cpp
     middlewares/retry/retry_send.cpp
@@ -259,6 +266,7 @@ add_library(mqb_builtins STATIC
     stateful/optional_service.cpp
     stateful/payload_path.cpp
     stateful/stateful_factory.cpp
+    stateful/stage_change_notes.cpp
     stateful/store_batch.cpp
     stateful/weak_join.cpp
     steps/input_feed.cpp
@@ -270,6 +278,7 @@ add_library(mqb_builtins STATIC
     steps/send_merger.cpp
     steps/step_keys.cpp
     structural/branch.cpp
+    structural/branch_notes.cpp
     structural/branching_publisher.cpp
     structural/fanin.cpp
     structural/fanin_consumer.cpp
@@ -312,6 +321,7 @@ mqb_add_test(core_engine LABEL unit SOURCES engine_test.cpp route/route_shutdown
 mqb_add_test(core_route_parts SINGLE_THREADED LABEL unit SOURCES route/dispatch_queue_test.cpp route/flight_sender_test.cpp route/flusher_test.cpp
     route/retry_order_test.cpp route/route_health_test.cpp route/route_reader_test.cpp route/route_tasks_test.cpp route/send_plan_test.cpp route/stall_test.cpp
     LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_waiting SINGLE_THREADED LABEL unit SOURCES waiting/waiting_room_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp released_texts_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -10,7 +10,6 @@ namespace mqb::core {
 
 class ledger_watcher;
 class route_points;
-struct waiting_message;
 
 // Threads: called on the route's coroutine, except for on_retry. No function may block.
 class route_observer {
@@ -44,8 +43,6 @@ public:
     [[nodiscard]] virtual ledger_watcher* watcher() noexcept { return nullptr; }
     // The same for the ledger of the messages that come back from the waiting_store. They pass none of the input's steps.
     [[nodiscard]] virtual ledger_watcher* watcher_of_stored() noexcept { return nullptr; }
-    // A message is about to be stored, or stays stored for a further attempt. Its fate in the ledger is then `postponed`.
-    virtual void on_postponed(const waiting_message& /*waiting*/) noexcept {}
     // Asked before each read, so that a host can change route_definition::byte_share while the route runs.
     [[nodiscard]] virtual std::uint64_t byte_share(std::uint64_t defined) const noexcept { return defined; }
 };

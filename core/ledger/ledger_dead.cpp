@@ -128,6 +128,7 @@ void ledger::add_letter(bury_op& op, const entry_place& place, death why) {
     if (policy_.receipts) b->redelivery_of(index).note.receipts = policy_.receipts->saved(what->id);
     failure_note& note = op.notes.emplace_back(b->redelivery_of(index).note);
     note.error = show_quotations(note.error);
+    note.is_past_input_steps = policy_.is_past_input_steps;
     op.all.push_back({policy_.route, why, &note, what});
 }
 

@@ -149,6 +149,11 @@ void dispatch_queue::note_settled(const flight& settled) {
     for (const settle_entry& entry : settled.entries) keyed_->finish(settled.sequence, entry.index);
 }
 
+void dispatch_queue::note_departures(const flight& part) {
+    if (!keyed_) return;
+    for (const std::uint32_t index : part.departed) keyed_->finish(part.sequence, index);
+}
+
 void dispatch_queue::release(flight& ended) {
     --ended.slot->busy;
     if (ended.first_failed_at != 0) --ended.slot->failed;

@@ -37,6 +37,8 @@ public:
     static void note_first_failure(const flight& failed) noexcept { ++failed.slot->failed; }
     // The input has the flight's `entries`, so the next messages of their keys may go.
     void note_settled(const flight& settled);
+    // The same for its `departed` messages.
+    void note_departures(const flight& part);
     void release(flight& ended);
     // Returns whether that has ended a flight with unsettled messages.
     bool drop_waiting();

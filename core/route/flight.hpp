@@ -105,9 +105,19 @@ struct flight {
     bool is_recalled = false;              // its present or next send is cancelled for a skip, which uses no attempts
     std::optional<std::uint32_t> skipped;  // the message of the batch that the review of that send rejects
 
+    std::vector<std::uint32_t> departed;  // the messages of the batch that the waiting room has taken since the last send began
+
     // The messages of its present or next send.
     [[nodiscard]] message_list sent_messages() const noexcept {
         return index.empty() ? messages : message_list{std::span<const message>{again}};
+    }
+
+    // These are the messages of its next send.
+    void keep_only(std::vector<std::uint32_t> indexes, std::vector<std::uint32_t> times) {
+        index = std::move(indexes);
+        tried = std::move(times);
+        again.clear();
+        for (const std::uint32_t kept : index) again.push_back(messages.copy(kept));
     }
 
     [[nodiscard]] std::uint32_t tries_of(std::uint32_t k) const noexcept { return tried.empty() ? 0 : tried[k]; }

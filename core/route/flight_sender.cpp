@@ -1,6 +1,7 @@
 #include "core/route/flight_sender.hpp"
 
 #include "core/route/output_distance.hpp"
+#include "core/waiting/waiting_room.hpp"
 
 #include <algorithm>
 
@@ -20,8 +21,9 @@ void spare_attempts(flight& interrupted) {
 }  // namespace
 
 flight_sender::flight_sender(route_context& context, route_health& health, const send_plan& plan, dispatch_queue& queue, flusher& flushes,
-                             const input_chain& input, consumer& source, leaf_gate* gate)
-    : context_(context), health_(health), plan_(plan), queue_(queue), flushes_(flushes), input_(input), source_(source), gate_(gate) {
+                             const input_chain& input, consumer& source, leaf_gate* gate, waiting_room* room)
+    : context_(context), health_(health), plan_(plan), queue_(queue), flushes_(flushes), input_(input), source_(source), gate_(gate),
+      room_(room) {
     if (plan.forbids_gaps) order_.forbid_gaps();
 }
 
@@ -32,6 +34,7 @@ bool flight_sender::send_ready() {
         has_sent = true;
         send(order_.take_oldest());
     }
+    if (!knows_keys()) return has_sent;
     for (route_slot& slot : queue_.slots()) {
         for (std::uint32_t begun = 0; queue_.has_room(slot, begun, context_.links.settling()) && may_send(); ++begun) {
             flight* const next = queue_.take(slot);
@@ -49,7 +52,7 @@ bool flight_sender::send_ready() {
 void flight_sender::drop_forbidden() {
     if (!shutdown_.is_hurrying() && !shutdown_.drops_unsent() && !order_.has_gap()) return;
     while (flight* const retry = order_.take_due()) end(*retry);
-    if (!shutdown_.drops_unsent() && !order_.has_gap()) return;
+    if (!shutdown_.drops_unsent() && !order_.has_gap() && knows_keys()) return;
     if (queue_.drop_waiting()) order_.note_returned();
     context_.publish_bytes(input_.book->bytes());
 }
@@ -76,7 +79,32 @@ void flight_sender::adopt(flight& fresh) {
     };
 }
 
+bool flight_sender::knows_keys() const noexcept { return room_ == nullptr || room_->knows_keys(); }
+
+// The sends of one key start in order, so this is where its later messages join one that waits.
+void flight_sender::leave_behind_keys(flight& next) {
+    const message_list messages = next.sent_messages();
+    flight::remainder left;
+    for (std::uint32_t position = 0; position < messages.count; ++position) {
+        const std::uint32_t index = next.batch_index(position);
+        if (room_->put_behind_key({next.batch, index}, messages.copy(position), next.tries_of(position)))
+            next.departed.push_back(index);
+        else
+            left.add(index, next.tries_of(position));
+    }
+    if (next.departed.empty()) return;
+    next.keep_only(std::move(left.index), std::move(left.tried));
+    next.unsettled -= static_cast<std::uint32_t>(next.departed.size());
+    queue_.note_departures(next);
+    next.departed.clear();
+}
+
 void flight_sender::send(flight& next) {
+    next.departed.clear();
+    if (room_ != nullptr && room_->may_block() && !next.is_recalled) {
+        leave_behind_keys(next);
+        if (next.unsettled == 0) return end(next);
+    }
     next.at = flight::stage::sending;
     next.responses.clear();
     order_.note_send_started();
@@ -86,12 +114,14 @@ void flight_sender::send(flight& next) {
     next.send.outcomes = list<outcome>{next.outcomes};
     next.send.texts.clear();
     next.sent_ns = context_.observed_ns();
+    if (context_.waits_in != waiting_place::step) context_.notes->begin_send(&next, next.send.messages);
     const status answer = next.is_recalled ? status::cancelled : next.slot->top->send(next.send);
     if (answer != status::pending) on_sent(next, answer);
 }
 
 void flight_sender::on_sent(flight& sent, status answer) {
     if (&sent == recalled_) return hold(answer);
+    if (context_.waits_in != waiting_place::step) context_.notes->end_send(&sent);
     order_.note_send_ended();
     flushes_.note_send_ended(sent.slot->number);
     context_.meter.on_send_completed();
@@ -115,6 +145,7 @@ void flight_sender::on_sent(flight& sent, status answer) {
     const bool had_failed = sent.first_failed_at != 0;
     if (sent.is_recalled || answer == status::bad_config) spare_attempts(sent);
     review_.review(sent, answer);
+    queue_.note_departures(sent);
     sent.is_recalled = false;
     sent.skipped.reset();
     if (!had_failed && sent.first_failed_at != 0) dispatch_queue::note_first_failure(sent);
@@ -201,6 +232,7 @@ void flight_sender::end(flight& ended) {
     ended.is_recalled = false;
     if (&ended == recalled_) recalled_ = nullptr;
     if (gate_ != nullptr) gate_->end(ended.slot->number);
+    if (ended.unsettled != 0 && room_ != nullptr && context_.definition.order_by && room_->owns(ended.batch)) order_.forbid_gaps();
     if (ended.unsettled != 0) order_.note_returned();
     queue_.release(ended);
     context_.publish_bytes(input_.book->bytes());

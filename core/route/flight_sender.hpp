@@ -18,9 +18,9 @@ namespace mqb::core {
 //   - A hurrying route retries nothing. The flight ends, and the ledger returns its unsettled messages to the source.
 class flight_sender {
 public:
-    // `source` is the top of `input`. `gate` is null without workers. `flushes` has a target for each slot.
+    // `source` is the top of `input`. `gate` is null without workers. If there is a `room`, it is also `source`. `flushes` has a target for each slot.
     flight_sender(route_context& context, route_health& health, const send_plan& plan, dispatch_queue& queue, flusher& flushes,
-                  const input_chain& input, consumer& source, leaf_gate* gate);
+                  const input_chain& input, consumer& source, leaf_gate* gate, waiting_room* room = nullptr);
 
     // Starts every send that is allowed now, retries first. Returns whether there was any.
     bool send_ready();
@@ -38,11 +38,14 @@ public:
 
     [[nodiscard]] std::uint32_t sending() const noexcept { return order_.sending(); }
     [[nodiscard]] bool is_settling() const;
+    [[nodiscard]] ledger& ledger_of(const flight& one) const { return review_.ledger_of(one); }
 
 private:
     [[nodiscard]] bool may_send() { return order_.may_send() && !shutdown_.has_failed(); }
     void drop_forbidden();
     void adopt(flight& fresh);
+    [[nodiscard]] bool knows_keys() const noexcept;
+    void leave_behind_keys(flight& next);
     void send(flight& next);
     void on_sent(flight& sent, status answer);
     void hold(status answer);
@@ -62,8 +65,9 @@ private:
     const input_chain& input_;
     consumer& source_;
     leaf_gate* const gate_;
+    waiting_room* const room_;
     retry_order order_{plan_.pipelines_in_order};
-    send_review review_{context_, health_, plan_, order_, *input_.book};
+    send_review review_{context_, health_, plan_, order_, *input_.book, room_, queue_.flights()};
     plain_acks acks_;
     flight* recalled_ = nullptr;
     std::optional<status> held_answer_;  // of its send, while it is held

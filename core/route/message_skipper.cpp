@@ -74,6 +74,7 @@ status message_skipper::start(control_call& request) {
     // In a shared transaction, a failed send has aborted everything, so the ledger waits for the message's next delivery.
     flight* const sent = context_.definition.requires_exactly_once ? nullptr : stalls_.finder().flight_of(front->subject);
     is_in_flight_ = sent != nullptr;
+    book_ = is_in_flight_ ? &sender_.ledger_of(*sent) : input_.book.get();
     batch_index_.reset();
     if (is_in_flight_) sender_.recall(*sent);
     return status::pending;
@@ -87,7 +88,7 @@ void message_skipper::advance() {
     }
     const bool is_in_use = target_.held_in == front_message::place::step && reader_.is_receiving();
     if (phase_ == phase::announcing && !tasks_.is_announcing_skip() && !is_in_use) order_dead_letter();
-    if (phase_ == phase::storing && input_.book->has_missed_skip()) give_up("it has been delivered or returned meanwhile");
+    if (phase_ == phase::storing && book_->has_missed_skip()) give_up("it has been delivered or returned meanwhile");
 }
 
 bool message_skipper::is_recalled() {
@@ -103,7 +104,7 @@ bool message_skipper::is_recalled() {
 }
 
 void message_skipper::order_dead_letter() {
-    ledger& book = *input_.book;
+    ledger& book = *book_;
     phase_ = phase::storing;
     if (target_.held_in == front_message::place::step) {
         book.take_back([this] {
@@ -130,7 +131,7 @@ void message_skipper::on_skipped(std::string_view problem) {
 
 void message_skipper::give_up(const std::string& reason) {
     if (phase_ == phase::idle) return;
-    const bool is_under_way = !input_.book->withdraw_skip() && phase_ == phase::storing;
+    const bool is_under_way = !book_->withdraw_skip() && phase_ == phase::storing;
     tasks_.withdraw_skip();
     sender_.release();
     complete(is_under_way ? "its dead letter has not been stored yet; the message is acknowledged when it is"

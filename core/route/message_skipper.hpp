@@ -48,6 +48,7 @@ private:
     route_reader& reader_;
     flight_sender& sender_;
     const input_chain& input_;
+    ledger* book_ = input_.book.get();  // that has the message
     phase phase_ = phase::idle;
     control_call* request_ = nullptr;
     front_message target_;  // without its buffers

@@ -87,7 +87,7 @@ private:
     // A flight that returned only because of an earlier one waits for that one anyway.
     [[nodiscard]] bool needs_backoff(const flight& failed, const call_pool<flight>& all) const {
         const bool is_untried = std::ranges::all_of(failed.tried, [](std::uint32_t tries) { return tries == 0; });
-        if (state_ == state::gathering_unblocked && is_untried) return false;
+        if ((state_ == state::gathering_unblocked || !failed.departed.empty()) && is_untried) return false;
         const auto is_ahead = [&](const flight& other) {
             return other.sequence < failed.sequence && (other.at == flight::stage::sending || other.at == flight::stage::pausing);
         };

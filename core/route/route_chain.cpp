@@ -91,7 +91,12 @@ instance_context context_for(const chain_parts& parts, const std::string& path, 
     out.byte_share = d.byte_share;
     out.longest_pause_ns = to_ns(d.reconnect_interval);
     out.inner = inner;
-    out.nested = nested_of(parts, path, nested);
+    chain_parts inner_parts = parts;
+    // A request decides at its first failure what it forwards, and would be repeated for a message that comes back.
+    if (type == "request" || parts.dead_letters != dead_letter_role::none) inner_parts.notes = nullptr;
+    out.nested = nested_of(inner_parts, path, nested);
+    out.notes = inner_parts.notes;
+    out.serves_step = parts.serves_step;
     const std::string identity = state_path(d, path);
     // What workers have of their own has a folder of its own too.
     const std::string worker = parts.worker == 0 ? std::string{} : '#' + std::to_string(parts.worker);
@@ -248,6 +253,7 @@ boost::asio::awaitable<result<promises>> wrap(chain_parts parts, const endpoint_
             chain_parts own_parts = parts;
             if (!step.nested.empty() && step_traits(step, parts.middlewares).takes_failures)
                 own_parts.dead_letters = dead_letter_role::destination;
+            if (!step.nested.empty()) own_parts.serves_step = true;
             instance_context context = context_for(own_parts, step.path, step.type, step.nested, inner);
             context.send_window = std::max(context.send_window, parts.definition.send_window_ceiling);  // a step divides its budget by it
             if (which == consumer_side && parts.definition.steps_keep_order) context.keeps_order = true;

@@ -40,6 +40,8 @@ struct chain_parts {
     bool uses_stamps = false;
     dead_letter_role dead_letters = dead_letter_role::none;
     position_exchange* positions = nullptr;  // null: the outputs are not asked for theirs
+    resume_notes* notes = nullptr;           // these two as in instance_context
+    bool serves_step = false;
 };
 
 // Leaf, connection, ledger, then the middlewares from the bottom of their list up.

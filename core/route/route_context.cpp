@@ -2,6 +2,7 @@
 
 #include "core/fallible_order_key.hpp"
 #include "core/route/stamp_roles.hpp"
+#include "core/route/waiting_place.hpp"
 
 namespace mqb::core {
 
@@ -21,14 +22,38 @@ std::vector<limiting_part> metered_parts(const route_definition& route) {
     return parts;
 }
 
+bool uses_waiting_store(const route_context& route) {
+    const route_definition& written = route.definition;
+    if (route.environment.waiting == nullptr || !written.replayed_route.empty()) return false;
+    return route.waits_in == waiting_place::store || (written.has_stored_messages && !written.requires_exactly_once && !route.uses_stamps);
+}
+
+std::unique_ptr<resume_notes> notes_for(const route_context& route) {
+    constexpr std::uint64_t min_budget = 64U << 20U;
+    if (route.waits_in == waiting_place::step && !route.reads_waiting_store) return nullptr;
+    return std::make_unique<resume_notes>(route.definition.output, 8 * std::max(route.definition.max_in_flight_bytes, min_budget));
+}
+
 }  // namespace
 
 route_context::route_context(route_definition written, const route_environment& in, route_hooks hooks)
     : uses_stamps(core::uses_stamps(written, in.endpoints, in.middlewares)),
       definition(with_order_warning(effective_definition(std::move(written), in.endpoints, in.middlewares), in.log)), environment(in),
+      waits_in(uses_stamps ? waiting_place::step : waiting_place_of(definition, in.middlewares)),
+      reads_waiting_store(uses_waiting_store(*this)), notes(notes_for(*this)),
       waiter(box, *clock, in.executor, std::move(hooks.before_events)),
       shutdown(*clock, definition.shutdown_timeout, std::move(hooks.on_late), [this] { return hand_over_overdue_stop(); }),
       meter(metered_parts(definition), 1 + definition.input.middlewares.size()), on_failure_(std::move(hooks.on_failure)) {}
+
+ledger_totals route_context::totals() const noexcept {
+    using all = ledger_totals;
+    ledger_totals sum = counters.totals();
+    const ledger_totals stored = counters_of_stored.totals();
+    for (const auto member : {&all::received, &all::delivered, &all::replied, &all::filtered, &all::duplicate, &all::discarded,
+                              &all::dead_lettered, &all::rejected, &all::nacked, &all::returned, &all::in_flight, &all::postponed})
+        sum.*member += stored.*member;
+    return sum;
+}
 
 void route_context::fail(std::string cause, bool needs_operator, cause_code code) {
     if (shutdown.has_failed()) return;

@@ -8,6 +8,7 @@
 #include "core/route/route_status.hpp"
 #include "core/route/route_waiter.hpp"
 #include "core/route_observer.hpp"
+#include "core/waiting/resume_notes.hpp"
 
 namespace mqb::core {
 
@@ -50,11 +51,16 @@ public:
     [[nodiscard]] bool drains() const noexcept { return definition.drain || shutdown.empties_source(); }
     // The time for an observer's latencies. Without one, the clock is not read.
     [[nodiscard]] std::uint64_t observed_ns() const noexcept { return observer != nullptr ? clock->now_steady() : 0; }
+    // Of both ledgers. Any thread.
+    [[nodiscard]] ledger_totals totals() const noexcept;
     void publish_bytes(std::uint64_t bytes) noexcept { bytes_in_flight.add(bytes - bytes_in_flight.get()); }
 
     const bool uses_stamps;
     const route_definition definition;
     const route_environment environment;
+    const waiting_place waits_in;
+    const bool reads_waiting_store;
+    const std::unique_ptr<resume_notes> notes;                    // null unless the route has a waiting_room
     route_observer* const observer = environment.observer.get();  // may be null
     route_points* const points = observer != nullptr ? observer->points() : nullptr;
     borrower_log log_of_borrower{environment.log};
@@ -66,6 +72,7 @@ public:
     route_status status;
     operator_requests requests{box, shutdown};
     ledger_counters counters;
+    ledger_counters counters_of_stored;  // of the messages that come back from the waiting_store
     counter bytes_in_flight;
     limit_meter meter;
     inner_retries retries_inside{*clock};

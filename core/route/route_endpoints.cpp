@@ -26,6 +26,7 @@ void route_endpoints::on_state(bool connected, std::string_view cause) {
 void route_endpoints::on_lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns, std::uint64_t /*token*/) {
     if (!input) return;
     for (const auto& middleware : input->middlewares) middleware->lanes_ending(lanes, deadline_ns);
+    if (room != nullptr) room->lanes_ending(lanes, deadline_ns);
 }
 
 void route_endpoints::publish_next_try(std::uint64_t creation_ns) {

@@ -42,7 +42,12 @@ public:
     void pause(std::optional<std::string> failure = {}, cause_code code = cause_code::other);
     void resume();
     [[nodiscard]] bool is_paused() const noexcept { return is_paused_; }
+    [[nodiscard]] bool is_paused_for(cause_code code) const noexcept { return is_paused_ && pause_code_ == code; }
     [[nodiscard]] bool is_paused_by_failure() const noexcept { return is_paused_ && pause_failure_; }
+    // Why the route is paused, if that is because a dead letter cannot be stored.
+    [[nodiscard]] std::optional<std::string> dead_letter_obstacle() const {
+        return is_paused_ && pause_code_ == cause_code::dead_letters_unwritable ? pause_failure_ : std::nullopt;
+    }
 
     void note_retry(const retry_notice& notice);
     void note_send_succeeded() {

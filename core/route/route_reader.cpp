@@ -1,14 +1,15 @@
 #include "core/route/route_reader.hpp"
 
 #include "core/route/retry_order.hpp"
+#include "core/waiting/waiting_room.hpp"
 
 #include <algorithm>
 
 namespace mqb::core {
 
 route_reader::route_reader(route_context& context, const route_health& health, route_tasks& tasks, dispatch_queue& queue,
-                           const input_chain& input, consumer& source)
-    : context_(context), health_(health), tasks_(tasks), queue_(queue), ledger_(*input.book), source_(source),
+                           const input_chain& input, consumer& source, waiting_room* room)
+    : context_(context), health_(health), tasks_(tasks), queue_(queue), ledger_(*input.book), source_(source), room_(room),
       has_middlewares_(!input.middlewares.empty()) {
     receive_.owner = this;
     receive_.done = [](call& ended, status answer) noexcept { static_cast<own_receive&>(ended).owner->on_received(answer); };
@@ -21,6 +22,7 @@ bool route_reader::may_read() const noexcept {
         return !receive_.is_pending && makes_progress && !context_.shutdown.drops_unsent() && links.would_lose();
     }
     if (is_waiting() || (health_.is_paused() && links.batches_read_ahead == 0) || !queue_.wants_more()) return false;
+    if (room_ != nullptr && room_->is_backlogged()) return false;
     if (ledger_.has_due() || links.hold_messages()) return true;
     if (state_ == input_state::ended) return false;
     if (state_ == input_state::provisional) return is_all_settled() && !tasks_.holds_input();
@@ -66,6 +68,15 @@ bool route_reader::read() {
     return true;
 }
 
+// Only the delivery of due messages makes room in a full store.
+bool route_reader::read_due() {
+    if (room_ == nullptr || context_.shutdown.is_stopping() || !queue_.wants_more()) return false;
+    if (health_.is_paused() && !health_.is_paused_for(cause_code::waiting_unwritable)) return false;
+    const std::optional<due_batch> due = room_->take_due();
+    if (due) queue_.add(due->handle, due->messages, context_.observed_ns());
+    return due.has_value();
+}
+
 void route_reader::on_received(status answer) {
     receive_.is_pending = false;
     switch (answer) {
@@ -85,6 +96,7 @@ void route_reader::on_received(status answer) {
     last_failure_.failures = 0;
     if (state_ == input_state::provisional) state_ = input_state::open;
     if (context_.observer != nullptr) context_.observer->on_received(receive_.messages);
+    if (room_ != nullptr) room_->note_received(receive_.messages);
     queue_.add(receive_.batch, receive_.messages, context_.observed_ns());
     context_.publish_bytes(ledger_.bytes());
 }

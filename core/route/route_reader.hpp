@@ -7,6 +7,8 @@
 
 namespace mqb::core {
 
+class waiting_room;
+
 // The input is in one of three states:
 //
 //   open          More may come.
@@ -22,10 +24,12 @@ class route_reader {
 public:
     // `source` is the top of `input`.
     route_reader(route_context& context, const route_health& health, route_tasks& tasks, dispatch_queue& queue, const input_chain& input,
-                 consumer& source);
+                 consumer& source, waiting_room* room = nullptr);
 
     // Starts a receive if one is due. Returns whether it has completed at once.
     bool read();
+    // Passes a batch of due messages from the waiting room to the queue. Returns whether there was one.
+    bool read_due();
     [[nodiscard]] bool may_read() const noexcept;
     // Tells an in-process source to accept nothing more, so that it can be read to its end.
     void announce_stop();
@@ -65,6 +69,7 @@ private:
     dispatch_queue& queue_;
     ledger& ledger_;
     consumer& source_;
+    waiting_room* const room_;  // may be null
     const bool has_middlewares_;
     input_state state_ = input_state::open;
     own_receive receive_;

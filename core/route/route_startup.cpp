@@ -104,6 +104,7 @@ route_startup::attempt route_startup::try_output() {
     chain_parts parts = parts_of(route_.has_workers() ? endpoints_.shared_by_workers : route_);
     parts.positions = &tasks_.positions();
     parts.positions->clear_outputs();
+    parts.notes = context_.notes.get();
     return keep_or_discard(make_output(parts), endpoints_.output);
 }
 
@@ -150,18 +151,19 @@ route_startup::attempt route_startup::try_workers(std::shared_ptr<void> owner) {
         const auto worker = std::make_shared<route_worker>(*endpoints_.entries[slot], context_.box, environment_);
         report_retries(worker->links(), context_);
         chain_probes& probes = *endpoints_.probes[1 + slot];
-        const chain_parts parts{route_,
-                                environment_.endpoints,
-                                environment_.middlewares,
-                                context_.log,
-                                worker->box(),
-                                worker->clock(),
-                                context_.counters,
-                                &worker->links(),
-                                &environment_.directory_of,
-                                slot,
-                                &probes,
-                                context_.uses_stamps};
+        chain_parts parts{route_,
+                          environment_.endpoints,
+                          environment_.middlewares,
+                          context_.log,
+                          worker->box(),
+                          worker->clock(),
+                          context_.counters,
+                          &worker->links(),
+                          &environment_.directory_of,
+                          slot,
+                          &probes,
+                          context_.uses_stamps};
+        parts.notes = context_.notes.get();
         std::vector<std::unique_ptr<publisher>> stack;
         auto creating = wrap_output(parts, route_.output, endpoints_.output->leaf_promises, worker->base(), stack);
         const auto created = co_await std::move(creating);

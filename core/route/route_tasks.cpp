@@ -78,7 +78,7 @@ boost::asio::awaitable<void> route_tasks::report_end(bool is_complete, publisher
     if (!is_complete || context_.shutdown.has_failed()) co_return;
 
     end_notice_.id = "input.ended";
-    end_notice_.request = end_request(context_.counters.totals());
+    end_notice_.request = end_request(context_.totals());
     end_notice_.result = output.control(end_notice_);
     while (end_notice_.is_pending() && !context_.shutdown.is_too_late()) co_await context_.waiter.next_events();
     const status answer = end_notice_.result;

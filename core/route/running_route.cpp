@@ -5,6 +5,7 @@
 #include "core/route/message_skipper.hpp"
 #include "core/route/route_reader.hpp"
 #include "core/route/route_startup.hpp"
+#include "core/waiting/waiting_room.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
@@ -39,13 +40,17 @@ failure_policy policy_for(const route_context& context, const send_plan& plan) {
 
 // The parts that messages pass: reader -> queue -> sender. The last two members step in if one does not get through.
 struct running_route::message_path {
-    message_path(route_context& context, route_health& health, route_tasks& tasks, route_endpoints& endpoints, const send_plan& chosen)
-        : plan(chosen), input(*endpoints.input), book(*input.book), queue(context.definition, plan, endpoints.source(), endpoints.entries),
-          flushes(context, context.definition.output.path), reader(context, health, tasks, queue, input, endpoints.source()),
-          sender(context, health, plan, queue, flushes, input, endpoints.source(), endpoints.gate ? &*endpoints.gate : nullptr),
+    message_path(route_context& context, route_health& health, route_tasks& tasks, route_endpoints& endpoints, const send_plan& chosen,
+                 const failure_policy& policy)
+        : plan(chosen), input(*endpoints.input), book(*input.book),
+          room(context.notes ? std::make_unique<waiting_room>(context, endpoints.source(), book, policy) : nullptr),
+          settled_at(room ? *room : endpoints.source()), queue(context.definition, plan, settled_at, endpoints.entries),
+          flushes(context, context.definition.output.path), reader(context, health, tasks, queue, input, endpoints.source(), room.get()),
+          sender(context, health, plan, queue, flushes, input, settled_at, endpoints.gate ? &*endpoints.gate : nullptr, room.get()),
           stalls(context, health, plan, queue, reader, input, tasks.positions().destinations()),
           skipper(context, health, tasks, stalls, reader, sender, input) {
         for (publisher* entry : endpoints.entries) flushes.add_target(*entry);
+        endpoints.room = room.get();
     }
 
     [[nodiscard]] bool has_calls() const noexcept { return reader.is_receiving() || queue.taken() != 0 || flushes.is_pending(); }
@@ -54,6 +59,8 @@ struct running_route::message_path {
     const send_plan plan;
     const input_chain& input;
     ledger& book;
+    const std::unique_ptr<waiting_room> room;  // null unless messages can leave a send to wait
+    consumer& settled_at;
     dispatch_queue queue;
     flusher flushes;
     route_reader reader;
@@ -94,6 +101,7 @@ void running_route::control_input(std::string name, std::string request, control
 
 route_snapshot running_route::snapshot() const {
     route_snapshot view = context_->status.snapshot(context_->counters, context_->bytes_in_flight, *context_->clock);
+    if (context_->reads_waiting_store) view.totals = context_->totals();
     view.lag = context_->requests.lag();
     if (view.state == route_state::running || view.state == route_state::draining) view.limits = context_->meter.recent();
     const bool has_backlog = view.lag && (view.lag->messages.value_or(0) != 0 || view.lag->bytes.value_or(0) != 0);
@@ -141,11 +149,11 @@ boost::asio::awaitable<bool> running_route::create() {
     failure_policy policy = policy_for(*context_, plan);
     policy.store = endpoints_->dead_letters.get();
     policy.listener = this;
-    input.book->set_policy(std::move(policy));
+    input.book->set_policy(policy);
     input.book->set_most_bytes(definition().max_in_flight_bytes);
     auto creating_slots = startup_->create_slots(plan, shared_from_this());
     const bool has_slots = co_await std::move(creating_slots);
-    if (has_slots) path_ = std::make_unique<message_path>(*context_, *health_, *tasks_, *endpoints_, plan);
+    if (has_slots) path_ = std::make_unique<message_path>(*context_, *health_, *tasks_, *endpoints_, plan, policy);
     co_return has_slots;
 }
 
@@ -160,12 +168,13 @@ boost::asio::awaitable<void> running_route::move_messages() {
         context.box.deliver_all();
         serve_requests();
         path.skipper.update();
-        const bool has_read = path.reader.read();
+        const bool has_due = path.reader.read_due();
+        const bool has_read = path.reader.read() || has_due;
         const bool has_sent = send_ready();
         context.publish_bytes(path.book.bytes());
         if (!health_->outage_cause().empty()) endpoints_->publish_next_try();  // a link schedules it after reporting the loss
         if (is_over()) co_return;
-        if (health_->is_paused())
+        if (health_->is_paused() && !health_->is_paused_for(cause_code::waiting_unwritable))
             context.status.set_quiet(!path.reader.is_receiving() && path.queue.is_empty() && context.links.batches_read_ahead == 0);
         tasks_->update(path.queue.taken() != 0);
         path.stalls.update();
@@ -195,6 +204,7 @@ bool running_route::is_over() const noexcept {
     if (context_->shutdown.is_too_late()) return true;
     if (!path_->is_idle()) return false;
     if (context_->shutdown.is_stopping()) return !path_->reader.may_read();
+    if (path_->room && !path_->room->is_empty()) return false;
     return path_->reader.has_ended() && path_->book.is_empty() && !context_->links.hold_messages();
 }
 
@@ -215,6 +225,7 @@ void running_route::serve_requests() {
     check_fence();
     if (requests.wants_stop() && !context_->shutdown.is_stopping() && !begin_emptying()) begin_hurrying();
     requests.serve(path_->book);
+    if (path_->room) follow_waiting_store();
     const bool wants_pause = requests.wants_pause();
     if (wants_pause == health_->is_paused() || context_->shutdown.is_stopping()) return;
     if (wants_pause) {
@@ -223,8 +234,16 @@ void running_route::serve_requests() {
     } else {
         context_->links.reads = chain_links::reading::ahead;  // also for a receive that began in the pause
         path_->book.resume();
+        if (path_->room) path_->room->resume();
         health_->resume();
     }
+}
+
+void running_route::follow_waiting_store() {
+    constexpr cause_code code = cause_code::waiting_unwritable;
+    const std::string_view obstacle = path_->room->obstacle();
+    if (!obstacle.empty() && !health_->is_paused()) on_halt(code, obstacle);
+    if (obstacle.empty() && health_->is_paused_for(code)) context_->requests.set_paused(false);
 }
 
 // What the ledger reports.
@@ -300,6 +319,7 @@ void running_route::on_late() {
     }
     endpoints_->dead_letter_flusher.cancel();
     endpoints_->input->book->cancel_burials();
+    if (path_ && path_->room) path_->room->give_up();
     stop_links();
 }
 
@@ -336,6 +356,9 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
     }
     if (!shutdown.is_too_late()) {
         co_await path.flushes.finish(&output);
+        if (path.room) path.room->wind_down();
+        while (path.room && !shutdown.is_late() && path.room->is_writing()) co_await waiter.next_events();
+        if (path.room) path.room->give_up();
         path.input.give_back(links);
         while (!shutdown.is_too_late() && links.settling() != 0) co_await waiter.next_events();
         path.book.return_waiting();
@@ -360,7 +383,8 @@ boost::asio::awaitable<bool> running_route::come_to_rest() {
 
 bool running_route::is_at_rest() const noexcept {
     return path_->is_idle() && !path_->reader.is_waiting() && startup_->is_at_rest() && health_->is_at_rest() && tasks_->is_at_rest() &&
-           endpoints_->is_at_rest() && path_->stalls.is_at_rest() && path_->skipper.is_at_rest();
+           endpoints_->is_at_rest() && path_->stalls.is_at_rest() && path_->skipper.is_at_rest() &&
+           (!path_->room || path_->room->is_at_rest());
 }
 
 boost::asio::awaitable<bool> running_route::close() {
@@ -394,9 +418,9 @@ void running_route::finish() {
     const ledger_totals totals = context_->counters.totals();
     if (endpoints_->input && endpoints_->input->book->count_held() != totals.in_flight)
         context_->fail_permanently("internal error: the number of messages in the ledger differs from its in-flight counter");
-    if (!totals.is_exact())
-        context_->fail_permanently("the ledger does not add up: received " + std::to_string(totals.received) + ", accounted " +
-                                   std::to_string(totals.accounted()));
+    if (const ledger_totals both = context_->totals(); !both.is_exact())
+        context_->fail_permanently("the ledger does not add up: received " + std::to_string(both.received) + ", accounted " +
+                                   std::to_string(both.accounted()));
     route_state end = context_->requests.wants_stop() ? route_state::stopped : route_state::completed;
     if (shutdown.has_failed()) end = route_state::failed;
     context_->status.set_state(end, {});

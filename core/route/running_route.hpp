@@ -59,6 +59,7 @@ private:
     [[nodiscard]] bool is_over() const noexcept;
     [[nodiscard]] route_wait current_wait() const noexcept;
     void serve_requests();
+    void follow_waiting_store();
 
     void check_fence();
     [[nodiscard]] bool begin_emptying();

@@ -1,5 +1,7 @@
 #include "core/route/send_review.hpp"
 
+#include "core/waiting/waiting_room.hpp"
+
 #include <algorithm>
 
 namespace mqb::core {
@@ -28,12 +30,9 @@ void add_responses(flight& sent) {
 void reduce_to(flight& sent, flight::remainder left) {
     const bool has_progress = left.index.empty() || left.index.front() != sent.batch_index(0);
     if (has_progress) sent.tries = 0;
-    sent.index = std::move(left.index);
-    sent.tried = std::move(left.tried);
-    sent.again.clear();
-    for (const std::uint32_t index : sent.index) sent.again.push_back(sent.messages.copy(index));
+    sent.keep_only(std::move(left.index), std::move(left.tried));
     sent.send.delay_ns = left.not_before_ns;
-    sent.unsettled -= static_cast<std::uint32_t>(sent.entries.size());
+    sent.unsettled -= static_cast<std::uint32_t>(sent.entries.size() + sent.departed.size());
 }
 
 }  // namespace
@@ -52,6 +51,10 @@ void send_review::review(flight& sent, status answer) {
         is_exhausted = (sent.outcomes[position].flags & exhausted) != 0;
     }
     add_responses(sent);
+    if (room_ != nullptr) {
+        for (const settle_entry& entry : sent.entries)
+            if (entry.what != disposition::nack) context_.notes->forget(sent.messages[entry.index].id);
+    }
 
     const bool has_nack = std::ranges::find(sent.entries, disposition::nack, &settle_entry::what) != sent.entries.end();
     const bool is_undone = has_nack || !left.index.empty();
@@ -84,6 +87,7 @@ void send_review::note_front(flight& sent, const flight::remainder& left, status
 
 // A send that only waited behind a failed one must not hide that one's reason. Either of them may complete first.
 bool send_review::is_worth_reporting(const flight& sent, status answer, std::string_view reason) const {
+    if (!sent.departed.empty() && answer == status::ok) return false;
     if (!reason.empty()) return !(sent.came_back_unsent() && order_.is_gathering() && health_.is_in_trouble());
     const bool is_cancelled_by_stop = context_.shutdown.is_hurrying() && answer == status::cancelled;
     const bool may_precede_failure = plan_.pipelines_in_order && sent.first_failed_at == 0;
@@ -97,7 +101,44 @@ void send_review::decide(flight& sent, std::uint32_t position, flight::remainder
     if (result.sent() == send_result::refused) return reject(sent, position, death::refused, left);
     if (result.sent() == send_result::give_back && plan_.can_nack)
         return add_entry(sent, position, disposition::nack, given_back, result.number);
-    decide_retry(sent, position, left);
+    if (room_ == nullptr || !postpone(sent, position, left)) decide_retry(sent, position, left);
+}
+
+ledger& send_review::ledger_of(const flight& sent) const { return room_ != nullptr ? room_->ledger_of(sent.batch) : ledger_; }
+
+// Returns whether a step has asked for a wait. If the message cannot leave yet, the step asks again when it is next sent.
+bool send_review::postpone(flight& sent, std::uint32_t position, flight::remainder& left) {
+    const std::uint32_t index = sent.batch_index(position);
+    const message subject = sent.messages.copy(index);
+    const std::optional<resume_note> wait = context_.notes->take_wait(subject.id);
+    if (!wait) return false;
+    if (would_overtake(sent, subject, left)) {
+        left.add(index, sent.tries_of(position));
+        return true;
+    }
+    failure_note note = note_of(sent, position);
+    note.attempts = static_cast<std::uint32_t>(wait->attempts);
+    note.first_at = wait->first_at;
+    note.may_have_arrived = note.may_have_arrived || wait->may_have_arrived;
+    note.error = context_.log.without_secrets(note.error);
+    room_->postpone({sent.batch, index}, subject, sent.tries_of(position), std::move(note), wait->due_at);
+    sent.departed.push_back(index);
+    order_.note_set_aside();
+    return true;
+}
+
+// An earlier message of the same key is still in a flight, and would have to wait behind this one.
+bool send_review::would_overtake(const flight& sent, const message& subject, const flight::remainder& left) const {
+    if (!route_.order_by || plan_.mode == dispatch_mode::one_by_one) return false;
+    const std::uint64_t key = route_.order_by(subject);
+    const auto has_key = [&](const flight& other, std::uint32_t index) { return route_.order_by(other.messages[index]) == key; };
+    if (std::ranges::any_of(left.index, [&](std::uint32_t index) { return has_key(sent, index); })) return true;
+    return flights_.any([&](const flight& other) {
+        if (other.slot != sent.slot || other.sequence >= sent.sequence || other.unsettled == 0) return false;
+        for (std::uint32_t position = 0; position < other.sent_messages().count; ++position)
+            if (has_key(other, other.batch_index(position))) return true;
+        return false;
+    });
 }
 
 void send_review::decide_retry(flight& sent, std::uint32_t position, flight::remainder& left) {
@@ -105,14 +146,15 @@ void send_review::decide_retry(flight& sent, std::uint32_t position, flight::rem
     const outcome& result = sent.outcomes[position];
     const message& failed = sent.messages[sent.batch_index(position)];
     const bool was_tried = result.sent() != send_result::unsent;
-    const std::uint64_t delay_ns = result.sent() == send_result::again ? result.number : 0;
+    const std::uint64_t delay_ns = result.sent() == send_result::again || !was_tried ? result.number : 0;
     const bool is_independent = result.sent() == send_result::again && (result.flags & independent) != 0 && sent.tries_of(position) == 0;
     const bool is_set_aside = plan_.retries_in_place && plan_.can_nack && is_independent && !route_.asks_for_order(publisher_side);
     if (is_set_aside) order_.note_set_aside();
 
     if ((plan_.retries_in_place && !is_set_aside) || !plan_.can_nack) {
         const std::uint32_t tries = sent.tries_of(position) + (was_tried ? 1 : 0);
-        const std::uint64_t earlier = route_.counts_source_deliveries ? std::max(failed.delivery_count, 1U) - 1 : 0;
+        const bool counts_earlier = route_.counts_source_deliveries || (room_ != nullptr && room_->owns(sent.batch));
+        const std::uint64_t earlier = counts_earlier ? std::max(failed.delivery_count, 1U) - 1 : 0;
         if (was_tried && route_.max_deliveries != 0 && earlier + tries >= route_.max_deliveries)
             return reject(sent, position, death::max_deliveries, left);
         left.add(sent.batch_index(position), tries);
@@ -123,7 +165,7 @@ void send_review::decide_retry(flight& sent, std::uint32_t position, flight::rem
     const bool is_exhausted = (result.flags & exhausted) != 0;
     if (was_tried || !reason.empty())
         health_.note_retry({reason, 1, was_tried ? failed.delivery_count : 0, false, plan_.retry_stalls_input, is_exhausted});
-    ledger_.note(failed, note_of(sent, position));
+    ledger_of(sent).note(failed, note_of(sent, position));
     add_entry(sent, position, disposition::nack, reason, delay_ns);
 }
 
@@ -139,7 +181,7 @@ void send_review::reject(flight& sent, std::uint32_t position, death why, flight
     failure_note note = note_of(sent, position);
     note.why = why;
     note.has_expired = context_.links.expired.take(sent.messages[sent.batch_index(position)].id);
-    ledger_.note(sent.messages[sent.batch_index(position)], std::move(note));
+    ledger_of(sent).note(sent.messages[sent.batch_index(position)], std::move(note));
     add_entry(sent, position, disposition::reject, reason);
 }
 

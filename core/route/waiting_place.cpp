@@ -36,6 +36,7 @@ struct retry_search {
             if (traits.retries && first_long == nullptr && has_long_backoff(*step)) first_long = &*step;
             for (const nested_definition& asked : step->nested) visit(asked.endpoint, true);
         }
+        if (output.type == "request") return;
         for (const nested_definition& branch : output.nested) visit(branch.endpoint, is_inside_step);
     }
 };

@@ -6,7 +6,7 @@
 namespace mqb::core {
 
 // The first `retry` step whose messages could leave their send for a long backoff. Null if there is none. The steps of a destination
-// of dead letters, and those inside a step of the input, do not count.
+// of dead letters, and those inside a `request` or a step of the input, do not count.
 [[nodiscard]] const middleware_definition* first_long_retry(const route_definition& route, const CustomMiddlewareFactory& types);
 
 // `waits_in`, restricted to what the engine can do for this route:

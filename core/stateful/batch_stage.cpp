@@ -1,5 +1,6 @@
 #include "core/stateful/batch_stage.hpp"
 
+#include "core/stateful/stage_change_notes.hpp"
 #include "core/stateful/store_batch.hpp"
 #include "core/steps/step_keys.hpp"
 #include "core/table_marker.hpp"
@@ -46,7 +47,9 @@ message stage_item::changed() {
 batch_stage::batch_stage(std::string name, const instance_context& context)
     : clock_(context.clock), log_(context.log, std::move(name), context.route, context.path),
       max_result_bytes_(context.byte_budget ? context.buffer_budget() / (context.send_window + 2) : UINT64_MAX), keys_(context.keys),
-      condition_(keys_ && keys_->condition ? std::make_shared<step_condition>(keys_) : nullptr), expected_(0, 4 * context.byte_budget) {}
+      condition_(keys_ && keys_->condition ? std::make_shared<step_condition>(keys_) : nullptr), expected_(0, 4 * context.byte_budget),
+      has_callers_((context.input_flags & promises::returns_failures) != 0), notes_(context.notes), path_(context.path),
+      place_(path_ + '.' + log_.name()) {}
 
 std::vector<stage_item> batch_stage::items_of(const message_list& all) {
     std::vector<stage_item> out(all.count);
@@ -64,19 +67,42 @@ errand batch_stage::apply(std::vector<stage_item>& all, const attachments& with,
             one.change.metadata.emplace_back(reshaped_entry.key, reshaped_entry.value);
             continue;
         }
-        auto* known = expected_.empty() ? nullptr : expected_.find(identity_of(one.given));
-        // Copies of a message may differ in their metadata alone.
-        if (known && known->value.whole_metadata && known->value.replaced_metadata != metadata_hash(one.given)) known = nullptr;
+        std::optional<stage_change> known = take_expected(one.given);
         one.what = known ? verdict::goes_on : verdict::untried;
         one.why.clear();
+        one.origin = failure_origin::message;
         if (known)
-            one.change = std::move(known->value), expected_.erase(*known);
+            one.change = std::move(*known);
         else if (admit(one))
             open.push_back(&one);
     }
     const status answer = co_await work(open, with, by);
-    for (stage_item* one : open) conclude(*one);
+    for (stage_item* one : open) {
+        judge(*one);
+        conclude(*one);
+    }
     co_return answer;
+}
+
+void batch_stage::judge(stage_item& item) {
+    if (item.what == verdict::goes_on || item.what == verdict::filtered) judge_.note_success(item.given.id);
+    const failure_origin reported = std::exchange(item.origin, failure_origin::message);
+    if (item.what != verdict::again || reported == failure_origin::message || has_callers_) return;
+    const std::optional<std::chrono::nanoseconds> backoff =
+        reported == failure_origin::outage ? judge_.note_outage(item.given.id) : judge_.judge_failure(item.given.id);
+    if (!backoff) return;
+    item.origin = failure_origin::outage;
+    item.backoff_ns = static_cast<std::uint64_t>(backoff->count());
+}
+
+std::optional<stage_change> batch_stage::take_expected(const message& given) {
+    if (notes_) return take_change_note(*notes_, place_, given);
+    auto* const known = expected_.empty() ? nullptr : expected_.find(identity_of(given));
+    // Copies of a message may differ in their metadata alone.
+    if (!known || (known->value.whole_metadata && known->value.replaced_metadata != metadata_hash(given))) return std::nullopt;
+    stage_change change = std::move(known->value);
+    expected_.erase(*known);
+    return change;
 }
 
 bool batch_stage::admit(stage_item& item) {
@@ -99,6 +125,7 @@ void batch_stage::conclude(stage_item& item) {
         log_.warn(item.why + "; the message is discarded, and further cases are only counted");
     if (!item.why.empty()) item.why.insert(0, name() + ": ");
     if (!keys_ || (item.what != verdict::refused && item.what != verdict::again)) return;
+    if (item.what == verdict::again && notes_ && notes_->is_asked_to_wait(item.given.id, path_)) return;  // it has attempts left
     const step_error_policy policy = keys_->policy_for(item.what == verdict::refused);
     if (policy == step_error_policy::fail) return;
     keys_->note_handled(item.given, item.why);
@@ -108,6 +135,7 @@ void batch_stage::conclude(stage_item& item) {
 }
 
 void batch_stage::expect_again(const stage_item& one) {
+    if (notes_) return put_change_note(*notes_, place_, one.given, one.change);
     auto& kept = expected_[identity_of(one.given)];
     kept.value = one.change;
     kept.value.replaced_metadata = metadata_hash(one.given);

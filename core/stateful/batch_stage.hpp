@@ -7,12 +7,17 @@
 #include "core/stateful/lru_map.hpp"
 #include "core/stateful/stateful_factory.hpp"
 
+#include <mqb/base/step_judge.hpp>
+
 namespace mqb::core {
 
 class step_condition;
 
 // untried: nothing is known of it. again: it has failed, and may work later.
 enum class verdict { untried, goes_on, again, refused, discarded, filtered };
+
+// Whose fault the verdict `again` is. An outage uses no attempt. batch_stage::apply leaves nothing `unknown`.
+enum class failure_origin : std::uint8_t { message, unknown, outage };
 
 // What a stage makes of a message.
 struct stage_change {
@@ -28,6 +33,8 @@ struct stage_item {
     std::string why = {};
     stage_change change = {};
     counted_block metadata = {};
+    failure_origin origin = failure_origin::message;
+    std::uint64_t backoff_ns = 0;  // of an outage
 
     // Puts a value into the payload as it is by now. False: it is refused.
     bool put(const payload_path& into, std::string_view json, expressions::json_document& reader);
@@ -49,6 +56,8 @@ public:
     [[nodiscard]] bool has_stopped_early() const noexcept { return has_stopped_early_; }
     // It went on, and has failed there. When it comes again it gets the same change: it is not counted, or asked for, a second time.
     void expect_again(const stage_item& one);
+    // The route's messages can leave a send to wait, and what this stage remembers of them goes with them.
+    [[nodiscard]] bool leaves_notes() const noexcept { return notes_ != nullptr; }
 
 protected:
     virtual errand work(std::span<stage_item* const> items, const attachments& with, cancellation& by) = 0;
@@ -59,13 +68,20 @@ protected:
     bool has_stopped_early_ = false;
 
 private:
+    [[nodiscard]] std::optional<stage_change> take_expected(const message& given);
     // False if `when` has decided the item.
     bool admit(stage_item& item);
+    void judge(stage_item& item);
     void conclude(stage_item& item);
 
     const std::shared_ptr<const step_keys> keys_;  // both may be null
     const std::shared_ptr<step_condition> condition_;
     lru_map<stage_change> expected_;
+    base::step_judge judge_;
+    const bool has_callers_;     // who must hear of each failure
+    resume_notes* const notes_;  // if set, it replaces `expected_`
+    const std::string path_;
+    const std::string place_;  // of its notes
     bool has_told_ = false;
 };
 

@@ -89,6 +89,15 @@ private:
         for (auto at = std::ranges::find(sends_, &s); at != sends_.end(); ++at) (*at)->is_behind_failure = true;
     }
 
+    // They have had an attempt. As unsent messages they would get the next one without a backoff.
+    static void report_later_failures(staged_send& s) {
+        for (std::uint32_t i = s.begin; i < s.end; ++i) {
+            if (s.items[i].what != verdict::again || s.items[i].origin == failure_origin::outage) continue;
+            s.upper.outcomes[i].set(send_result::again);
+            s.upper.texts.set(i, s.items[i].why);
+        }
+    }
+
     void sort_out(staged_send& s) {
         for (std::uint32_t i = s.begin; i < s.end && !s.is_behind_failure; ++i) {
             stage_item& one = s.items[i];
@@ -96,12 +105,18 @@ private:
             switch (one.what) {
                 case verdict::goes_on: s.onward.push_back(one.changed()), s.indexes.push_back(i); break;
                 case verdict::untried: hold_back_from(s); break;
-                case verdict::again: hold_back_from(s), told.set(send_result::again), s.upper.texts.set(i, one.why); break;
+                case verdict::again:
+                    hold_back_from(s);
+                    told.set(one.origin == failure_origin::outage ? send_result::unsent : send_result::again);
+                    if (one.origin == failure_origin::outage) told.number = one.backoff_ns;
+                    s.upper.texts.set(i, one.why);
+                    break;
                 case verdict::refused: told.set(send_result::refused), s.upper.texts.set(i, one.why); break;
                 case verdict::discarded: told.set(send_result::done), told.number = static_cast<std::uint64_t>(became::discarded); break;
                 case verdict::filtered: told.set(send_result::done), told.number = static_cast<std::uint64_t>(became::filtered); break;
             }
         }
+        if (s.is_behind_failure && stage_->leaves_notes()) report_later_failures(s);
         s.came.resize(s.onward.size());
         s.messages = std::span<const message>{s.onward};
         s.outcomes = std::span<outcome>{s.came};

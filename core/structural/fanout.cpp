@@ -70,11 +70,13 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> fanout_factory::make_
     auto making = make_branches(context);
     auto made = co_await std::move(making);
     if (!made) co_return made.error();
+    const std::string path = context.path;
     auto fanout = std::make_unique<fanout_publisher>(std::move(*made), promised->has(promises::ordered_retry),
                                                      partly_sent{context.clock, most_messages(context)},
                                                      stage_log{context.log, "fanout", std::move(context.route), std::move(context.path)});
     std::vector<std::uint64_t> fingerprints;
     for (const std::string& where : context.nested->all()) fingerprints.push_back(context.nested->fingerprint(where));
+    if (context.notes) fanout->leave_notes({*context.notes, path, fingerprints});
     // A transaction can undo what a branch has taken.
     if (context.transaction == 0) fanout->keep_receipts(receipts_of(context.links), std::move(fingerprints));
     co_return std::unique_ptr<publisher>{std::move(fanout)};

@@ -94,8 +94,10 @@ void fanout_publisher::divide(one_send& s) {
     own.had.clear();
     own.responses.clear();
     const bool uses_receipts = receipts_ && receipts_->skips_branches && !upper.answer;  // a skipped branch would not respond
-    for (std::uint32_t i = 0; i < n && (uses_receipts || !memory_.is_empty()); ++i) {
-        taken_by had = memory_.take(upper.messages.copy(i));
+    const bool has_notes = branch_notes_ && !branch_notes_->is_empty();
+    for (std::uint32_t i = 0; i < n && (uses_receipts || has_notes || !memory_.is_empty()); ++i) {
+        taken_by had = has_notes ? branch_notes_->take(upper.messages.copy(i)) : taken_by{};
+        if (had.branches == 0 && !memory_.is_empty()) had = memory_.take(upper.messages.copy(i));
         if (uses_receipts) apply_receipts(upper.messages.copy(i), had);
         if (had.branches == 0) continue;
         own.had.resize(n);
@@ -211,6 +213,8 @@ void fanout_publisher::conclude(one_send& s, std::uint32_t i) {
     // What is refused comes again, too, where nobody can bury it.
     if (all.taken.branches == 0) return;
     if (response && has(all.taken, response->number)) all.taken.response = std::move(response);
+    if (branch_notes_ && all.worst != send_result::refused && !all.taken.response)
+        return branch_notes_->put(upper.messages.copy(i), all.taken);
     memory_.put(upper.messages.copy(i), std::move(all.taken));
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/middlewares/stage/stage_log.hpp"
+#include "core/structural/branch_notes.hpp"
 #include "core/structural/branching_publisher.hpp"
 #include "core/structural/partly_sent.hpp"
 
@@ -23,6 +24,8 @@ public:
 
     // Before the first send. `fingerprints` has one for each branch.
     void keep_receipts(std::shared_ptr<branch_receipts> receipts, std::vector<std::uint64_t> fingerprints);
+    // Likewise, in a route whose messages can leave a send to wait.
+    void leave_notes(branch_notes kept) { branch_notes_.emplace(std::move(kept)); }
 
 private:
     // What is known of one message, of all branches together.
@@ -52,6 +55,7 @@ private:
     void apply_receipts(const message& replayed, taken_by& taken);
 
     partly_sent memory_;
+    std::optional<branch_notes> branch_notes_;  // replaces `memory_`, except for refusals and responses
     stage_log log_;
     bool has_told_ = false;  // that there was more than one response
     bool has_warned_of_change_ = false;

@@ -127,7 +127,7 @@ planned_ends endpoint_planner::plan_ends(const route_shape& route) {
     out_ = {};
     endpoint_shape input_shape = route.input;
     endpoint_shape output_shape = route.output;
-    assign_route_steps(route.options.steps, types_.middlewares, input_shape, output_shape, to_);
+    assign_route_steps(route.options.steps, types_.middlewares, input_shape, output_shape, static_cast<bool>(route.options.handler), to_);
     answered input = plan(std::move(input_shape), core::consumer_side, {}, 0);
     if (!route.options.handler) text_ = input.text;
     answered output = plan(std::move(output_shape), core::publisher_side, {}, 0);

@@ -16,18 +16,42 @@ std::uint32_t sides_in_route(const core::middleware_factory* factory) {
     return factory->sides();
 }
 
+bool contains_retry(const node& options, const core::CustomMiddlewareFactory& types) {
+    const auto retries = [&](const entry& key) { return core::step_traits(key.key, types).retries; };
+    const auto is_retry = [&](const node_ptr& step) {
+        return std::ranges::any_of(step->entries, retries) || core::step_traits(step->text, types).retries;
+    };
+    const auto has_retry = [&](const entry& option) {
+        return (option.key == "steps" && std::ranges::any_of(option.value->items, is_retry)) || contains_retry(*option.value, types);
+    };
+    return std::ranges::any_of(options.entries, has_retry) ||
+           std::ranges::any_of(options.items, [&](const node_ptr& item) { return contains_retry(*item, types); });
+}
+
+// `rest` begins with the step. The stored state of a step that counts depends on its side.
+bool retries_on_output(const auto& rest, const core::CustomMiddlewareFactory& types) {
+    const typed_config& first = rest.front();
+    const auto can_move = [&](const typed_config& step) {
+        const auto factory = types.find(step.type);
+        if (!factory || (factory->sides() & core::publisher_side) == 0) return false;
+        return !core::step_traits(step.type, types).counts;
+    };
+    return first.config && contains_retry(*first.config, types) && std::ranges::all_of(rest, can_move);
+}
+
 }  // namespace
 
 void assign_route_steps(const std::vector<typed_config>& steps, const core::CustomMiddlewareFactory& types, endpoint_shape& input,
-                        endpoint_shape& output, findings& to) {
+                        endpoint_shape& output, bool has_handler, findings& to) {
     std::vector<typed_config> on_input;
     std::vector<typed_config> on_output;
     for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
         const std::uint32_t sides = sides_in_route(types.find(step->type).get());
         const std::string difference = core::step_traits(step->type, types).sides_differ;
+        const bool starts_output = on_output.empty() && !has_handler && retries_on_output(std::ranges::subrange{step, steps.rend()}, types);
         if (!difference.empty()) {
             to.error(step->at, step->path, '"' + step->type + "\" " + difference + "; move it to the steps of the input or of the output");
-        } else if (on_output.empty() && (sides & core::consumer_side) != 0) {
+        } else if (on_output.empty() && (sides & core::consumer_side) != 0 && !starts_output) {
             on_input.push_back(*step);
         } else if (on_output.empty() || (sides & core::publisher_side) != 0) {
             on_output.push_back(*step);

@@ -35,6 +35,7 @@ foreach(entry IN ITEMS
         getting_started
         handler
         log_payloads
+        long_backoff:nats
         named_mistakes
         nested_endpoint
         new_plugin
@@ -81,7 +82,7 @@ foreach(entry IN ITEMS
 endforeach()
 
 mqb_add_python_test(e2e.transfer end-to-end/transfer_test.py Files)
-mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse http_bulk mongodb sqlx)
+mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse command http http_bulk mongodb mqtt nats object_store sqlx)
 mqb_add_python_test(e2e.transfer_http end-to-end/transfer_test.py Http PLUGINS http)
 mqb_add_python_test(e2e.peek brokers/peek_test.py Files PLUGINS memory sqlite)
 mqb_add_python_test(e2e.surface_host end-to-end/surface_test.py PLUGINS ${MQB_EVERY_PLUGIN} ENVIRONMENT MQB_DESCRIBED=host)

@@ -6,8 +6,8 @@
 namespace mqb::core {
 
 ordered_retry_publisher::ordered_retry_publisher(publisher& inner, const retry_policy& policy, mailbox& box, timers& clock,
-                                                 chain_links* links)
-    : passing_publisher(inner), policy_(policy), box_(box), clock_(clock), links_(links) {}
+                                                 chain_links* links, std::unique_ptr<retry_handover> handover)
+    : passing_publisher(inner), policy_(policy), box_(box), clock_(clock), links_(links), handover_(std::move(handover)) {}
 
 void ordered_retry_publisher::end_pauses() {
     hurries_ = true;
@@ -17,6 +17,7 @@ void ordered_retry_publisher::end_pauses() {
 ordered_retry_publisher::one_send& ordered_retry_publisher::take(send_call& c) {
     one_send& s = sends_.take([this](one_send& made) {
         made.self = this;
+        made.handover = handover_.get();
         made.done = [](call& self, status answer) noexcept {
             auto& back = static_cast<one_send&>(self);
             if (back.self->ended(back, answer)) back.self->finish(back, answer);
@@ -28,11 +29,11 @@ ordered_retry_publisher::one_send& ordered_retry_publisher::take(send_call& c) {
 
 status ordered_retry_publisher::send(send_call& c) {
     one_send& s = take(c);
-    if (!c.messages.empty() && (!held_.empty() || resending_)) {
+    if (!c.messages.empty() && (!held_.empty() || resending_ || cut_)) {
         hold(s);
         return status::pending;
     }
-    s.begin(clock_.now_steady());
+    s.begin(clock_.now_steady(), true);
     const status answer = start(s);
     if (answer == status::pending || !ended(s, answer)) return status::pending;
     recycle(s);
@@ -41,13 +42,15 @@ status ordered_retry_publisher::send(send_call& c) {
 
 status ordered_retry_publisher::start(one_send& s) {
     if (!s.upper->messages.empty()) ++in_flight_;
-    const status answer = inner_.send(s);
+    if (s.is_cut()) cut_ = &s;
+    const status answer = s.send_to(inner_);
     s.in_flight = answer == status::pending;
     return answer;
 }
 
 bool ordered_retry_publisher::ended(one_send& s, status answer) {
     s.in_flight = false;
+    if (cut_ == &s) cut_ = nullptr;
     if (!s.upper->messages.empty()) --in_flight_;
     s.collect(answer);
     const bool is_clean = s.is_clean();
@@ -108,12 +111,12 @@ void ordered_retry_publisher::send_held() {
             finish(*s, status::ok);
             continue;
         }
-        if (!held_.empty() || s->cancelled) {
+        if (!held_.empty() || s->cancelled || cut_) {
             hold(*s);  // one in front of it has failed already
             continue;
         }
         if (!s->is_started)
-            s->begin(clock_.now_steady());
+            s->begin(clock_.now_steady(), true);
         else if (s->select(clock_.now_steady(), false) && links_)
             links_->on_retry(s->messages.count);
         const status answer = start(*s);
@@ -134,6 +137,7 @@ void ordered_retry_publisher::finish(one_send& s, status answer) {
 }
 
 void ordered_retry_publisher::recycle(one_send& s) {
+    s.hand_over();
     s.upper = nullptr;
     sends_.give_back(s);
 }

@@ -16,11 +16,12 @@ namespace mqb::core {
 
 // Over a publisher that promises ordered_retry, and promises it too. As soon as a message has failed nothing is started; when
 // everything in flight has come back, and after the pause, all that is left goes again in the order in which it was started. When
-// a message is given up, everything behind it, in whatever lane, goes back to the caller unsent. Used by one route.
+// a message is given up or handed over, everything behind it, in whatever lane, goes back to the caller unsent. Used by one route.
 class ordered_retry_publisher final : public passing_publisher, private pausing {
 public:
     // links: of the chain; may be null.
-    ordered_retry_publisher(publisher& inner, const retry_policy& policy, mailbox& box, timers& clock, chain_links* links = nullptr);
+    ordered_retry_publisher(publisher& inner, const retry_policy& policy, mailbox& box, timers& clock, chain_links* links = nullptr,
+                            std::unique_ptr<retry_handover> handover = {});
 
     status send(send_call& c) override;
     void cancel(call& c) override;
@@ -52,8 +53,10 @@ private:
     callback_timer pause_{clock_, [this] { go_on(); }};
     bool resending_ = false;
     chain_links* links_;
-    bool hurries_ = false;         // no more pauses
-    std::uint32_t in_flight_ = 0;  // sends with messages
+    const std::unique_ptr<retry_handover> handover_;  // may be null
+    const one_send* cut_ = nullptr;                   // in flight without some of its messages, which nothing may overtake
+    bool hurries_ = false;                            // no more pauses
+    std::uint32_t in_flight_ = 0;                     // sends with messages
     std::uint64_t next_ = 0;
     std::deque<one_send*> held_;  // in the order in which they were started
     call_pool<one_send> sends_;

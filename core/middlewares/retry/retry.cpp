@@ -14,7 +14,9 @@ std::string_view retry_factory::schema() const noexcept {
     "common": ["max_attempts", "initial_interval", "max_interval", "on_exhausted"],
     "examples": [{"options": {"max_attempts": 5}}],
     "terms": {"takes_dead_letters": "'dlq.endpoint' in place.within or 'dead_letters.endpoint' in place.within"},
-    "rules": [{"option": "on_exhausted", "value": "fail", "when": "route.max_deliveries == 0 and not <takes_dead_letters>"}]
+    "rules": [{"option": "on_exhausted", "value": "fail", "when": "route.max_deliveries == 0 and not <takes_dead_letters>"},
+              {"option": "max_interval", "expression": "initial_interval > 86400000 ? string(initial_interval) + 'ms' : '1d'", "when": "(initial_interval ?? 0) > 5000",
+               "description": "It is a day, and at least `initial_interval`, if that exceeds five seconds."}]
   },
   "description": "Resends messages after a retryable failure, with exponential backoff. Permanent failures are not retried, and reconnecting uses no attempts.",
   "properties": {
@@ -41,11 +43,14 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> retry_factory::wrap(i
                                                                                publisher& inner) {
     const auto policy = retry_policy::read(config);
     if (!policy) co_return policy.error();
+    std::unique_ptr<retry_handover> handover;
+    if (context.notes) handover = std::make_unique<retry_handover>(*context.notes, context.path, context.clock, context.serves_step);
     std::unique_ptr<publisher> made;
     if (context.inner.has(promises::ordered_retry))
-        made = std::make_unique<ordered_retry_publisher>(inner, *policy, context.box, context.clock, context.links);
+        made = std::make_unique<ordered_retry_publisher>(inner, *policy, context.box, context.clock, context.links, std::move(handover));
     else
-        made = std::make_unique<retry_publisher>(inner, *policy, context.clock, context.inner.has(promises::ordered), context.links);
+        made = std::make_unique<retry_publisher>(inner, *policy, context.clock, context.inner.has(promises::ordered), context.links,
+                                                 std::move(handover));
     co_return std::move(made);
 }
 

@@ -4,8 +4,9 @@
 
 namespace mqb::core {
 
-retry_publisher::retry_publisher(publisher& inner, const retry_policy& policy, timers& clock, bool keeps_together, chain_links* links)
-    : passing_publisher(inner), policy_(policy), clock_(clock), jitter_(keeps_together), links_(links) {}
+retry_publisher::retry_publisher(publisher& inner, const retry_policy& policy, timers& clock, bool keeps_together, chain_links* links,
+                                 std::unique_ptr<retry_handover> handover)
+    : passing_publisher(inner), policy_(policy), clock_(clock), jitter_(keeps_together), links_(links), handover_(std::move(handover)) {}
 
 void retry_publisher::end_pauses() {
     hurries_ = true;
@@ -17,6 +18,7 @@ void retry_publisher::end_pauses() {
 retry_publisher::one_send& retry_publisher::take(send_call& c) {
     one_send& s = sends_.take([this](one_send& made) {
         made.self = this;
+        made.handover = handover_.get();
         made.done = [](call& self, status answer) noexcept {
             auto& back = static_cast<one_send&>(self);
             if (back.self->ended(back, answer)) back.self->finish(back, answer);
@@ -33,7 +35,7 @@ retry_publisher::one_send& retry_publisher::take(send_call& c) {
 
 status retry_publisher::send(send_call& c) {
     one_send& s = take(c);
-    s.begin(clock_.now_steady());
+    s.begin(clock_.now_steady(), false);
     const status answer = start(s);
     if (answer == status::pending || !ended(s, answer)) return status::pending;
     recycle(s);
@@ -41,7 +43,7 @@ status retry_publisher::send(send_call& c) {
 }
 
 status retry_publisher::start(one_send& s) {
-    const status answer = inner_.send(s);
+    const status answer = s.send_to(inner_);
     s.in_flight = answer == status::pending;
     return answer;
 }
@@ -77,6 +79,7 @@ void retry_publisher::finish(one_send& s, status answer) {
 }
 
 void retry_publisher::recycle(one_send& s) {
+    s.hand_over();
     s.upper = nullptr;
     sends_.give_back(s);
 }

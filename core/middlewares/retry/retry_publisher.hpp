@@ -18,7 +18,8 @@ namespace mqb::core {
 class retry_publisher final : public passing_publisher, private pausing {
 public:
     // keeps_together: the messages of one send that failed go again together, in their order. links: of the chain; may be null.
-    retry_publisher(publisher& inner, const retry_policy& policy, timers& clock, bool keeps_together, chain_links* links = nullptr);
+    retry_publisher(publisher& inner, const retry_policy& policy, timers& clock, bool keeps_together, chain_links* links = nullptr,
+                    std::unique_ptr<retry_handover> handover = {});
 
     status send(send_call& c) override;
     void cancel(call& c) override;
@@ -45,7 +46,8 @@ private:
     timers& clock_;
     jitter_source jitter_;
     chain_links* links_;
-    bool hurries_ = false;  // no more pauses
+    const std::unique_ptr<retry_handover> handover_;  // may be null
+    bool hurries_ = false;                            // no more pauses
     call_pool<one_send> sends_;
     chain_member<pausing> membership_{links_, *this};
 };

@@ -32,13 +32,14 @@ void retry_send::take(send_call& c, std::uint64_t number) {
         };
 }
 
-void retry_send::begin(std::uint64_t now) {
+void retry_send::begin(std::uint64_t now, bool keeps_order) {
     states_.clear();
     index_.clear();
     blocks_.clear();
     texts.clear();
     is_started = true;
-    is_judged = false;
+    is_judged = is_cut_ = false;
+    if (handover && handover->expects_messages() && recall(now, keeps_order)) return (void)select(now, false);
     sent_at_ = now;
     messages = upper->messages;
     outcomes = upper->outcomes;
@@ -49,6 +50,36 @@ void retry_send::begin(std::uint64_t now) {
     part_.clear();
     for (i = 0; i < messages.count; ++i) add(upper->messages.copy(i), 1);
     messages = message_list{std::span<const message>{part_}};
+}
+
+// False if this is the first attempt of every message.
+bool retry_send::recall(std::uint64_t now, bool keeps_order) {
+    for (std::uint32_t i = 0; i < upper->messages.count; ++i) {
+        const std::optional<attempt_record> record = handover->recall(upper->messages[i]);
+        if (!record) continue;
+        states_.resize(upper->messages.count);
+        states_[i] = {.tries = record->tries, .leaves = record->due > now, .first_at = record->first_at, .due = record->due};
+        if (record->may_have_arrived) upper->outcomes[i].flags |= was_uncertain;
+        if (!states_[i].leaves) continue;
+        upper->outcomes[i].set(send_result::again);
+        upper->texts.set(i, record->error);
+    }
+    for (try_state& t : states_) {
+        is_cut_ = is_cut_ || t.leaves;
+        t.waits = keeps_order ? !is_cut_ : !t.leaves;
+    }
+    return !states_.empty();
+}
+
+void retry_send::hand_over() const {
+    for (std::uint32_t i = 0; handover && is_started && i < states_.size(); ++i) {
+        const try_state& t = states_[i];
+        const outcome& o = upper->outcomes[i];
+        if (t.tries == 0 || !is_undone(o) || (o.flags & exhausted)) continue;
+        const bool waits = t.leaves || (t.waits && t.may_leave && !cancelled);  // the second is returned with another message
+        const std::string_view error = waits ? upper->texts.best(i) : "";
+        handover->leave(upper->messages[i], {t.tries, t.first_at, t.due, (o.flags & was_uncertain) != 0, std::string{error}}, waits);
+    }
 }
 
 // The first try has no attempt in its metadata, the others have theirs.
@@ -71,7 +102,7 @@ bool retry_send::select(std::uint64_t now, bool only_due) {
     for (std::uint32_t i = 0; i < states_.size(); ++i) {
         try_state& t = states_[i];
         if (!t.waits || (only_due && t.due > now)) continue;
-        t.waits = false;
+        t.waits = t.may_leave = false;
         index_.push_back(i);
         add(upper->messages.copy(i), t.tries + 1);
     }
@@ -85,6 +116,7 @@ bool retry_send::select(std::uint64_t now, bool only_due) {
 
 void retry_send::collect(status answered) {
     came = answered;
+    if (handover && !messages.empty()) handover->note_results(outcomes);
     for (std::uint32_t k = 0; k < index_.size(); ++k) {
         outcome& to = upper->outcomes[index_[k]];
         const std::uint32_t kept = to.flags & was_uncertain;
@@ -136,6 +168,7 @@ retry_send::verdict retry_send::judge(const retry_policy& policy, std::uint64_t 
     for (std::uint32_t k = 0; goes_on && k < messages.count; ++k) {
         const std::uint32_t i = upper_index(k);
         const outcome& o = upper->outcomes[i];
+        if (handover && is_undone(o) && handover->is_handed_over(upper->messages[i])) continue;
         if (is_failing(o, came) || (rule == unsent::count && o.sent() == send_result::unsent)) {
             failed(i, policy, now, jitter);
             behind = states_[i].waits ? states_[i].due : now;
@@ -176,7 +209,12 @@ void retry_send::failed(std::uint32_t i, const retry_policy& policy, std::uint64
     const std::uint64_t asked = o.sent() == send_result::again ? o.number : 0;
     t.due = later(now, std::max(policy.pause(t.tries, jitter.next()), asked));
     t.waits = !policy.is_over(t.tries, t.first_at, t.due);
-    if (t.waits) return;
+    if (t.waits) {
+        t.may_leave = handover && handover->may_leave(upper->messages[i], o, came);
+        t.leaves = t.may_leave && handover->is_worth_leaving(policy.pause(t.tries, 0));
+        t.waits = !t.leaves;
+        return;
+    }
     exhaust(i);
     if (!policy.fails_when_exhausted) return;
     o.set(send_result::refused);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/metadata_edit.hpp"
+#include "core/middlewares/retry/retry_handover.hpp"
 #include "core/middlewares/retry/retry_policy.hpp"
 #include "core/publisher.hpp"
 #include "core/random_seed.hpp"
@@ -53,6 +54,7 @@ struct retry_send : send_call {
         std::uint64_t last_due = 0;
     };
 
+    retry_handover* handover = nullptr;  // null: every backoff is spent in this send
     send_call* upper = nullptr;
     std::uint64_t sequence = 0;
     status came = status::ok;  // the answer to the last part
@@ -62,8 +64,15 @@ struct retry_send : send_call {
     bool is_judged = false;  // the last answer is
 
     void take(send_call& c, std::uint64_t number);
-    // The whole send, without what an earlier retry has left in the metadata.
-    void begin(std::uint64_t now);
+    // The whole send, without what an earlier retry has left in the metadata. Messages that were handed over go on with their attempts.
+    // One that is not due yet is handed over again instead, and with `keeps_order` those behind it stay unsent.
+    void begin(std::uint64_t now, bool keeps_order);
+    // begin has left out a message.
+    [[nodiscard]] bool is_cut() const noexcept { return is_cut_; }
+    // Starts the present part.
+    [[nodiscard]] status send_to(publisher& inner) { return is_cut_ && messages.empty() ? status::ok : inner.send(*this); }
+    // Before the caller gets its answer: records the attempts of the messages that it may send again.
+    void hand_over() const;
     // The messages that wait, and with `only_due` are due. False: none.
     bool select(std::uint64_t now, bool only_due);
     // Brings outcomes and texts of the last part to where the caller looks for them.
@@ -83,11 +92,14 @@ private:
     struct try_state {
         std::uint32_t tries = 0;
         bool waits = false;
+        bool may_leave = false;  // its last failure allows a handover
+        bool leaves = false;     // the route sends it again when it is due
         std::uint64_t first_at = 0;
         std::uint64_t due = 0;
     };
     [[nodiscard]] std::uint32_t upper_index(std::uint32_t k) const noexcept { return index_.empty() ? k : index_[k]; }
     [[nodiscard]] bool may_try_again() const noexcept { return !cancelled && (came == status::ok || came == status::retry); }
+    [[nodiscard]] bool recall(std::uint64_t now, bool keeps_order);
     void collect_texts(bool is_part);
     void failed(std::uint32_t i, const retry_policy& policy, std::uint64_t now, jitter_source& jitter);
     void exhaust(std::uint32_t i);
@@ -95,6 +107,7 @@ private:
 
     std::vector<try_state> states_;  // empty: all are in their first try
     std::uint64_t sent_at_ = 0;
+    bool is_cut_ = false;
     std::vector<std::uint32_t> index_;  // which of the caller's the part is; empty: all
     std::vector<message> part_;
     std::vector<outcome> answers_;

@@ -112,12 +112,13 @@ void resolver::start_route(const route_shape* route) {
     positions_.clear();
     if (!route || wanted_) return;
     facts_.input = route->input_facts;
+    if (route->dead_letters) facts_.input.insert("sends_dead_letters");
     facts_.reads_source = has_source_key(route->options.limits.order_by);
     facts_.is_repeatable = !route->options.handler;
     endpoint_shape input = route->input;
     endpoint_shape output = route->output;
     findings reported_later;
-    assign_route_steps(route->options.steps, types_.middlewares, input, output, reported_later);
+    assign_route_steps(route->options.steps, types_.middlewares, input, output, static_cast<bool>(route->options.handler), reported_later);
     survey(std::move(input), core::consumer_side, facts_.input, {});
     survey(std::move(output), core::publisher_side, facts_.output, {});
     facts_.is_ordered = route->definition.keep_order || (leaves_order_open(*route) && facts_.input.contains("capture"));
@@ -186,8 +187,10 @@ void resolver::expand_stream(typed_config& endpoint, core::side which, findings&
 void resolver::resolve(endpoint_shape& endpoint, core::side which, const nesting& place) {
     expand_stream(endpoint.what, which, found_);
     if (which == core::consumer_side && !place.within.empty()) ++nested_inputs_;
+    nesting with_steps = place;
+    for (const typed_config& step : endpoint.middlewares) with_steps.steps.push_back(step.type);
     if (const auto factory = types_.endpoints.find(endpoint.what.type); factory && (factory->sides() & which) != 0)
-        resolve(endpoint.what, factory->schema(), which, place);
+        resolve(endpoint.what, factory->schema(), which, with_steps);
     for (typed_config& step : endpoint.middlewares)
         if (const auto factory = types_.middlewares.find(step.type)) resolve(step, factory->schema(), which, place);
     add_schema_validators(endpoint.middlewares);
@@ -245,6 +248,7 @@ rule_context resolver::context_of(const typed_config& component, core::side whic
     context.place["reader"] = name + reader_suffix(place, nested_inputs_);
     context.place["within"] = json_list(place.within);
     context.place["siblings"] = json_list(place.siblings);
+    context.place["steps"] = json_list(place.steps);
     context.place["variables"] = options_with_variables(component.config);
     const entry* const selector = component.config ? component.config->find("format") : nullptr;
     const auto plugin = selector ? types_.formats.find(selector->value->text) : types_.formats.end();

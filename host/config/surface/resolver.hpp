@@ -23,8 +23,9 @@ struct route_facts {
 
 // The place of an endpoint inside other components.
 struct nesting {
-    std::vector<std::string> within;    // each as TYPE.OPTION, such as "lookup.from", from the outermost
-    std::vector<std::string> siblings;  // the keys of the map that holds the endpoint
+    std::vector<std::string> within;      // each as TYPE.OPTION, such as "lookup.from", from the outermost
+    std::vector<std::string> siblings;    // the keys of the map that holds the endpoint
+    std::vector<std::string> steps = {};  // the types of the endpoint's own
 };
 
 class resolver {

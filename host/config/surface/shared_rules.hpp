@@ -8,7 +8,7 @@ namespace mqb::config {
 inline constexpr std::string_view shared_rules = R"json({
   "on_no_response": [
     {"side": "output", "option": "on_no_response", "value": "fail",
-     "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps)"}
+     "when": "request_reply == true and route.max_deliveries == 0 and not ('retry' in route.steps or 'retry' in place.steps)"}
   ],
   "request_reply": [
     {"side": "output", "when": "request_reply == true", "fact": "sends_requests"}
@@ -33,7 +33,10 @@ inline constexpr std::string_view shared_rules = R"json({
   "source_metadata": [
     {"side": "input", "option": "source_metadata", "value": true,
      "when": "route.reads_source or 'reads_source' in route.output",
-     "description": "It is on if the route reads such metadata."}
+     "description": "It is on if the route reads such metadata."},
+    {"side": "input", "option": "source_metadata", "value": true,
+     "when": "'dlq' in route.steps or 'sends_dead_letters' in route.input",
+     "description": "It is also on if dead letters go to an endpoint."}
   ]
 })json";
 
