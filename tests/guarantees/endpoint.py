@@ -93,6 +93,10 @@ class Endpoint:
         self.output = lambda: {kind: config | {option: template} | options}
         self.is_templated = True
 
+    def write_backlog(self, payloads):
+        """Like `write`, for many thousand messages."""
+        self.write(payloads)
+
     def other_routes(self):
         return {}
 

@@ -3,6 +3,7 @@ routes:
     input: {queue: {}, steps: [lookup: &ask {from: {service: {}}, into: a.b, concurrency: 2}]}
     output: {sink: {}}
   in_order: {<<: *plain, require: [ordered]}
+  limited: {<<: *plain, require: [ordered], max_deliveries: 3}
   cached:
     input: {queue: {}, steps: [lookup: {<<: *ask, payload: '{"id": ${payload:id}}', cache_ttl: 1s}]}
     output: {sink: {}}
@@ -41,6 +42,12 @@ tests:
     input: *three
     mocks: *failures
     expect: {sent: {output: [payload_has: {id: 1}, payload_has: {id: 3}]}, settled: [delivered, dead_lettered, delivered]}
+  - name: max_deliveries counts the attempts that are made in place
+    route: limited
+    input: *three
+    mocks:
+      input.steps[0].lookup.from: [{when: id == 1, fail: retryable, times: 3}, {when: id == 2, fail: retryable, times: 2}]
+    expect: {sent: {output: [payload_has: {id: 2}, payload_has: {id: 3}]}, settled: [dead_lettered, delivered, delivered]}
   - name: what was found is kept for its time, and what was not is asked again
     route: cached
     input: [payload: {id: 1}, payload: {id: 1}, payload: {id: 2}, {payload: {id: 1}, at: 999ms}, payload: {id: 2}, {payload: {id: 1}, at: 1s}]

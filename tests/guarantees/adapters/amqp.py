@@ -50,6 +50,15 @@ class Rabbit(Endpoint):
         for payload in payloads:
             channel.basic_publish(self.exchange, self.name, payload, pika.BasicProperties(delivery_mode=2))
 
+    def write_backlog(self, payloads):
+        """In one transaction, because each confirmation waits for the disk."""
+        self.channel()
+        with self.connection.channel() as channel:
+            channel.tx_select()
+            for payload in payloads:
+                channel.basic_publish(self.exchange, self.name, payload, pika.BasicProperties(delivery_mode=2))
+            channel.tx_commit()
+
     def fail_one(self, number):
         other = self.name + "-full"
         self.channel().queue_declare(other, durable=True, arguments={"x-max-length": 0, "x-overflow": "reject-publish"})
