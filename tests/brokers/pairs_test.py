@@ -68,13 +68,28 @@ class Pairs(routes.Case):
         self.assertEqual(headers[-3:], [("k", b"1"), ("k", b"2"), ("x", b"")])
         self.assertEqual(dict(headers[:-3]), {"content_type": b"text/plain", "reply_to": b"back", "correlation_id": b"\xff\x10", "expiry": mock.ANY})
 
+    def test_a_repeated_name_is_counted_where_the_target_keeps_one_value(self):
+        mqtt = self.all["mqtt"]
+        targets = [("amqp", {}, "word"), ("amqp", {}, "type"), ("kafka", {}, "key"), ("mqtt", {"protocol": "v3", "envelope": True}, "word")]
+        for number, (kind, options, name) in enumerate(targets):
+            with self.subTest(kind=kind, name=name):
+                source, _ = self.prepare(f"{self.name}-{number}", mqtt)
+                copy, target = self.prepare(f"{self.name}-copy{number}", self.all[kind])
+                properties = [word for value in ("first", "last") for word in ("-D", "publish", "user-property", name, value)]
+                subprocess.run(["mosquitto_pub", "-L", f"{mqtt.url()}/{self.name}-{number}", "-V", "5", "-q", "1", "-m", "x", *properties], check=True)
+                self.assertEqual(self.counts(self.drain(source, {kind: target[kind] | options})), {"headers_left_out": 1})
+                copy[kind] |= {"protocol": "v3"} if options else {}
+                (row,) = self.received(copy, "envelope_text")
+                self.assertEqual(row["metadata"].get(f"{kind}.header.{name}") or row["metadata"][name], "last")
+
     def test_C053_the_parts_of_zeromq_are_headers_in_kafka(self):
         with zmq.Context() as context, context.socket(zmq.PUSH) as writer:
             writer.linger = 0
             writer.connect(url := f"ipc://{self.folder}/socket")
             writer.send_multipart([b"topic", b"", b"\0\xff", b"body"])
             self.assertEqual(self.headers_in_kafka({"zeromq": {"listen": url, "format": "multipart"}}),
-                             [("zeromq.parts", b"4"), ("zeromq.part.0", b"topic"), ("zeromq.part.1", b""), ("zeromq.part.2.base64", b"AP8=")])
+                             [("zeromq.parts", b"4"), ("zeromq.part.0", b"topic"), ("zeromq.part.1", b""), ("zeromq.part.2", b"\0\xff"),
+                              ("zeromq.binary_parts", b"2")])
 
     def assert_all_pairs_carry(self, rows, added, **options):
         """`added` are the metadata keys that a broker or an input may add."""
