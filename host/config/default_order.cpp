@@ -35,15 +35,13 @@ const core::middleware_definition* step_that_fails_temporarily(const core::endpo
     return nullptr;
 }
 
-void ask_for_order(planned_ends& ends, const known_types& types, planned_route& route) {
+// `output` is what the route's output promises then.
+void ask_for_order(planned_ends& ends, const core::promised_chain& output, const known_types& types, planned_route& route) {
     route.definition.keep_order = true;
     ends.facts.is_ordered = true;
     if (!route.options_json.empty()) route.options_json.insert(1, R"("ordered":true,)");
-    const auto output = core::promise_of_chain(route.definition.output, core::publisher_side, types.endpoints, types.middlewares, true);
-    if (output) {
-        ends.output_chain.front().has = output->leaf;
-        ends.output_chain.back().has = output->top;
-    }
+    ends.output_chain.front().has = output.leaf;
+    ends.output_chain.back().has = output.top;
     const auto input = core::promise_of_chain(route.definition.input, core::consumer_side, types.endpoints, types.middlewares, true);
     if (input && !input->leaf.has(core::promises::redelivers_late))
         ends.input_chain.front().has.flags &= ~std::uint32_t{core::promises::redelivers_late};
@@ -54,16 +52,16 @@ void ask_for_order(planned_ends& ends, const known_types& types, planned_route& 
 void order_replaced_keys(const route_shape& from, planned_ends& ends, const known_types& types, planned_route& route, findings& to) {
     core::route_definition& definition = route.definition;
     const bool is_decided = from.options.has_ordered || definition.keep_order || definition.order_by || definition.requires_exactly_once;
-    const core::promises output = ends.output_chain.back().has;
-    if (is_decided || !ends.facts.output.contains("overwrites_keys") || !output.has(core::promises::ordered)) return;
-    if (serves_callers(ends, route)) return;
+    if (is_decided || !ends.facts.output.contains("overwrites_keys") || serves_callers(ends, route)) return;
+    const auto on_request = core::promise_of_chain(definition.output, core::publisher_side, types.endpoints, types.middlewares, true);
+    if (!on_request || !on_request->top.has(core::promises::ordered)) return;
     if (definition.has_workers()) {
         definition.has_one_stack = true;
         to.warning(from.at, joined(from.path, "concurrency"),
                    "does not run the output's steps in parallel, because an old value could then replace a newer one; set order_by to the "
                    "output's key, or write ordered: false if no key repeats");
     }
-    if (!output.has(core::promises::ordered_retry)) ask_for_order(ends, types, route);
+    if (!ends.output_chain.back().has.has(core::promises::ordered_retry)) ask_for_order(ends, *on_request, types, route);
 }
 
 void plan_step_order(const route_shape& from, const planned_ends& ends, const known_types& types, planned_route& route) {

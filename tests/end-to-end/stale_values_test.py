@@ -9,7 +9,7 @@ MONGODB = {"url": "mongodb://127.0.0.1:1", "database": "d", "collection": "c"}
 SEARCH = {"url": "http://127.0.0.1:1"}
 NATS = {"url": "nats://127.0.0.1:1"}
 MQTT = {"url": "mqtt://127.0.0.1:1", "topic": "prices/${payload:id}"}
-OBJECTS = {"url": "file:///nowhere/", "format": "whole"}
+OBJECTS = {"url": "s3://bucket/", "format": "whole"}
 UPSERT = "INSERT INTO t VALUES (${payload:id}, ${payload:v}) ON CONFLICT (id) DO UPDATE SET v = excluded.v"
 KEY = {"key": "id"}
 FAILED = {"endpoint": {"file": {"path": "failed.jsonl"}}}
