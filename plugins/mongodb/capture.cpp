@@ -185,7 +185,9 @@ void capture::remember_saved(value token) {
 void capture::open(const client& with) {
     client_ = &with;
     const bool follows = config_.reading() != mode::snapshot;
-    if (const document about = with.read({{"isMaster", 1}}); follows && !about["setName"].exists() && about["msg"].bytes() != "isdbgrid")
+    const document about = with.read({{"isMaster", 1}});
+    is_through_mongos_ = about["msg"].bytes() == "isdbgrid";
+    if (follows && !about["setName"].exists() && !is_through_mongos_)
         throw sdk::bad_config("capturing changes needs a replica set: set consume: snapshot or consume: delete");
     if (follows && !filter_.is_empty()) read_collation();
     if (config_.group) store_ = open_checkpoint(host_, context_, config_, with);
@@ -321,10 +323,10 @@ bool capture::read_document() {
 // Moves read_ behind the event, which is valid until the next call. None if the stream has nothing for now.
 value capture::next_event() {
     if (!changes_) {
-        query_changes_.clear();
+        query_changes_.restart(is_through_mongos_);
         changes_ = watch(read_["token"]);
     }
-    if (config_.deletes_unmatched) {
+    if (query_changes_.is_needed()) {
         auto [event, token] = query_changes_.next(changes_.get(), *client_);
         if (!token.is_empty()) read_ = document{{"token", token}};
         judged_event_ = std::move(event);
@@ -443,10 +445,11 @@ void capture::serve() {
     mark_history();
 }
 
-// An answer without events may also mean that the server is still on its way through the oplog.
+// An answer without events may also mean that the server is still on its way through the oplog. mongos can still hold back another shard's
+// events that have the time of the token, so there the stream must pass the end.
 bool capture::is_drained() {
     if (config_.reading() == mode::snapshot) return is_at_end_;
-    if (!end_time_) end_time_ = client_->read({{"isMaster", 1}})["operationTime"].number();
+    if (!end_time_) end_time_ = client_->read({{"isMaster", 1}})["operationTime"].number() + (is_through_mongos_ ? 1 : 0);
     if (time_in(read_["token"]).value_or(*end_time_) < *end_time_) return false;
     settle_gap();
     return true;

@@ -78,8 +78,8 @@ private:
     std::optional<cursor> snapshot_;
     std::size_t sample_count_ = 0, sample_bytes_ = 0;  // of its documents since the last limit_response_size that set one
     stream changes_;
-    query_changes query_changes_{config_, filter_};  // used with deletes_unmatched
-    document judged_event_;                          // the last one from there
+    query_changes query_changes_{config_, filter_};
+    document judged_event_;  // the last one from there
     document_reader reader_{host_, config_};
     debezium_format debezium_{host_, config_};
     std::string event_text_;  // the payload in the format change_event
@@ -98,6 +98,7 @@ private:
     bool has_reported_restore_ = false;  // and no change has been read since
     bool lacks_snapshot_ = false;        // it began with `start: latest`; saved as the field `no_snapshot` of the position
     bool has_reported_unread_oplog_ = false;
+    bool is_through_mongos_ = false;
     // Amazon DocumentDB has neither. Each is assumed until the server refuses it.
     bool has_start_after_ = true, has_index_bounds_ = true;
     broker::pace idle_;

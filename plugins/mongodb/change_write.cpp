@@ -23,6 +23,16 @@ std::int64_t count_unmatched(std::span<const change_write> writes, value respons
     return expected - response["nMatched"].number() - response["nUpserted"].number();
 }
 
+// These errors concern the deployment, and would make a dead letter of every such write.
+void require_support(const server_error& error) {
+    constexpr int shard_key_not_found = 61;
+    const std::string_view text = error.what();
+    if (error.code == shard_key_not_found && text.contains("upsert"))
+        throw sdk::rejected("replacing a document by its _id in a collection with another shard key needs MongoDB 7.1 or later; ", text);
+    if (text.contains("with retryWrites: true"))
+        throw sdk::rejected("a change of the shard key needs retryable writes, so remove retryWrites=false from the url; ", text);
+}
+
 }  // namespace
 
 void require_storable(const document& content) {
@@ -47,6 +57,7 @@ write_outcome write_in_order(const client& server, const std::string& collection
     const value refusal = response["writeErrors.0"];
     const auto index = static_cast<std::size_t>(refusal["index"].number());
     if (!refusal.exists() || index >= writes.size()) fail(error);
+    require_support(server_error(refusal));
     return {index, server_error(refusal), count_unmatched(writes.first(index), response)};
 } catch (const sdk::failure& error) {
     if (error.answer != sdk::status::rejected) throw;

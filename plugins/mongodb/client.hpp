@@ -8,7 +8,7 @@ namespace mqb::mongodb {
 
 // error_codes.yml of the server.
 namespace codes {
-inline constexpr int unauthorized = 13, authentication_failed = 18, namespace_exists = 48, capped_position_lost = 136,
+inline constexpr int unauthorized = 13, authentication_failed = 18, namespace_exists = 48, invalid_options = 72, capped_position_lost = 136,
                      invalid_resume_token = 260, change_stream_fatal = 280, history_lost = 286, atlas_error = 8000, duplicate_key = 11000;
 }
 

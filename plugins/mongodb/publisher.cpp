@@ -197,17 +197,26 @@ void publisher::add_change(broker::ticket number, sdk::message_view message) try
 }
 
 // The writes of a message are adjacent. It is confirmed with the last of them, and the rest is skipped if one is refused.
+// Errors come in runs, so the bulks behind one grow from a small size.
 void publisher::write_changes() {
+    constexpr std::size_t growth = 8;
     const std::vector<change_write> writes = std::exchange(changes_, {});
+    std::size_t limit = writes.size();
     for (std::span<const change_write> rest = writes; !rest.empty();) {
         require_no_gap();
-        const write_outcome outcome = write_in_order(server(), changed_collection_, rest);
+        const std::size_t count = std::min(limit, rest.size());
+        const write_outcome outcome = write_in_order(server(), changed_collection_, rest.first(count));
         if (outcome.unmatched_updates > 0) report_unmatched_updates(outcome.unmatched_updates);
         for (std::size_t i = 0; i < outcome.applied; ++i)
             if (i + 1 == rest.size() || rest[i + 1].ticket != rest[i].ticket) confirmed(rest[i].ticket);
-        if (!outcome.error) return;
-        if (outcome.error->answer != sdk::status::rejected) throw *outcome.error;
         rest = rest.subspan(outcome.applied);
+        limit = growth * (outcome.applied + 1);
+        if (!outcome.error) continue;
+        if (outcome.error->answer != sdk::status::rejected) throw *outcome.error;
+        if (outcome.error->code == codes::invalid_options && count > 1) {
+            limit = 1;  // mongos moves a document to another shard only if the write is alone in its command
+            continue;
+        }
         const broker::ticket number = rest.front().ticket;
         refuse_change(number, outcome.error->what());
         while (!rest.empty() && rest.front().ticket == number) rest = rest.subspan(1);

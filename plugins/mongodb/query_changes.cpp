@@ -6,23 +6,35 @@ namespace mqb::mongodb {
 
 namespace {
 
-// An update whose document has vanished is followed by its delete.
-bool is_update(value event) {
-    const std::string_view operation = event["operationType"].bytes();
-    return (operation == "update" || operation == "replace") && event["fullDocument"].has_members();
+bool is_delete(value event) { return event["operationType"].bytes() == "delete"; }
+
+// The key omits the fields of the shard key that the document lacks.
+bool has_shard_key(value event) {
+    bool is_found = false;
+    event["documentKey"].each([&](std::string_view name, value) { is_found = is_found || name != "_id"; });
+    return is_found;
 }
 
-std::string id_bytes(value id) { return std::string(value(document{{"_id", id}}).bytes()); }
+// The server moves a document to another shard in a transaction.
+bool is_in_transaction(value event) { return event["txnNumber"].exists(); }
 
-// `current` is the document if it matches.
-document judged(value event, value current) {
+std::string encoded(value field) { return std::string(value(document{{"v", field}}).bytes()); }
+
+// Whether the document was deleted and then inserted under the same shard key. That insert is behind the delete in the stream.
+bool is_inserted_again(value event, value current) {
+    bool is_same = is_delete(event) && !is_in_transaction(event);
+    event["documentKey"].each(
+        [&](std::string_view name, value field) { is_same = is_same && encoded(field) == encoded(current[std::string(name).c_str()]); });
+    return is_same;
+}
+
+document rewritten(value event, value operation, value current) {
     document result;
     event.each([&](std::string_view name, value member) {
-        if (name == "fullDocument") member = current;
-        if (name == "operationType" && !current.exists()) member = "delete";
-        if (name == "updateDescription" && !current.exists()) member = value();
-        result.add(name, member);
+        if (name == "operationType") member = operation;
+        if (name != "fullDocument" && (name != "updateDescription" || current.exists())) result.add(name, member);
     });
+    result.add("fullDocument", current);
     return result;
 }
 
@@ -39,7 +51,7 @@ document query_changes::further_events() const {
 query_changes::read_event query_changes::next(mongoc_change_stream_t* stream, const client& server) {
     if (ahead_.empty()) {
         read_ahead(stream);
-        judge_updates(server);
+        correct_events(server);
     }
     read_event first = std::move(ahead_.front());
     ahead_.pop_front();
@@ -61,20 +73,34 @@ void query_changes::read_ahead(mongoc_change_stream_t* stream) {
     }
 }
 
-void query_changes::judge_updates(const client& server) {
+// The format change_event delivers the server's own events, whose keys include the shard key.
+bool query_changes::is_in_doubt(value event) const {
+    const bool keeps_events = config_.format == form::change_event;
+    if (is_delete(event)) return is_through_mongos_ && !keeps_events && (has_shard_key(event) || is_in_transaction(event));
+    const std::string_view operation = event["operationType"].bytes();
+    if (operation != "update" && operation != "replace") return false;
+    if (event["fullDocument"].has_members()) return config_.deletes_unmatched;
+    return has_shard_key(event) && (!keeps_events || config_.full_document == "only");
+}
+
+void query_changes::correct_events(const client& server) {
     document ids = document::array();
     for (const read_event& one : ahead_)
-        if (is_update(one.event)) ids.push(one.event["documentKey._id"]);
+        if (is_in_doubt(one.event)) ids.push(one.event["documentKey._id"]);
     if (ids.is_empty()) return;
 
     std::map<std::string, document> matching;
-    const document updated{{"_id", document{{"$in", ids}}}};
-    cursor found = server.find(config_.collection, {{"$and", document::array({query_, updated})}});
-    for (value one; (one = found.next()).exists();) matching.emplace(id_bytes(one["_id"]), document::copy_of(one));
+    const document in_doubt{{"_id", document{{"$in", ids}}}};
+    cursor found = server.find(config_.collection, {{"$and", document::array({query_, in_doubt})}});
+    for (value one; (one = found.next()).exists();) matching.emplace(encoded(one["_id"]), document::copy_of(one));
     for (read_event& one : ahead_) {
-        if (!is_update(one.event)) continue;
-        const auto match = matching.find(id_bytes(one.event["documentKey._id"]));
-        one.event = judged(one.event, match == matching.end() ? value() : value(match->second));
+        if (!is_in_doubt(one.event)) continue;
+        const auto match = matching.find(encoded(one.event["documentKey._id"]));
+        if (match == matching.end()) {
+            if (config_.deletes_unmatched) one.event = rewritten(one.event, "delete", value());
+        } else if (!is_inserted_again(one.event, match->second)) {
+            one.event = rewritten(one.event, is_delete(one.event) ? value("replace") : one.event["operationType"], match->second);
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-// Turns the updates of documents that do not match `receive_query` into deletes, for an output that keeps a copy.
+// Corrects the change events that do not show the state of their document, by querying the collection.
 #pragma once
 
 #include "client.hpp"
@@ -8,8 +8,12 @@
 
 namespace mqb::mongodb {
 
-// A change stream can only drop the events that fail a query, and the driver cannot evaluate one. So the events are read ahead, and one
-// `find` asks which of the updated documents match. Its answer can be newer than an event, but then a later event follows.
+// The events are read ahead, and one `find` by `_id` covers all that are in doubt. Its answer can be newer than an event, but then a later
+// event follows. These are in doubt:
+// - Any update, if the output keeps a copy of the documents that match `receive_query`. A change stream can only drop the events that fail
+//   a query, and the driver cannot evaluate one.
+// - An update without its document, in a sharded collection. The server looks for it under the shard key from before the update.
+// - A delete in a sharded collection. A move to another shard is a delete and an insert, in either order.
 // Threads: one.
 class query_changes {
 public:
@@ -23,15 +27,22 @@ public:
     // The events that the stream must deliver besides the matching ones. An `_id` never changes, so conditions on it still apply.
     document further_events() const;
     read_event next(mongoc_change_stream_t* stream, const client& server);
-    void clear() noexcept { ahead_.clear(); }
+    // Starts with a new stream.
+    void restart(bool is_through_mongos) noexcept {
+        ahead_.clear();
+        is_through_mongos_ = is_through_mongos;
+    }
+    bool is_needed() const noexcept { return config_.deletes_unmatched || is_through_mongos_; }
 
 private:
     void read_ahead(mongoc_change_stream_t* stream);
-    void judge_updates(const client& server);
+    bool is_in_doubt(value event) const;
+    void correct_events(const client& server);
 
     const config& config_;
     const document& query_;
     std::deque<read_event> ahead_;
+    bool is_through_mongos_ = false;
 };
 
 }  // namespace mqb::mongodb

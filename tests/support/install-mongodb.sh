@@ -4,8 +4,10 @@ set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
 
-prefix=$MQB_BROKER_CACHE/mongodb
-if [ -e "$prefix.done" ] || command -v mongod >/dev/null; then exit 0; fi
+prefix=$MONGODB_PREFIX
+version=8.3
+[ "${MQB_SERVERS-}" != oldest ] || version=4.2
+if [ -e "$prefix.done" ] || { [ "${MQB_SERVERS-}" != oldest ] && command -v mongod >/dev/null; }; then exit 0; fi
 if ! command -v micromamba >/dev/null; then
   [ -z "${CI-}" ] || die "needs micromamba, or a mongod in the PATH"
   echo "dev: with neither micromamba nor mongod in the PATH, the tests of MongoDB are skipped" >&2
@@ -13,5 +15,5 @@ if ! command -v micromamba >/dev/null; then
 fi
 echo "dev: installing MongoDB into $prefix"
 rm -rf "$prefix"
-micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge 'mongodb=8.3' >/dev/null
+micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge "mongodb=$version" >/dev/null
 touch "$prefix.done"

@@ -5,14 +5,15 @@ set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
 broker_dir "$@"
-PATH=$PATH:$MQB_BROKER_CACHE/mongodb/bin
+PATH=$MONGODB_PREFIX/bin:$PATH
 need mongod
 mkdir -p "$DIR/data"
 [ -n "${MQB_MONGODB_ALONE-}" ] || replication=(--replSet tests --oplogSize 2000)
+[ "${MQB_SERVERS-}" = oldest ] || quick_stop=(--setParameter shutdownTimeoutMillisForSignaledShutdown=100)
 # shellcheck disable=SC2046 # meant to be split
 launch mongod --bind_ip 127.0.0.1 --port "$PORT" --nounixsocket --dbpath "$DIR/data" --wiredTigerCacheSizeGB 0.5 --quiet "${replication[@]}" \
   --setParameter enableTestCommands=1 --setParameter diagnosticDataCollectionEnabled=false \
-  --setParameter shutdownTimeoutMillisForSignaledShutdown=100 $(cat "$DIR/extra.conf" 2>/dev/null)
+  "${quick_stop[@]}" $(cat "$DIR/extra.conf" 2>/dev/null)
 wait_ready "$RECOVERY_SECONDS" port_open "$PORT"
 [ -n "${MQB_MONGODB_ALONE-}" ] || wait_ready "$RECOVERY_SECONDS" /usr/bin/python3 -c "
 import pymongo
