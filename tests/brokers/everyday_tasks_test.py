@@ -196,13 +196,15 @@ class EverydayTasks(web.Case):
         with self.running(expected_warning="dead-lettered") as host:
             self.until_delivered(host, 20)
             self.until(lambda: self.dead_letters(host))
-            self.assertCountEqual(parsed(api.bodies()), [*rows, failing, failing])
+            before_replay = parsed(api.bodies())
+            self.assertCountEqual([row for row in before_replay if row != failing], [row for row in rows if row != failing])
+            self.assertGreaterEqual(before_replay.count(failing), 3)  # a failure without a success beside it uses no attempt
             for n, request in enumerate(one for one in api.requests if json.loads(one.body) != failing):
                 self.assertGreaterEqual(request.at - began, (n - 1) / 10)
             api.script = web.Handler.reply
             self.command("dlq", "replay", "--route", self.name)
             self.until(lambda: not self.dead_letters(host))
-        self.assertEqual(parsed(api.bodies()[23:]), [failing])
+        self.assertEqual(parsed(api.bodies()[len(before_replay) :]), [failing])
 
     def test_archive_a_topic_in_s3(self):
         minio = server(databases.Minio)

@@ -6,7 +6,7 @@ mqb_add_test(sdk_unit LABEL unit
 mqb_add_test(sdk_base SINGLE_THREADED LABEL unit SOURCES base_decimal_test.cpp base_encoding_test.cpp base_text_test.cpp base_time_test.cpp base_time_zone_test.cpp LIBS mqb::base)
 mqb_add_test(sdk_broker SINGLE_THREADED LABEL unit SOURCES broker_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_adaptive_window SINGLE_THREADED LABEL unit SOURCES adaptive_window_test.cpp LIBS mqb::sdk)
-mqb_add_test(sdk_fault_search SINGLE_THREADED LABEL unit SOURCES fault_search_test.cpp LIBS mqb::base)
+mqb_add_test(sdk_fault_search SINGLE_THREADED LABEL unit SOURCES fault_search_test.cpp step_judge_test.cpp LIBS mqb::base)
 mqb_add_test(sdk_growing_window SINGLE_THREADED LABEL unit SOURCES growing_window_test.cpp LIBS mqb::base)
 mqb_add_test(sdk_stamps SINGLE_THREADED LABEL unit SOURCES position_witness_test.cpp stamp_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_broker_inline LABEL unit SOURCES broker_inline_test.cpp LIBS mqb::sdk)

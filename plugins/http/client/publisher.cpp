@@ -27,6 +27,7 @@ public:
 
 private:
     using step = http_sink::step;
+    enum class search_stage : std::uint8_t { unstarted, asks_witness, has_witness, lacks_witness };
 
     bool needs_response() const noexcept {
         if (!wants_replies()) return false;
@@ -107,7 +108,39 @@ private:
         return step::confirm();
     }
 
+    // The message has chosen what to read, and any other message may read the same.
+    bool reads_own_resource() const noexcept {
+        return request.method == "GET" && !request.is_stream && !trusted_headers_ && selects_target() && !selects_credentials();
+    }
+
+    // A 404 can come from a proxy that has lost its backend. A GET may be repeated, so a URL that has worked can show at once that it
+    // has not: also in an ordered route, and for the last message. Returns nothing if the usual rules decide.
+    std::optional<step> search_missing_resource() {
+        const config& settings = sink_.session_.settings();
+        const int status = response.status;
+        const bool is_missing = status == 404 || status == 410;
+        switch (search_) {
+            case search_stage::unstarted:
+                if (!reads_own_resource() || sink_.has_callers_ || settings.pass_through_status) return std::nullopt;
+                if (response.is_success()) sink_.found_url_ = request.url;
+                if (!is_missing || settings.is_retryable(status) || std::ranges::contains(settings.reject_statuses, status))
+                    return std::nullopt;
+                if (sink_.found_url_.empty() || sink_.found_url_ == request.url) return std::nullopt;
+                own_url_ = std::exchange(request.url, sink_.found_url_);
+                search_ = search_stage::asks_witness;
+                return step::send();
+            case search_stage::asks_witness:
+                request.url = own_url_;
+                search_ = response.is_success() ? search_stage::has_witness : search_stage::lacks_witness;
+                return step::send();
+            case search_stage::has_witness: return is_missing ? std::optional{step::reject(describe_failure(*this))} : std::nullopt;
+            case search_stage::lacks_witness: break;
+        }
+        return std::nullopt;
+    }
+
     step evaluate() override {
+        if (auto next = search_missing_resource()) return std::move(*next);
         if (trusted_headers_ && is_redirected()) return follow_redirect();
         if (trusted_headers_ && fails_alone()) return fail_message();
         if (relay_ && !relay_->error().empty()) {
@@ -172,11 +205,13 @@ private:
     std::optional<sdk::metadata_block> trusted_headers_;  // only with url_from: the headers for the server of `url`
     std::optional<written_urls::claim> claim_;
     int redirects_ = 0;
+    search_stage search_ = search_stage::unstarted;
+    std::string own_url_;  // while `request` asks for another
 };
 
 request_sink::request_sink(const sdk::context& context, session& client)
     : host_(context.host()), session_(client), format_(client.settings().open_format(context, MQB_SIDE_PUBLISHER)),
-      headers_(host_, client.settings().keep_names) {
+      headers_(host_, client.settings().keep_names), has_callers_(context.input_promises(MQB_RETURNS_FAILURES)) {
     if (format_ && format_->info().is_plugin) schema_.emplace(context, *format_);
     if (const sdk::child_field& target = client.settings().stream_response_to) stream_target_ = context.publisher_child(target.path);
 }

@@ -30,6 +30,8 @@ private:
     std::uint64_t builder_generation_ = 0;  // of the session's secrets
     header_reader headers_;
     written_urls written_urls_;
+    std::string found_url_;  // the last that a message has chosen for a successful GET
+    const bool has_callers_;
     mqb_publisher* stream_target_ = nullptr;
     bool has_reported_partial_response_ = false;
 };

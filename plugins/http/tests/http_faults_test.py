@@ -133,7 +133,7 @@ class Refusals(web.Case):
         self.assertEqual(self.post(b'{"token":"wrong"}').status, 422)
 
     def test_a_route_that_is_held_up_names_the_option_that_releases_it(self):
-        for status in (401, 403):
+        for status in (401, 403, 404):
             statuses = [407]  # an earlier outage must not hide the advice
             stub = self.stub(lambda h, first=statuses, later=status: h.reply(first.pop() if first else later))
             running = self.host("--drain", r=route(file(self.write("in", "1\n")), {"http": {"url": stub.url}}, require=["ordered"]))
@@ -177,20 +177,20 @@ class Refusals(web.Case):
     def test_one_forbidden_message_is_one_dead_letter(self):
         stub = self.stub(lambda h: h.reply(403 if h.seen.body == b'{"n":3}' else 200))
         lines = [f'{{"n":{n}}}' for n in range(10)]
-        for count, options in ((10, {"concurrency": 1}), (4, {"reject_statuses": [403]}), (4, {"url": stub.url + "/${payload:n}"})):
+        for count, options in ((10, {"concurrency": 1}), (4, {"reject_statuses": [403]}), (10, {"url": stub.url + "/${payload:n}"})):
             running = self.send(lines[:count], {"http": {"url": stub.url} | options})
             self.assertEqual((running.ledgers()["r"]["delivered"], len(self.dead_letters(running))), (count - 1, 1))
 
     def test_dead_letters_that_follow_each_other_closely_are_all_logged(self):
         stub = self.stub(lambda h: h.reply(int(h.seen.body)))
         running = self.host(r=route(self.append([]), {"http": {"url": stub.url}}))
-        for status in ("400", "404"):
+        for status in ("400", "409"):
             self.append([status])
             self.assertTrue(running.wait_for(f"1 message was dead-lettered.*status {status}"), running.text)
-        self.append(["410"])
+        self.append(["415"])
         self.until(lambda: self.status(running)["dead_lettered"] == 3)
         self.stop(running)
-        self.assertRegex(running.text, "1 message was dead-lettered.*status 410")
+        self.assertRegex(running.text, "1 message was dead-lettered.*status 415")
 
     def test_a_listener_recovers_after_its_output_was_refused(self):
         statuses = [401, 401]

@@ -205,7 +205,7 @@ class Failures(Case):
         }
         stub = self.stub(lambda h: steps[h.seen.body].pop(0)(h))
         running = self.send(
-            "12345", with_steps(http(stub, "/secret-path"), {"retry": {"max_attempts": 6, "initial_interval": "10ms"}})
+            "12345", with_steps(http(stub, "/secret-path", reject_statuses=[302, 404]), {"retry": {"max_attempts": 6, "initial_interval": "10ms"}})
         )
         self.assertEqual(sorted(stub.bodies()), list("111112345"))
         first = [one.at for one in stub.requests if one.body == b"1"]
@@ -253,7 +253,7 @@ class Failures(Case):
             handler.close_connection = data.startswith(b"HTTP/1.0")
 
         stub = self.stub(script)
-        running = self.send([body.decode() for body in responses], http(stub, concurrency=1))
+        running = self.send([body.decode() for body in responses], http(stub, concurrency=1, reject_statuses=[404, 410]))
         self.assertEqual(
             [error.split(f"{stub.url}: ")[1] for error in self.errors(running)], ["status 400: abc", "status 404: d", "status 410: ef"]
         )
@@ -322,7 +322,7 @@ class Credentials(Case):
     def test_a_redirect_is_not_followed(self):
         other = self.stub()
         stub = self.stub(lambda h: h.reply(307, b"", ("location", other.url)))
-        running = self.send("1", http(stub, basic_auth=["ada", "S3cr3t"]))
+        running = self.send("1", http(stub, basic_auth=["ada", "S3cr3t"], reject_statuses=[307]))
         self.assertEqual((stub.requests[0].headers["authorization"], other.requests), ("Basic YWRhOlMzY3IzdA==", []))
         self.assertNotRegex(running.text + self.errors(running)[0], "S3cr3t|YWRh")
 

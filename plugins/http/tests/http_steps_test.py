@@ -21,11 +21,11 @@ class Steps(web.Case):
             self.assertGreater(stub.requests[-1].at - stub.requests[0].at, 1, side)
 
     def test_the_third_failure_makes_a_dead_letter(self):
-        stub = self.stub(lambda handler: handler.reply(500 if handler.seen.body == b"b" else 200))
-        running = self.send("abc", {"http": {"url": stub.url}, "steps": [RETRY]})
+        stub = self.stub(lambda handler: handler.reply(409 if handler.seen.body == b"b" else 200))
+        running = self.send("abc", {"http": {"url": stub.url, "retry_statuses": [409]}, "steps": [RETRY]})
         self.assertCountEqual(stub.bodies(), "abbbc")
         (letter,) = self.dead_letters(running)
-        self.assertRegex(letter["error"], "after 3 attempts.*status 500")
+        self.assertRegex(letter["error"], "after 3 attempts.*status 409")
 
     def test_an_outage_uses_no_attempts(self):
         self.append("abc")

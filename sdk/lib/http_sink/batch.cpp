@@ -136,7 +136,7 @@ step batch::decode_error() {
     const bool is_own_refusal = status < 500 && (selects_target() || selects_credentials());
     if (status == 429 || status == 500 || is_own_refusal) return step::by_status();
     if (dispatcher_->client().settings().is_retryable(status)) return step::suspect(describe_failure(*this));
-    if (status == 400 || status == 409 || status == 413 || status == 422) return step::split(describe_failure(*this));
+    if (names_message(status)) return step::split(describe_failure(*this));
     return step::suspect(describe_failure(*this));
 }
 

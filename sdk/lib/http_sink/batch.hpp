@@ -109,8 +109,8 @@ protected:
     virtual step encode() = 0;
     // For a complete response with status 2xx. An exception here or in decode_error means step::uncertain.
     virtual step decode() { return step::confirm(); }
-    // For any other status that is not in reject_statuses. By default, 400, 409, 413 and 422 split the batch, 500 is retried, and the
-    // other statuses make it a suspect.
+    // For any other status that is not in reject_statuses. By default, 400, 409, 413, 415 and 422 split the batch, 500 is retried, and
+    // the other statuses make it a suspect.
     virtual step decode_error();
     // For every result, including a failed connection. By default, it chooses between the functions above.
     virtual step evaluate();

@@ -33,7 +33,6 @@ public:
     void on_failure(const sdk::message_id& message);
     // So many requests have failed in a row that the server is the likely cause.
     bool has_long_streak() const noexcept { return streak_ >= long_streak; }
-    bool has_failed_before(const sdk::message_id& message) const { return suspects_.contains(message); }
     // The message has failed before, and the server has since processed another request.
     bool is_singled_out(const sdk::message_id& message) const;
     // Lets the window grow from one request again, without a backoff.

@@ -375,7 +375,7 @@ void dispatcher::decide(batch& current, const step& next) {
             break;
         case step::action::confirm:
             note_success(current);
-            history_.forget(id_of(current, 0));
+            history_.note_delivery(id_of(current, 0));
             conclude(current, {MQB_DONE});
             break;
         case step::action::reject:

@@ -4,14 +4,17 @@
 #include "codec/compressor.hpp"
 #include "http_sink/circuit_breaker.hpp"
 #include "http_sink/destination_history.hpp"
-#include "http_sink/failure_history.hpp"
 #include "http_sink/publisher.hpp"
 #include "http_sink/request_window.hpp"
 #include "http_sink/throttled_urls.hpp"
 
+#include <mqb/base/failure_history.hpp>
+
 #include <deque>
 
 namespace mqb::http_sink {
+
+using base::failure_history;
 
 struct detail::pending_send {
     sdk::operation<sdk::send_call> call;
@@ -37,6 +40,9 @@ inline outcome uncertain_outcome(std::string reason) { return {MQB_UNCERTAIN, st
 inline bool suggests_overload(int status) noexcept {
     return status == 408 || status == 502 || status == 503 || status == 504 || status == 507;
 }
+
+// The status says what is wrong with the request, so it needs no further evidence.
+inline bool names_message(int status) noexcept { return status == 400 || status == 409 || status == 413 || status == 415 || status == 422; }
 
 inline sdk::message_id id_of(const batch& messages, std::uint32_t index) noexcept {
     sdk::message_id id;
@@ -142,12 +148,12 @@ private:
     void note_failed_messages(const batch& failed);
     void decide_refused_login(const batch& failed);
     void decide_refused_own_login(const batch& failed);
-    void decide_denied(const batch& failed);
+    void decide_doubtful(batch& failed);
     void decide_unavailable(const batch& failed);
     void decide_rejected(batch& failed);
     void throttle(const batch& failed, const std::string& reason);
     void hold(const batch& failed, const std::string& reason);
-    void return_unsent(const batch& failed, std::string reason);
+    void return_unsent(const batch& failed, std::string reason, std::chrono::nanoseconds backoff = {});
     void note_success(const batch& finished);
     void note_failure(const batch& failed, bool blames_server);
     void back_off(const batch& failed, std::string_view reason);

@@ -28,9 +28,9 @@ void dispatcher::decide_by_status(batch& failed) {
     if ((status == 401 || config.is_retryable(status)) && isolate(failed, describe_failure(failed))) return;
     if (status == 401 || status == 407) return decide_refused_login(failed);
     if (config.is_retryable(status)) return decide_unavailable(failed);
-    if (status == 403 || status == 301 || status == 308) return decide_denied(failed);
     if (status == 417 && config.expect_continue) return hold(failed, describe_failure(failed) + "; remove expect_continue");
-    decide_rejected(failed);
+    if (names_message(status)) return decide_rejected(failed);
+    decide_doubtful(failed);
 }
 
 // The backoff does not grow while the server accepts a part of each batch.
@@ -137,26 +137,30 @@ bool dispatcher::needs_failure(const batch& failed) const noexcept {
     return has_callers_ || (failed.wants_replies() && !waits_in_outage());
 }
 
-void dispatcher::return_unsent(const batch& failed, std::string reason) {
+void dispatcher::return_unsent(const batch& failed, std::string reason, std::chrono::nanoseconds backoff) {
     if (needs_failure(failed)) return conclude(failed, retry_outcome(std::move(reason), failed.response.retry_after));
     first_undecided_send(failed).unsent_reason = std::move(reason);
-    conclude(failed, {});
+    conclude(failed, {.delay = backoff});
 }
 
-// The server may forbid, or have moved, either everything or only what this message asks for.
-void dispatcher::decide_denied(const batch& failed) {
-    const bool blames_message = is_proxied(failed) || failed.selects_credentials() || breaker_.is_singled_out(first_id_of(failed));
-    if (blames_message) return conclude(failed, refused_outcome(describe_failure(failed)));
-    const bool has_own_target = failed.selects_target();
-    // A retry waits behind the backlog, whose responses show by then whether the server refuses every target.
-    if (has_own_target && !breaker_.is_tripped() && breaker_.has_failed_before(first_id_of(failed)))
-        return conclude(failed, refused_outcome(describe_failure(failed)));
-    note_failure(failed, !has_own_target && !has_callers_);
-    const std::string reason = describe_with_remedy(failed);
-    report_disconnected(failed.response.status, reason);
+// The server may forbid, lack or have moved either everything, as a proxy without its backend does, or only what this message asks for.
+// A caller that waits is told at once, unless it is the output's own request that is denied.
+void dispatcher::decide_doubtful(batch& failed) {
+    const int status = failed.response.status;
+    const bool is_denial = status == 403 || status == 301 || status == 308;
+    const bool denies_output = is_denial && !failed.selects_target() && !failed.selects_credentials();
+    const sdk::message_id first = first_id_of(failed);
+    if (has_callers_ && (!denies_output || breaker_.is_singled_out(first))) return decide_rejected(failed);
     note_failed_messages(failed);
-    if (is_outage(failed)) return return_unsent(failed, reason);
-    conclude(failed, retry_outcome(reason, failed.response.retry_after));
+    if (failed.size() == 1) history_.isolate(first);
+    // The second verdict leaves time to notice a server that fails at random.
+    if (history_.is_at_fault(first) && history_.note_verdict(first)) return split(failed, describe_failure(failed));
+    // A lookup may find nothing for many messages in a row, which must not delay the others.
+    if (is_denial || !failed.wants_replies()) note_failure(failed, denies_output && !has_callers_);
+    const std::string reason = describe_with_remedy(failed);
+    report_disconnected(status, reason);
+    if (is_denial && !is_outage(failed)) return conclude(failed, retry_outcome(reason, failed.response.retry_after));
+    return_unsent(failed, reason, history_.backoff_of(first));
 }
 
 void dispatcher::decide_unavailable(const batch& failed) {
@@ -170,6 +174,14 @@ void dispatcher::decide_unavailable(const batch& failed) {
         note_failure(failed, false);
     if (suggests_overload(status) && is_outage(failed) && !has_callers_) return return_unsent(failed, describe_with_remedy(failed));
     if (status == 429 || awaits_isolation(failed)) return return_unsent(failed, describe_failure(failed));
+    const sdk::message_id first = first_id_of(failed);
+    if (is_outage(failed) && !has_callers_ && !names_message(status)) {
+        if (!history_.fails_among_successes(first)) {
+            note_failure(failed, false);
+            return return_unsent(failed, describe_with_remedy(failed), history_.backoff_of(first));
+        }
+        history_.note_verdict(first);
+    }
     conclude(failed, retry_outcome_of(failed));
 }
 

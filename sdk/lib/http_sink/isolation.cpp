@@ -69,6 +69,7 @@ bool dispatcher::search_batch(batch& failed, const std::string& reason) {
 }
 
 void dispatcher::blame_message(const batch& single, const std::string& reason) {
+    history_.note_verdict(id_of(single, 0));
     const batch::location place = single.mark(0);
     const std::chrono::nanoseconds delay = single.response.retry_after;
     place.call.again(place.index, reason, static_cast<std::uint64_t>(delay.count()));
