@@ -77,6 +77,7 @@ struct settle_entry {
 // The reason of a NACK that a handler asked for: the source gets it, where it takes any.
 inline constexpr std::string_view given_back = "given_back";
 // The reason of a NACK of a message that nobody has tried to deliver: it is presented again, and that is no attempt.
+// A step that has an outage appends ": " and its error.
 inline constexpr std::string_view put_off = "put_off";
 
 enum class settle_result : std::int32_t { retry = 0, ok = 1, gone = 2 };

@@ -33,6 +33,7 @@ struct setback {
     std::uint32_t failures = 0;  // including those that use no attempt
     bool is_alone = true;        // false: a connection was lost with further messages, each of which may be the cause
     bool is_limited = false;     // the step that retries it gives it up by itself
+    bool is_outage = false;      // the step that has failed it does not blame it
 };
 
 // What an outcome that is neither done nor refused says about the cause. `answer` is that of its send.

@@ -48,7 +48,8 @@ awaitable<packet> run(std::shared_ptr<exchange> with, packet request) {
     co_return std::move(*result);
 }
 
-// An outcome is the number of messages that it takes from the result, or {"retry": TEXT} or {"reject": TEXT}. The default is 1.
+// An outcome is the number of messages that it takes from the result, or {"retry": TEXT}, {"unavailable": TEXT} or {"reject": TEXT}.
+// The default is 1.
 core::handled_list outcomes_of(packet result, std::size_t count) {
     core::handled_list out;
     out.reserve(count);
@@ -57,15 +58,19 @@ core::handled_list outcomes_of(packet result, std::size_t count) {
     const boost::json::value one_message = 1;
     for (std::size_t next = 0; out.size() < count;) {
         if (!error.empty()) {
-            out.push_back(result.is_set("closed")      ? handled::untried()
-                          : result.is_set("permanent") ? handled::rejected(error)
-                                                       : handled::again(error));
+            out.push_back(result.is_set("closed")        ? handled::untried()
+                          : result.is_set("unavailable") ? handled::unavailable(error)
+                          : result.is_set("permanent")   ? handled::rejected(error)
+                                                         : handled::again(error));
             continue;
         }
         const boost::json::value& one = outcomes != nullptr ? outcomes->at(out.size()) : one_message;
         if (const boost::json::object* const failure = one.if_object()) {
             std::string why{std::string_view{failure->begin()->value().as_string()}};
-            out.push_back(failure->contains("retry") ? handled::again(std::move(why)) : handled::rejected(std::move(why)));
+            if (failure->contains("unavailable"))
+                out.push_back(handled::unavailable(std::move(why)));
+            else
+                out.push_back(failure->contains("retry") ? handled::again(std::move(why)) : handled::rejected(std::move(why)));
             continue;
         }
         std::vector<core::owned_message> messages(one.to_number<std::size_t>());
@@ -229,6 +234,7 @@ private:
     static void apply_outcome(const handled& outcome, core::stage_item& to) {
         if (outcome.said().sent() == core::send_result::unsent) return;
         to.why = outcome.why();
+        if ((outcome.said().flags & core::suspect_flag) != 0) to.origin = core::failure_origin::unknown;
         if (outcome.said().sent() != core::send_result::done)
             return void(to.what = outcome.said().sent() == core::send_result::refused ? core::verdict::refused : core::verdict::again);
         to.what = outcome.published().empty() ? core::verdict::filtered : core::verdict::goes_on;

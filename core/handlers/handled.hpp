@@ -3,6 +3,7 @@
 
 #include "core/call.hpp"
 #include "core/owned_message.hpp"
+#include "core/suspect_flag.hpp"
 
 #include <chrono>
 #include <concepts>
@@ -38,6 +39,12 @@ public:
     // It failed for now: it comes again, after the pause at the earliest.
     [[nodiscard]] static handled again(std::string why, std::chrono::nanoseconds pause = {}) {
         return {send_result::again, std::move(why), pause};
+    }
+    // As `again`, for a failure that may be an outage. It uses an attempt only if the message keeps failing while others succeed.
+    [[nodiscard]] static handled unavailable(std::string why) {
+        handled out = again(std::move(why));
+        out.said_.flags = suspect_flag;
+        return out;
     }
     // It was not looked at, so this is not a delivery attempt.
     [[nodiscard]] static handled untried() { return {send_result::unsent, {}, {}}; }

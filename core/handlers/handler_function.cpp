@@ -3,9 +3,11 @@
 #include "core/handlers/function_publisher.hpp"
 
 #include <boost/asio/this_coro.hpp>
+#include <boost/system/system_error.hpp>
 
 #include <algorithm>
 #include <string>
+#include <system_error>
 #include <utility>
 
 namespace mqb::core {
@@ -45,9 +47,11 @@ std::shared_ptr<handler_factory> make_handler(handler_function function, handler
 handled failed_with(const std::exception_ptr& thrown) {
     try {
         std::rethrow_exception(thrown);
-    } catch (const std::exception& e) { return handled::again(e.what()); } catch (...) {
-        return handled::again("threw something that is not a std::exception");
-    }
+    } catch (const std::system_error& error) {  // includes the errors of streams and of the file system
+        return handled::unavailable(error.what());
+    } catch (const boost::system::system_error& error) { return handled::unavailable(error.what()); } catch (const std::exception& e) {
+        return handled::again(e.what());
+    } catch (...) { return handled::again("threw something that is not a std::exception"); }
 }
 
 handled_list with_count(handled_list answers, std::size_t messages) {

@@ -2,6 +2,7 @@
 
 #include "core/handlers/handling_publisher.hpp"
 #include "core/handlers/whole_answers.hpp"
+#include "core/reconnect/judging_publisher.hpp"
 #include "core/route/nested_chain.hpp"
 
 #include <utility>
@@ -32,8 +33,8 @@ boost::asio::awaitable<result<std::unique_ptr<publisher>>> handler_stage::wrap(i
         .keeps_order = below.has(promises::ordered_retry),
     };
     auto whole = std::make_unique<whole_answers>(std::move(*made), context.byte_budget);
-    co_return std::unique_ptr<publisher>{
-        std::make_unique<handling_publisher>(keep_connected(context, std::move(whole)), inner, rules, context.box)};
+    co_return std::unique_ptr<publisher>{std::make_unique<handling_publisher>(
+        keep_connected(context, judging_suspects(std::move(whole), {.flags = context.input_flags})), inner, rules, context.box)};
 }
 
 middleware_definition handler_entry(std::shared_ptr<handler_factory> handler, std::string name, std::string config) {

@@ -63,11 +63,12 @@ void ledger::nacked(ledger_batch& b, const settle_entry& entry) {
     const bool was_tried = !reason.starts_with(put_off) && take_note(b, entry);
     redelivery& r = b.redelivery_of(index);
     if (reason.starts_with(put_off) && reason != put_off)
-        r.last_failure = {.cause = wait_reason::step,
-                          .endpoint = policy_.input,
-                          .error = mark_quotations(reason.substr(std::min(reason.size(), put_off.size() + 2)), b.messages[index].payload.text()),
-                          .failures = r.last_failure.failures + 1,
-                          .is_outage = true};
+        r.last_failure = {
+            .cause = wait_reason::step,
+            .endpoint = policy_.input,
+            .error = mark_quotations(reason.substr(std::min(reason.size(), put_off.size() + 2)), b.messages[index].payload.text()),
+            .failures = r.last_failure.failures + 1,
+            .is_outage = true};
     if (is_skipped(b.messages[index]) && policy_.retries_from_memory) return bury_skipped(b, index);
     const std::uint64_t earlier = policy_.counts_source_deliveries ? std::max(b.messages[index].delivery_count, 1u) - 1 : 0;
     if (was_tried && policy_.max_deliveries && earlier + r.presentations >= policy_.max_deliveries)

@@ -51,7 +51,7 @@ void find_removals(const settle_call& request, std::uint32_t batch_size, std::ve
         const std::string_view reason = has_reasons ? std::string_view{entry.reason} : std::string_view{};
         if (reason.empty() && entry.what != disposition::reject) continue;
         if (entry.index >= batch_size) continue;
-        if (entry.what == disposition::reject || (entry.what == disposition::nack && reason != put_off)) {
+        if (entry.what == disposition::reject || (entry.what == disposition::nack && !reason.starts_with(put_off))) {
             into.push_back({entry.index, removal_cause::failed, reason});
         } else if (entry.what == disposition::ack) {
             const auto word = static_cast<std::size_t>(std::ranges::find(removal_words, reason) - removal_words.begin());

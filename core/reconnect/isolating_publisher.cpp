@@ -1,6 +1,7 @@
 #include "core/reconnect/isolating_publisher.hpp"
 
 #include "core/call_relay.hpp"
+#include "core/suspect_flag.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -9,10 +10,10 @@ namespace mqb::core {
 
 namespace {
 
-constexpr std::uint32_t may_be_refused = 16;                 // MQB_MAY_BE_REFUSED
-constexpr std::uint32_t suspect_marks = 8 | may_be_refused;  // with MQB_SUSPECT
-constexpr std::uint32_t losses_before_search = 2;            // besides the one that ends the dormant state
-constexpr std::size_t singles_after_blame = 256;             // the next one of its kind then takes no neighbours with it
+constexpr std::uint32_t may_be_refused = 16;  // MQB_MAY_BE_REFUSED
+constexpr std::uint32_t suspect_marks = suspect_flag | may_be_refused;
+constexpr std::uint32_t losses_before_search = 2;  // besides the one that ends the dormant state
+constexpr std::size_t singles_after_blame = 256;   // the next one of its kind then takes no neighbours with it
 constexpr std::size_t max_remembered_ids = 1U << 16;
 constexpr std::uint64_t loss_memory_ns = 600'000'000'000;
 

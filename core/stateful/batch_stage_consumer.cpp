@@ -102,7 +102,8 @@ private:
     static void add_retry(settlements& into, const taken_ptr& from, std::uint32_t index, const stage_item& failed) {
         if (failed.origin != failure_origin::outage) return into.add(from, index, disposition::nack, failed.why);
         const std::string reason = std::string{put_off} + ": " + failed.why;
-        into.add(from, index, settle_entry{.what = disposition::nack, .delay_ns = failed.backoff_ns, .reason = {reason.data(), reason.size()}});
+        into.add(from, index,
+                 settle_entry{.what = disposition::nack, .delay_ns = failed.backoff_ns, .reason = {reason.data(), reason.size()}});
     }
 
     void sort_out(changed_batch& batch) {

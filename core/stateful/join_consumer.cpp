@@ -226,7 +226,7 @@ void join_consumer::settled(given_batch& of, std::span<const settle_entry> entri
     settlements below;
     for (settle_entry e : entries) {
         group& one = static_cast<joined_batch&>(of).groups[e.index];
-        if (e.what == disposition::nack && std::string_view{e.reason} != put_off && ++one.failures == max_deliveries_)
+        if (e.what == disposition::nack && !std::string_view{e.reason}.starts_with(put_off) && ++one.failures == max_deliveries_)
             e.what = disposition::reject;
         if (e.what == disposition::nack) {
             const std::uint64_t pause = std::max(e.delay_ns, std::uint64_t{50'000'000} << std::min(one.failures, 6u));

@@ -16,7 +16,7 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
     const config_part all{config, mistakes};
     lookup_rules out{{}, all.count("cache_max_bytes")};
     std::vector<payload_path> taken;
-    for (const config_part& part : all.with_entries({"from", "into", "payload", "cache_ttl"})) {
+    for (const config_part& part : all.with_entries({"from", "into", "payload", "cache_ttl", "response_metadata_prefix"})) {
         lookup_entry& made = out.entries.emplace_back();
         if (!part.nests("from")) part.complain("from", "missing: the endpoint to query");
         made.where = part.pointer() + "/from";
@@ -28,6 +28,7 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
             if (const auto one = part.template_of("metadata", source))
                 is_repeatable &= !made.metadata.emplace_back(key, *one).second.generates();
         }
+        made.response_prefix = part.text("response_metadata_prefix", {});
         made.at_once = std::max<std::uint64_t>(all.count("concurrency"), 1);
         made.cache_ns = part.count("cache_ttl") * 1'000'000;
         if (made.cache_ns != 0 && !is_repeatable)
@@ -46,6 +47,7 @@ std::string_view lookup_factory::schema() const noexcept {
     "into": {"type": "string", "description": "The payload field that receives the response, as a dotted path. `$` replaces the whole payload."},
     "payload": {"type": "string", "x-mqb-template": true, "description": "A template for the request payload; if it is a JSON object, values are inserted as JSON. If unset, the request has the payload and metadata of the message."},
     "metadata": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "Metadata to set on the request. Each value is a template."},
+    "response_metadata_prefix": {"type": "string", "description": "Keeps the metadata of the response, such as its headers, with this prefix before each key. If unset, that metadata is dropped."},
     "cache_ttl": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "How long a response is cached for identical requests. Lookups that find nothing are not cached."})";
     static const std::string all = R"({
   "type": "object",

@@ -4,10 +4,25 @@
 #include "core/stateful/store_batch.hpp"
 
 #include <algorithm>
+#include <deque>
 
 namespace mqb::core {
 
+namespace {
+
+std::string with_key_prefix(const buffer& metadata, const std::string& prefix) {
+    std::deque<std::string> keys;
+    const auto prefixed = [&](std::string_view key) -> std::string_view {
+        if (key.starts_with("mqb.src.") || prefix.size() + key.size() > UINT16_MAX) return {};
+        return keys.emplace_back(prefix).append(key);
+    };
+    return std::string{rekeyed(metadata, prefixed).get().text()};
+}
+
+}  // namespace
+
 struct lookup_stage::asking : errand_call<send_call> {
+    const lookup_entry* entry = nullptr;
     std::vector<question*> questions;
     std::vector<message> sent;
     std::vector<outcome> came;
@@ -99,8 +114,11 @@ void lookup_stage::prepare(inquiry& all, const lookup_entry& entry, std::span<st
         question one = question_about(item->given, entry);
         const std::size_t next = all.questions.size();
         if (all.of_item.emplace_back(one.key.empty() ? next : seen.try_emplace(one.key, next).first->second) != next) continue;
-        if (const auto* known = cache_.find(one.key); known && known->value.until_ns > now)
-            one.what = verdict::goes_on, one.answer = known->value.answer;
+        if (const auto* known = cache_.find(one.key); known && known->value.until_ns > now) {
+            one.what = verdict::goes_on;
+            one.answer = known->value.answer;
+            one.answer_metadata = known->value.metadata;
+        }
         all.questions.push_back(std::move(one));
     }
 }
@@ -111,6 +129,7 @@ errand lookup_stage::ask(inquiry& all, std::size_t items, const lookup_entry& en
     for (std::size_t first = 0; !all.by.is_requested;) {
         while (first < end && all.questions[first].what != verdict::untried) ++first;
         asking now;
+        now.entry = &entry;
         for (std::size_t next = first; next < end && now.sent.size() < entry.at_once; ++next)
             if (question& one = all.questions[next]; one.what == verdict::untried)
                 now.questions.push_back(&one), now.sent.push_back(one.asked.get());
@@ -119,9 +138,12 @@ errand lookup_stage::ask(inquiry& all, std::size_t items, const lookup_entry& en
         now.messages = std::span<const message>{now.sent};
         now.outcomes = std::span<outcome>{now.came};
         now.answer = [](send_call& c, std::uint32_t k, const message& response) {
-            const auto& questions = static_cast<asking&>(c).questions;
-            if (k < questions.size())
-                questions[k]->answer = text_of(response.metadata, "http_status_code") == "404" ? "" : response.payload.text();
+            const auto& asked = static_cast<asking&>(c);
+            if (k >= asked.questions.size()) return;
+            question& one = *asked.questions[k];
+            one.answer = text_of(response.metadata, "http_status_code") == "404" ? "" : response.payload.text();
+            if (!asked.entry->response_prefix.empty())
+                one.answer_metadata = with_key_prefix(response.metadata, asked.entry->response_prefix);
         };
         with.count("lookup.asked", now.sent.size());
         const status answer = co_await now.started(entry.from->to->send(now)).ended(*entry.from->to, all.by);
@@ -141,23 +163,49 @@ void lookup_stage::take_outcomes(const asking& of, bool is_cancelled, const look
             one.what = verdict::goes_on;
             if (one.key.empty() || one.answer->empty() || *one.answer == "null") continue;
             auto& kept = cache_[one.key];
-            kept.value = {*one.answer, until};
-            cache_.weigh(kept, kept.value.answer.capacity());
+            kept.value = {*one.answer, one.answer_metadata, until};
+            cache_.weigh(kept, kept.value.answer.capacity() + kept.value.metadata.size());
         } else if (!is_cancelled && !(is_behind_failure && became == send_result::unsent)) {
             is_behind_failure |= became != send_result::unsent;
             one.what = became == send_result::done || became == send_result::refused ? verdict::refused : verdict::again;
+            if (became == send_result::unsent) one.origin = failure_origin::outage;
             one.why = entry.from->placed(of.texts.best(k).empty() ? "returned no response" : of.texts.best(k));
         }
     }
     cache_.trim();
 }
 
+// False if the result would exceed the bounds of a metadata block. Earlier entries with a prefix are removed, so none passes for a response's.
+bool lookup_stage::keep_metadata(stage_item& item, std::size_t number, const std::vector<inquiry>& inquiries) const {
+    if (std::ranges::all_of(rules_.entries, [](const lookup_entry& entry) { return entry.response_prefix.empty(); })) return true;
+    const auto unless_prefixed = [this](std::string_view key) {
+        const auto owns = [key](const lookup_entry& entry) {
+            return !entry.response_prefix.empty() && key.starts_with(entry.response_prefix);
+        };
+        return std::ranges::any_of(rules_.entries, owns) ? std::string_view{} : key;
+    };
+    std::string block{rekeyed(item.given.metadata, unless_prefixed).get().text()};
+    for (const inquiry& all : inquiries) block += all.questions[all.of_item[number]].answer_metadata;
+    if (!block.empty() && edited(buffer_of(block), {}).get().is_null()) return false;
+    item.change.whole_metadata = std::move(block);
+    return true;
+}
+
 void lookup_stage::enrich(stage_item& item, std::size_t number, const std::vector<inquiry>& inquiries) {
     item.what = verdict::goes_on;
-    for (const inquiry& all : inquiries)
-        if (const question& one = all.questions[all.of_item[number]]; one.what != verdict::goes_on && item.what != verdict::refused)
-            item.what = one.what, item.why = one.why;
+    for (const inquiry& all : inquiries) {
+        const question& one = all.questions[all.of_item[number]];
+        if (one.what == verdict::goes_on || item.what == verdict::refused) continue;
+        item.what = one.what;
+        item.why = one.why;
+        item.origin = one.origin;
+    }
     if (item.what != verdict::goes_on) return;
+    if (!keep_metadata(item, number, inquiries)) {
+        item.what = verdict::refused;
+        item.why = "the metadata of the response does not fit beside that of the message; remove response_metadata_prefix";
+        return;
+    }
     bool has_all = true;
     for (std::size_t e = 0; e < inquiries.size(); ++e) {
         const payload_path& into = rules_.entries[e].into;

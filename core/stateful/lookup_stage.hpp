@@ -15,6 +15,7 @@ struct lookup_entry {
     payload_path into;
     std::optional<templates::text_template> payload;
     std::vector<std::pair<std::string, templates::text_template>> metadata;
+    std::string response_prefix;  // empty: the metadata of responses is dropped
     std::uint64_t at_once = 1;
     std::uint64_t cache_ns = 0;
 };
@@ -36,6 +37,8 @@ private:
         verdict what = verdict::untried;
         std::string why = {};
         std::optional<std::string> answer = {};  // empty: nothing was found
+        std::string answer_metadata = {};        // a block whose keys have the entry's prefix
+        failure_origin origin = failure_origin::message;
     };
     // Of one entry.
     struct inquiry {
@@ -45,6 +48,7 @@ private:
     };
     struct cached {
         std::string answer;
+        std::string metadata;
         std::uint64_t until_ns = 0;
     };
     struct asking;
@@ -56,6 +60,7 @@ private:
     [[nodiscard]] std::size_t window() const noexcept;
     errand ask(inquiry& all, std::size_t items, const lookup_entry& entry, const attachments& with);
     void take_outcomes(const asking& of, bool is_cancelled, const lookup_entry& entry);
+    [[nodiscard]] bool keep_metadata(stage_item& item, std::size_t number, const std::vector<inquiry>& inquiries) const;
     void enrich(stage_item& item, std::size_t number, const std::vector<inquiry>& inquiries);
 
     const lookup_rules rules_;

@@ -42,11 +42,16 @@ struct delivery {
 
 enum class verdict { done, replaced, again, refused };
 
+// Whose fault a step's verdict `again` is. An outage uses no attempt. The errand leaves nothing `unknown`.
+enum class failure_origin : std::uint8_t { message, unknown, outage };
+
 // What a child has made of one message. Only a step replaces it.
 struct result {
     verdict kind = verdict::done;
     std::string error;
     std::vector<record> records;
+    failure_origin origin = failure_origin::message;
+    std::uint64_t backoff_ns = 0;  // of an outage
 };
 
 // The child ended, hung or answered nonsense while it had messages, so one of them may be the cause.

@@ -11,6 +11,8 @@ namespace mqb::command {
 
 errand::errand(const sdk::context& context, const config& settings, std::function<void()> on_finished)
     : host_(context.host()), on_finished_(std::move(on_finished)), max_bytes_(max_batch_bytes(settings)),
+      reports_each_failure_(context.input_promises(MQB_RETURNS_FAILURES) || payload::retry_policy(context).passes_failures() ||
+                            is_simulation()),
       supervisor_(launch(context, settings, role::step, [this] { return is_stopping_.load(); })) {}
 
 errand::~errand() {
@@ -46,11 +48,24 @@ void errand::gather_results() {
             continue;
         }
         for (result& made : supervisor_.exchange(rest, count_ - results.size(), may_be_last_)) {
+            judge(batch_.all()[results.size()], made);
             for (const record& one : made.records) bytes += one.payload ? one.payload->size() : 0;
             results.push_back(std::move(made));
         }
         if (results.back().kind == verdict::again || std::chrono::steady_clock::now() >= deadline) return;
     }
+}
+
+void errand::judge(const mqb_message& message, result& made) {
+    const sdk::message_id id = std::to_array(message.id);
+    if (made.kind == verdict::done || made.kind == verdict::replaced) judge_.note_success(id);
+    const failure_origin reported = std::exchange(made.origin, failure_origin::message);
+    if (reported == failure_origin::message || reports_each_failure_) return;
+    const std::optional<std::chrono::nanoseconds> backoff =
+        reported == failure_origin::outage ? judge_.note_outage(id) : judge_.judge_failure(id);
+    if (!backoff) return;
+    made.origin = failure_origin::outage;
+    made.backoff_ns = static_cast<std::uint64_t>(backoff->count());
 }
 
 void errand::run() {

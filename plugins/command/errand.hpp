@@ -3,6 +3,7 @@
 
 #include "supervisor.hpp"
 
+#include <mqb/base/step_judge.hpp>
 #include <mqb/sdk/timer.hpp>
 
 #include <atomic>
@@ -40,10 +41,13 @@ public:
 private:
     void run();
     void gather_results();
+    void judge(const mqb_message& message, result& made);
 
     const sdk::host_ref host_;
     const std::function<void()> on_finished_;
     const std::uint64_t max_bytes_;
+    const bool reports_each_failure_;  // a caller, `on_error: pass` or a simulation does not wait for the end of an outage
+    base::step_judge judge_;
     const bool is_simulated_ = is_simulation();
     bool is_idle_ = true;
     std::atomic<bool> is_stopping_ = false;

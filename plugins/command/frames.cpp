@@ -179,6 +179,7 @@ public:
         result found;
         found.error = error();
         if (!found.error.empty()) found.kind = flag("permanent") ? verdict::refused : verdict::again;
+        if (found.kind == verdict::again && flag("unavailable")) found.origin = failure_origin::unknown;
         return found;
     }
 

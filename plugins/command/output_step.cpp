@@ -68,6 +68,10 @@ void output_step::collect() {
 
 void output_step::apply(std::uint32_t index, result made) {
     const sdk::message_view original(&originals_[index]);
+    if (made.origin == failure_origin::outage) {
+        call_.outcome(index).number = made.backoff_ns;
+        return call_.explain(index, "command: " + made.error);
+    }
     if (made.kind == verdict::again) return call_.again(index, "command: " + made.error);
     if (made.kind == verdict::refused) return call_.refused(index, "command: " + made.error);
     if (made.kind == verdict::done) made.records.push_back(unchanged_record(original));

@@ -15,6 +15,7 @@ constexpr std::uint64_t look_ahead_ns = 100'000'000;
 
 // For a result that gives no message.
 std::optional<stateful::settlement> settlement_of(const result& made, std::uint32_t index) {
+    if (made.origin == failure_origin::outage) return stateful::settlement{index, MQB_NACK, "put_off: " + made.error, made.backoff_ns};
     if (made.kind == verdict::again) return stateful::settlement{index, MQB_NACK, made.error};
     if (made.kind == verdict::refused) return stateful::settlement{index, MQB_REJECT, made.error};
     if (made.kind == verdict::replaced && made.records.empty()) return stateful::settlement{index, MQB_ACK, "filtered"};
@@ -121,7 +122,8 @@ sdk::status step::collect(const sdk::receive_call& call) {
     for (result& one : report.results) {
         // Later messages would overtake one that went back to the source, so it is retried here.
         if (one.kind == verdict::again && retries_.retries_in_place()) {
-            wants_witness_ = retries_.allows_another_attempt(messages_[current_->next + results_.size()]);
+            wants_witness_ =
+                one.origin == failure_origin::outage || retries_.allows_another_attempt(messages_[current_->next + results_.size()]);
             if (wants_witness_) return call.fail(sdk::status::retry, "command: " + one.error);
             one.kind = verdict::refused;
         }

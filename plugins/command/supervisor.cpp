@@ -70,7 +70,7 @@ std::vector<result> supervisor::exchange(std::span<const mqb_message> messages, 
             batch_limit_ = std::min<std::size_t>(batch_limit_ + results.size(), max_batch_messages);
             return results;
         } catch (const crash& error) {
-            if (has_witness) return {refuse(first, error)};
+            if (has_witness) return {refuse_unless_chance(first, error)};
             batch_limit_ = 1;
             const bool was_alone = is_reported(error) || batch.size() == 1;
             if (was_alone && plan_.retries.passes_failures() && !plan_.settings.is_pure) return {{verdict::again, error.what(), {}}};
@@ -78,7 +78,7 @@ std::vector<result> supervisor::exchange(std::span<const mqb_message> messages, 
             const std::size_t needed_crashes = is_reported(error) ? 1 : 2;
             const std::size_t crashes = before.crashes + 1;
             if (!was_alone || crashes < needed_crashes) throw;
-            if (crashes > needed_crashes && before.passes != passes_ && refusals_left_ != 0) return {refuse(first, error)};
+            if (crashes > needed_crashes && before.passes != passes_ && refusals_left_ != 0) return {refuse_unless_chance(first, error)};
             if (passes_witness(messages.subspan(1), crashes)) continue;
             if (auto made = end_waiting(first, error, may_be_last)) return {std::move(*made)};
             if (auto made = make_way(error, crashes, messages.size())) return {std::move(*made)};
@@ -127,6 +127,22 @@ result supervisor::refuse(const mqb_message& message, const crash& error) {
     return {verdict::refused, sdk::join(error.what(), " (other messages succeed)"), {}};
 }
 
+// A program that depends on a server can fail several times in a row by chance, so the message gets further runs. Only a reported
+// failure is cheap enough for that. Once such a run has succeeded, the program is known to fail at random, and there are more of them.
+result supervisor::refuse_unless_chance(const mqb_message& message, const crash& error) {
+    constexpr int few_runs = 8, many_runs = 24;
+    if (!is_reported(error) || plan_.settings.is_pure || is_simulation()) return refuse(message, error);
+    const auto deadline = std::chrono::steady_clock::now() + witness_patience;
+    for (int run = 0; fails_at_random_ ? run < many_runs : run < few_runs && std::chrono::steady_clock::now() < deadline; ++run) {
+        try {
+            result made = std::move(request({&message, 1}).front());
+            fails_at_random_ = true;
+            return made;
+        } catch (const failed_run&) { continue; }
+    }
+    return refuse(message, error);
+}
+
 // An outage shows in the number of messages that have begun to fail since the last pass.
 std::optional<result> supervisor::end_waiting(const mqb_message& message, const crash& error, bool may_be_last) {
     if (passes_ == 0 || !last_passed_.all().empty()) return std::nullopt;
@@ -135,7 +151,7 @@ std::optional<result> supervisor::end_waiting(const mqb_message& message, const 
     const auto unwitnessed = static_cast<std::size_t>(std::ranges::count_if(suspects_, lacks_witness));
     const auto found = suspects_.find(std::to_array(message.id));
     if (found == suspects_.end() || unwitnessed + unwitnessed_refusals_ > max_refusals_per_pass) return std::nullopt;
-    if (!lacks_witness(*found)) return refuse(message, error);
+    if (!lacks_witness(*found)) return refuse_unless_chance(message, error);
     if (!may_be_last) return std::nullopt;
     suspects_.erase(found);
     ++unwitnessed_refusals_;
@@ -148,9 +164,10 @@ std::optional<result> supervisor::make_way(const crash& error, std::size_t crash
     const std::string text =
         sdk::join(error.what(), passes_ == 0 ? " (no message has succeeded yet)" : " (no other message has succeeded since)");
     if (is_simulation()) return result{verdict::refused, text, {}};
-    if (passes_ == 0) return result{verdict::again, text, {}};
+    const failure_origin origin = plan_.settings.is_pure ? failure_origin::message : failure_origin::outage;  // a pure one asks no server
+    if (passes_ == 0) return result{verdict::again, text, {}, origin};
     const auto has_failed_since = [this](const auto& entry) { return entry.second.crashes != 0 && entry.second.passes == passes_; };
-    if (std::ranges::count_if(suspects_, has_failed_since) == 1) return result{verdict::again, text, {}};
+    if (std::ranges::count_if(suspects_, has_failed_since) == 1) return result{verdict::again, text, {}, origin};
     return std::nullopt;
 }
 

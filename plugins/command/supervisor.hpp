@@ -59,6 +59,7 @@ private:
     // Returns the message's record from before this crash.
     suspect note_crash(const mqb_message& message, bool was_alone);
     result refuse(const mqb_message& message, const crash& error);
+    result refuse_unless_chance(const mqb_message& message, const crash& error);
     // Nothing: the suspect keeps waiting for a witness.
     std::optional<result> end_waiting(const mqb_message& message, const crash& error, bool may_be_last);
     // The result of a suspect without a witness. Nothing: it is an outage.
@@ -81,6 +82,7 @@ private:
     std::size_t refusals_left_ = 0;         // that the last pass can justify
     std::size_t unwitnessed_refusals_ = 0;  // since the last pass
     std::chrono::steady_clock::time_point newest_suspect_at_;
+    bool fails_at_random_ = false;
     message_copies last_passed_;  // at most one, and none unless it may be repeated
 };
 

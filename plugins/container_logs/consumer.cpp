@@ -168,7 +168,7 @@ status consumer::settle(sdk::settle_call& call) {
         overlapping_in_flight_ -= content.overlaps ? 1 : 0;
         if (entry.disposition() != MQB_NACK)
             conclude(std::move(content), entry.disposition(), entry.reason());
-        else if (entry.reason() != put_off && ++content.failures == max_deliveries_)
+        else if (!entry.reason().starts_with(put_off) && ++content.failures == max_deliveries_)
             conclude(std::move(content), MQB_REJECT, entry.reason());
         else
             retry_later(std::move(content), static_cast<std::int64_t>(entry.delay_ns() / stateful::ns_per_ms));

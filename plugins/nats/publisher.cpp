@@ -241,6 +241,24 @@ void publisher::settle_core_messages() {
     unconfirmed_.clear();
 }
 
+// The convention of NATS services. Their codes are usually those of HTTP, and no proxy sends a 4xx in place of the service.
+bool publisher::fail_by_service_error(broker::ticket number, sdk::metadata_view response) {
+    const auto text = response.get("Nats-Service-Error");
+    const auto code = response.get("Nats-Service-Error-Code");
+    if (!text && !code) return false;
+    const std::string reason = sdk::join("the service has responded with an error", code ? sdk::join(" (", code->value(), ")") : "",
+                                         text ? sdk::join(": ", text->value()) : "");
+    const int status = code ? broker::number_in<int>(code->value()).value_or(0) : 0;
+    const bool concerns_client = status == 401 || status == 403 || status == 407 || status == 408 || status == 429;
+    if (status >= 400 && status < 500 && !concerns_client) {
+        refused(number, reason);
+    } else {
+        mark_suspect(number, MQB_SUSPECT);
+        put_off(number, reason);
+    }
+    return true;
+}
+
 void publisher::serve() {
     for (connection_->collect(replies_); !replies_.empty(); replies_.pop_front()) {
         const message& reply = replies_.front();
@@ -253,12 +271,13 @@ void publisher::serve() {
                 refused(*number, "the requester has gone: no stream stores the subject " + subject_text(*number));
                 continue;
             }
+            if (config_.request_reply) mark_suspect(*number, MQB_SUSPECT);
             put_off(*number, sdk::join(config_.request_reply ? "no responder listens on" : "no stream stores", " the subject ",
                                        subject_text(*number)));
         } else if (config_.request_reply) {
             broker::arrival answer;
             read_message(reply, answer, left_out_);
-            answered(*number, answer, payload_of(reply));
+            if (!fail_by_service_error(*number, answer.metadata())) answered(*number, answer, payload_of(reply));
         } else {
             take_confirmation(*number, payload_of(reply));
         }

@@ -37,6 +37,8 @@ private:
     const std::string& subject_of(sdk::message_view from);
     std::string subject_text(broker::ticket number);
     std::string reply_subject_of(sdk::message_view from, const std::string& subject);
+    // False if the response is no error.
+    bool fail_by_service_error(broker::ticket number, sdk::metadata_view response);
     bool publish_to_requester(broker::ticket number, sdk::message_view from, const std::string& subject);
     bool publish_checked(broker::ticket number, sdk::message_view from, const std::string& subject, const std::string& reply);
     void take_result(const receiver_check::result& result);

@@ -119,6 +119,14 @@ test("failures are retried or dead-lettered with the stack", async () => {
   assert.match(wrongType, /expected a Message, bytes, a string or a JSON value/);
 });
 
+test("an I/O error is retried", async () => {
+  let tries = 0;
+  const cause = Object.assign(new Error("refused"), { code: "ECONNREFUSED" });
+  const fetching = route("outage", ["a"]).withHandler((message) => (++tries < 4 ? new TypeError("fetch failed", { cause }) : message));
+  await fetching.run();
+  assert.deepEqual(sink.texts(), ["a"]);
+});
+
 test("handlers by kind and by batch", async () => {
   const kinds = ["add", "other"].map((kind) => Message.fromJson({ n: 1 }, { kind }));
   await runIncomplete(route("kinds", kinds).addHandler("add", (data) => data.n + 1));

@@ -1,5 +1,5 @@
 // Endpoints and middlewares that are written in JavaScript.
-import { BridgeError, NonRetryableError, RetryableError, describe } from "./errors";
+import { BridgeError, NonRetryableError, RetryableError, describe, mayBeOutage } from "./errors";
 import { Outcomes } from "./handling";
 import { Message, asMessage } from "./message";
 import { type Header, finish, log, parseJson, receivers, refuseUnknown, send } from "./runtime";
@@ -99,7 +99,8 @@ class Instance {
         // An endpoint's error is taken for an outage, and a middleware's for a fault of the messages.
         const isPermanent = job.op.startsWith("on_") ? !(error instanceof RetryableError) : error instanceof NonRetryableError;
         if (isPermanent && job.op === "receive_batch") this.#fail(error);
-        finish(job, { error: describe(error), permanent: isPermanent && this.#target !== undefined });
+        const unavailable = job.op.startsWith("on_") && mayBeOutage(error);
+        finish(job, { error: describe(error), permanent: isPermanent && this.#target !== undefined, unavailable });
       }
     });
   }

@@ -1,5 +1,5 @@
 // Calls the handlers of a route for one batch.
-import { NonRetryableError, RetryableError, describe } from "./errors";
+import { NonRetryableError, RetryableError, describe, mayBeOutage } from "./errors";
 import { Message, asMessage } from "./message";
 
 /** A Message or a list of them, bytes, a string or a JSON value is published. `null` and `undefined` publish nothing. */
@@ -10,7 +10,7 @@ export type BatchHandler = (messages: Message[]) => HandlerResult[] | Promise<Ha
 
 /** @internal What becomes of the messages of one job, in their order. */
 export class Outcomes {
-  readonly outcomes: (number | { retry: string } | { reject: string })[] = [];
+  readonly outcomes: (number | { retry: string } | { unavailable: string } | { reject: string })[] = [];
   readonly messages: Buffer[] = [];
 
   add(result: unknown, of: Message, allowsSeveral = true): void {
@@ -38,7 +38,8 @@ export class Outcomes {
   }
 
   fail(error: unknown): void {
-    this.outcomes.push(error instanceof RetryableError ? { retry: describe(error) } : { reject: describe(error) });
+    if (mayBeOutage(error)) this.outcomes.push({ unavailable: describe(error) });
+    else this.outcomes.push(error instanceof RetryableError ? { retry: describe(error) } : { reject: describe(error) });
   }
 }
 

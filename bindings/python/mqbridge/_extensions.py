@@ -8,7 +8,7 @@ from concurrent.futures import Future
 from typing import Any
 
 from . import _runtime
-from ._errors import BridgeError, NonRetryableError, RetryableError, describe
+from ._errors import BridgeError, NonRetryableError, RetryableError, describe, may_be_outage
 from ._handling import Outcome, failure_of, one_for_each
 from ._message import Message, Parts, as_message, pack, parts_of, unpack
 from ._runtime import Header, logger, runtime
@@ -94,7 +94,8 @@ class Instance:
                 )
                 if is_permanent and job["op"] == "receive_batch":
                     self._fail(describe(error))
-                runtime().finish(job, {"error": describe(error), "permanent": is_permanent and self._target is not None})
+                header = {"error": describe(error), "permanent": is_permanent and self._target is not None}
+                runtime().finish(job, header | {"unavailable": job["op"].startswith("on_") and may_be_outage(error)})
         try:
             self._uncommitted = {batch: (size, disposition or "nack") for batch, (size, disposition) in self._uncommitted.items()}
             self._commit_in_order()

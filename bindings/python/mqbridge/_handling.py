@@ -12,7 +12,7 @@ from typing import Any
 
 from . import _runtime
 from ._asyncio import Interrupted, run_handler
-from ._errors import RetryableError, describe
+from ._errors import RetryableError, describe, may_be_outage
 from ._json import encode_json
 from ._message import Message, Parts, as_message, pack, parts_of, unpack
 from ._runtime import Header
@@ -24,7 +24,10 @@ BatchHandler = Callable[[list[Message]], Sequence[object] | Awaitable[Sequence[o
 
 
 def failure_of(error: BaseException, is_transient: bool = False) -> dict[str, str]:
-    return {"retry" if is_transient or isinstance(error, RetryableError) else "reject": describe(error).encode(errors="replace").decode()}
+    text = describe(error).encode(errors="replace").decode()
+    if is_transient or isinstance(error, RetryableError):
+        return {"retry": text}
+    return {"unavailable" if may_be_outage(error) else "reject": text}
 
 
 def require_function(function: object) -> None:

@@ -88,7 +88,7 @@ class Stalls(operations.Case):
         for name in shapes:
             with self.subTest(name):
                 stall = self.skip_front("queue_buffer" if name == "queue" else name)
-                self.assertEqual(stall["waits_for"], "message")
+                self.assertEqual(stall["waits_for"], "output" if name == "ordered_retry" else "message")  # no success follows there
                 self.assertIn("status 500", stall["error"])
                 got = self.accepted[f"/{name}"]
                 self.assertEqual(got if "require" in shapes[name][1] else sorted(got), documents(1, 2, 3))
@@ -159,7 +159,7 @@ class Stalls(operations.Case):
         lookup = {"lookup": {"from": {"http": {"url": f"{stub.url}/${{payload:n}}"}}, "into": "found"}}
         count = {"aggregate": {"key": "${payload:k}", "into": "seen", "fields": {"n": "count"}, "consistency": "single_writer"}}
         lines = [json.dumps({"k": 1, "n": n}) for n in (1, 2, "bad", 4, 5)]
-        shapes = {"unordered": {}, "ordered": ORDERED}
+        shapes = {"unordered": {"ordered": False}, "ordered": ORDERED}
         self.serve({name: route(self.source(name, lines), file(name), steps=[count, lookup], **more) for name, more in shapes.items()})
         for name, cause in (("unordered", "message"), ("ordered", "step")):
             with self.subTest(name):

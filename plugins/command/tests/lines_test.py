@@ -115,12 +115,19 @@ class Lines(routes.Case):
         self.assertEqual((self.lines(), [line for line in self.lines("runs") if line != "bad"]), (["a", "b", "c"], ["a", "b", "c"]))
         self.assert_letters(running, "other messages succeed")
 
-    def test_max_deliveries_gives_up_a_failing_last_message(self):
+    def test_a_lone_failure_uses_no_attempts(self):
         for name, require in (("any", []), ("ordered", ["ordered"])):
-            steps = [shell('read n; [ "$n" != bad ] && echo "$n"')]
-            running = self.drain(self.append(["a", "bad"], name), file(f"{name}.out"), steps=steps, max_deliveries=2, require=require)
-            self.assertEqual(self.lines(f"{name}.out"), ["a"])
-            self.assert_letters(running, "no other message has succeeded since")
+            step = shell(f'read n; echo "$n" >> {name}.runs; [ -e {name}.up ] && echo "$n"')
+            definition = route(self.append(["a"], name), file(f"{name}.out"), steps=[step], max_deliveries=1, require=require)
+            running = self.host("--drain", r=definition | {"reconnect_interval": "10ms"})
+            self.until(lambda name=name, running=running: len(self.lines(f"{name}.runs")) > 4 or running.process.poll() is not None)
+            self.write(f"{name}.up", "")
+            self.assertEqual((running.end(), self.lines(f"{name}.out")), (0, ["a"]), running.text)
+
+    def test_a_message_that_fails_a_few_times_by_chance_is_no_dead_letter(self):
+        step = shell('read n; echo >> "runs.$n"; [ "$n" != unlucky ] || [ $(wc -l < "runs.$n") -gt 3 ] && echo "$n"')
+        self.through(["a", "unlucky", "b"], step)
+        self.assertCountEqual(self.lines(), ["a", "unlucky", "b"])
 
     def test_an_outage_after_a_success_uses_no_attempts_and_repeats_nothing(self):
         step = shell('read n; echo "$n" >> runs; [ "$n" = 0 ] || [ -e up ] || exit 1; echo "$n" | tee -a effects')

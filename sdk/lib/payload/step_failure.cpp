@@ -5,6 +5,7 @@
 
 #include <array>
 #include <new>
+#include <system_error>
 #include <utility>
 
 namespace mqb::payload {
@@ -15,9 +16,11 @@ message_failure current_message_failure() {
     } catch (const sdk::failure& failure) {
         if (failure.answer != sdk::status::rejected) throw;
         return {failure.what(), true};
-    } catch (const std::bad_alloc&) { throw; } catch (const std::exception& error) {
-        return {sdk::join("unexpected exception: ", std::string_view(error.what()))};
-    } catch (...) { return {"unexpected exception that is not a std::exception"}; }
+    } catch (const std::system_error& error) { throw sdk::retry_later(std::string_view(error.what())); } catch (const std::bad_alloc&) {
+        throw;
+    } catch (const std::exception& error) { return {sdk::join("unexpected exception: ", std::string_view(error.what()))}; } catch (...) {
+        return {"unexpected exception that is not a std::exception"};
+    }
 }
 
 retry_policy::retry_policy(const sdk::context& context) : keeps_order_(context.requires_order() || context.transaction() != 0) {

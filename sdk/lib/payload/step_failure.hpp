@@ -14,8 +14,8 @@ struct message_failure {
     bool is_permanent = false;  // otherwise it uses an attempt
 };
 
-// Call it in the handler of an exception. It rethrows those that do not concern the message: a lack of memory, and every sdk::failure
-// except `rejected`.
+// Call it in the handler of an exception. It rethrows those that do not concern the message: a lack of memory, every sdk::failure
+// except `rejected`, and an I/O error (std::system_error), which becomes sdk::retry_later.
 [[nodiscard]] message_failure current_message_failure();
 
 // How a step on an input retries a message. With a NACK, the host retries it and counts the attempts, but later messages overtake it.

@@ -97,6 +97,7 @@ void input_middleware::settle_messages(void* batch, const std::vector<settlement
     for (std::uint32_t i = 0; i < count; ++i) {
         entries[i].index = settlements[i].index;
         entries[i].disposition = settlements[i].disposition;
+        entries[i].delay_ns = settlements[i].delay_ns;
         entries[i].reason = sdk::text_of(settlements[i].reason);
     }
     settle_inner(batch, mqb_list_of(entries.data(), count, sizeof(mqb_entry)), mqb_list_of(outcomes.data(), count, sizeof(mqb_outcome)));

@@ -11,6 +11,7 @@ struct settlement {
     std::uint32_t index;
     std::int32_t disposition;
     std::string reason;
+    std::uint64_t delay_ns = 0;  // of a NACK
 };
 
 // advance() runs at the start of a receive and after each event, until it returns a status other than pending. It must do so only

@@ -5,7 +5,7 @@ from collections import deque
 from collections.abc import AsyncGenerator, Awaitable, Generator
 from typing import Any
 
-from ._errors import NonRetryableError, RetryableError, describe
+from ._errors import NonRetryableError, RetryableError, describe, may_be_outage
 from ._message import Message, as_message, parts_of, unpack
 from ._msgpack import Encoded, encode
 from ._native import block_of, metadata_of
@@ -235,6 +235,8 @@ class Step(Role):
     def _result_of(item: object, original: Message) -> Frame | list[Frame] | None:
         if item is None:
             return []
+        if isinstance(item, BaseException) and may_be_outage(item):
+            return failure(item, False) | {"unavailable": True}
         if isinstance(item, BaseException):
             return failure(item, not isinstance(item, RetryableError))
         try:
