@@ -27,7 +27,7 @@ std::string_view dlq_factory::schema() const noexcept {
   },
   "description": "Sends a message to a dead-letter endpoint if it failed permanently, or if a `retry` step nearer to the output has used up its attempts. In `steps`, list `dlq` above `retry`.",
   "properties": {
-    "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`."},
+    "endpoint": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives dead letters. Each one has the metadata `mq_bridge.dlq.error`, `mq_bridge.dlq.route` and `mq_bridge.dlq.timestamp_ms`, and its origin in `mq_bridge.dlq.source.*`."},
     "keep_order": {"type": "boolean", "default": false, "description": "Keeps retried messages in order if the output does. The route then waits while `endpoint` fails."}
   },
   "required": ["endpoint"],

@@ -1,10 +1,10 @@
 #include "core/middlewares/dlq_publisher.hpp"
 
 #include "core/call_relay.hpp"
+#include "core/ledger/dead_letter_metadata.hpp"
 #include "core/text/quotations.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace mqb::core {
@@ -108,13 +108,11 @@ void dlq_publisher::write_letters(const one_send& s) {
     burial_.letters.clear();
     burial_.blocks.clear();
     burial_.texts.clear();
-    const std::string time = std::to_string(clock_.now_wall() / 1'000'000);
+    const std::uint64_t now = clock_.now_wall();
     for (const std::uint32_t i : s.dead) {
         const std::string error = show_quotations(error_of(s, i));
-        const std::array edits{text_edit{"mq_bridge.dlq.error", error}, text_edit{"mq_bridge.dlq.route", route_},
-                               text_edit{"mq_bridge.dlq.timestamp_ms", time}};
         message& letter = burial_.letters.emplace_back(s.messages.copy(i));
-        counted_block block = edited(letter.metadata, edits);
+        counted_block block = dead_letter_metadata(letter.metadata, {error, route_, now});
         if (!block.get().owner) continue;  // no room for them: the message itself counts
         letter.metadata = block.get();
         burial_.blocks.push_back(std::move(block));

@@ -13,7 +13,8 @@ from sections.middlewares import JOINED_BY_BRANCH, JOINED_BY_COUNT, LOOKED_UP, l
 
 WRAPPED = [envelope(line, MARKED_RAW) for line in IN]
 DEAD = {"mq_bridge.dlq.error": Like("^non-retryable error: "), "mq_bridge.dlq.route": "fails",
-        "mq_bridge.dlq.timestamp_ms": Like(r"^\d{13}$")}
+        "mq_bridge.dlq.timestamp_ms": Like(r"^\d{13}$"), "mq_bridge.dlq.source.file_path": "in.jsonl",
+        "mq_bridge.dlq.source.file_line": Like(r"^\d$"), "mq_bridge.dlq.source.file_record": Like(r"^\d$")}
 
 
 def with_ids(*ids):
@@ -100,6 +101,7 @@ RUNS = {
 }
 NEED_SERVERS = {32, 33, 34, 35, 36, 37, 38}  # 32 needs a client; plugins/http/tests runs it
 DIFFERS = {
+    22: "a dead letter also has its origin, in `mq_bridge.dlq.source.*`",
     5: "`consumers` and `publishers` are refused, with the advice to write them as routes",
     11: "the two rows that lack a cell are dead letters",
     24: "both routes end; in mq-bridge the second one never does",
