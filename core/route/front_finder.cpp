@@ -158,7 +158,8 @@ void front_finder::add_lack_of_space(front_message& front) const {
     const std::optional<std::string> obstacle = health_.dead_letter_obstacle();
     front.lacks_dead_letters = obstacle.has_value();
     if (obstacle) failure = {wait_reason::output, {}, *obstacle};
-    const bool is_explained = failure.cause == wait_reason::throttling || (failure.cause == wait_reason::message && front.is_beside_success);
+    const bool is_explained =
+        failure.cause == wait_reason::throttling || (failure.cause == wait_reason::message && front.is_beside_success);
     if (!is_explained && reports_lack_of_space(failure.error)) failure.cause = wait_reason::space;
 }
 

@@ -18,9 +18,10 @@ struct front_message {
     place held_in = place::pending_send;
     message subject;
     setback failure;
-    bool is_beside_success = false;  // later messages get through
-    bool is_unreachable = false;     // connecting fails, so nothing can be said about the message
-    bool is_uncertain = false;       // it may have arrived, and no attempt has failed since
+    bool is_beside_success = false;   // later messages get through
+    bool is_unreachable = false;      // connecting fails, so nothing can be said about the message
+    bool is_uncertain = false;        // it may have arrived, and no attempt has failed since
+    bool lacks_dead_letters = false;  // the route is paused because it cannot store them
 };
 
 // The places are searched in the order of their list, and each for its oldest message. It changes nothing.
@@ -42,6 +43,7 @@ private:
     [[nodiscard]] bool has_step_with_server() const;
     void judge_step_failure(front_message& front) const;
     void add_state_of_output(front_message& front) const;
+    void add_lack_of_space(front_message& front) const;
 
     route_context& context_;
     const route_definition& route_ = context_.definition;

@@ -1,5 +1,7 @@
 #include "core/route/route_status.hpp"
 
+#include "core/route/lack_of_space.hpp"
+
 #include "core/route/losses.hpp"
 #include "core/text/quotations.hpp"
 
@@ -119,6 +121,8 @@ const std::string& route_status::foremost_cause() const {
 std::optional<route_stall> route_status::current_stall() const {
     if (is_final(state_)) return std::nullopt;
     if (stall_ || state_ != route_state::reconnecting || std::chrono::system_clock::now() - since_ < min_stall_age) return stall_;
+    if (reports_lack_of_space(cause_))
+        return route_stall{.waits_for = wait_reason::space, .since = since_, .error = cause_, .remedy = std::string{space_remedy}};
     return route_stall{.waits_for = wait_reason::connection, .since = since_, .error = cause_, .remedy = std::string{outage_remedy}};
 }
 

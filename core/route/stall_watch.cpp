@@ -1,6 +1,7 @@
 #include "core/route/stall_watch.hpp"
 
 #include "core/route/component_description.hpp"
+#include "core/route/lack_of_space.hpp"
 #include "core/text/encoding.hpp"
 #include "core/text/readable.hpp"
 
@@ -25,7 +26,7 @@ std::string_view outlook_for(wait_reason cause) {
         case wait_reason::message: return "it is retried until its error is corrected";
         case wait_reason::connection: return "connecting succeeds, but each attempt to send it loses the connection";
         case wait_reason::throttling: return "the route continues when the destination stops throttling or has room";
-        case wait_reason::space: return "the route continues when the destination has free space";
+        case wait_reason::space: return space_remedy;
         case wait_reason::response: return "the route continues when the output responds";
         case wait_reason::step: return "the route continues when its step works again";
         case wait_reason::limit:
@@ -152,7 +153,8 @@ route_stall stall_watch::describe(const front_message& front) const {
     stall.message_size = front.subject.payload.size;
     stall.can_skip = refusal.empty();
     stall.remedy = remedy_for(front, stall.can_skip);
-    if (!stall.can_skip && !front.is_unreachable) stall.remedy += "; it cannot be skipped, because " + refusal;
+    const bool has_other_remedy = front.is_unreachable || front.lacks_dead_letters || failure.cause == wait_reason::space;
+    if (!stall.can_skip && !has_other_remedy) stall.remedy += "; it cannot be skipped, because " + refusal;
     if (!limit.empty()) stall.remedy = "no other message is read, because those that wait have reached " + limit + "; " + stall.remedy;
     return stall;
 }
@@ -169,6 +171,8 @@ std::string stall_watch::reached_limit(const front_message& front) const {
 }
 
 std::string stall_watch::remedy_for(const front_message& front, bool can_skip) const {
+    if (front.failure.cause == wait_reason::space) return std::string{space_remedy};
+    if (front.lacks_dead_letters) return "the route continues when its dead letters can be written again";
     if (front.is_unreachable) return std::string{outage_remedy};
     const bool is_at_fault = front.failure.cause == wait_reason::message;
     std::string remedy{outlook_for(front.failure.cause)};
@@ -191,6 +195,7 @@ std::string stall_watch::skip_refusal(const front_message& front) const {
     if (!plan_.can_reject) return "a step of the input cannot pass a message on to the dead letters";
     if (const std::string option = final_commit_option(route_.output, context_.environment.endpoints); !option.empty())
         return "the output's " + option + " commits all messages or none";
+    if (front.lacks_dead_letters) return "no dead letter can be stored";
     if (front.is_unreachable) return "connecting fails, so no message is known to be at fault";
     if (front.is_uncertain && (route_.requires_exactly_once || context_.uses_stamps))
         return "it is uncertain whether the output has committed it";
@@ -232,14 +237,17 @@ void stall_watch::limit_drain(const front_message& front, observation& seen) {
 }
 
 void stall_watch::limit_replay(const front_message& front, observation& seen) {
-    const bool loses_connection = front.failure.cause == wait_reason::connection && !front.is_unreachable;
-    if (route_.replayed_route.empty() || !loses_connection) return seen.losing_since_ns.reset();
+    const wait_reason cause = front.failure.cause;
+    const bool loses_connection = cause == wait_reason::connection && !front.is_unreachable;
+    const bool uses_no_attempt = loses_connection || cause == wait_reason::output || cause == wait_reason::step;
+    if (route_.replayed_route.empty() || !uses_no_attempt) return seen.losing_since_ns.reset();
     const std::uint64_t now = clock_.now_steady();
     seen.losing_since_ns = seen.losing_since_ns.value_or(now);
     if (now - *seen.losing_since_ns < to_ns(replay_patience)) return;
     route_stall stall = describe(front);
     stall.remedy = "it stays in the store; correct the cause, or edit or purge it, and replay again";
-    context_.fail_permanently("the replay gives up, because each attempt loses the connection at " + stall_summary(stall));
+    const std::string reason = loses_connection ? "each attempt loses the connection" : "each attempt fails";
+    context_.fail_permanently("the replay gives up, because " + reason + " at " + stall_summary(stall));
 }
 
 }  // namespace mqb::core

@@ -79,6 +79,21 @@ class FullDisk(operations.Case):
         self.assertEqual(self.bridge("run", "routes.json", "--drain").returncode, 0)
         self.assertEqual(self.lines(), ["x"])
 
+    def test_a_stall_on_a_full_disk_waits_for_space(self):
+        definitions = {"bad": self.definitions["bad"], "r": route(self.append([]), file("state/out"))}
+        self.store_a_letter()
+        self.serve(definitions)
+        self.wait_for_route("r", state="running")
+        self.fill()
+        self.append(["x" * 10_000])
+        self.append(["not JSON " * 10_000], "bad")
+        for name in definitions:
+            self.until(lambda name=name: self.route_status(name).get("stall"))
+            stall = self.route_status(name)["stall"]
+            self.assertEqual(stall["waits_for"], "space", stall)
+            self.assertNotIn("skip", stall["remedy"])
+        self.assertFalse(self.route_status("bad")["stall"]["can_skip"])
+
     def test_dead_letters_are_listed_and_purged(self):
         self.store_a_letter()
         self.fill()
