@@ -50,7 +50,7 @@ TEST_CASE("while it runs new files and what comes to the others is read") {
         write_file(dir / "b.log", "4\n", true);
         write_file(dir / "a.log", "5\n", true);
         write_file(dir / "c.log", "6\n");
-        CHECK(c.next() == texts{"4", "5", "6"});  // the one that is read first, then by name
+        CHECK(c.next() == texts{"5", "4", "6"});  // by name, because the turn of b.log is over
         CHECK(c.next().empty());
         // Renamed, within the pattern and out of it.
         fs::rename(dir / "a.log", dir / "d.log");

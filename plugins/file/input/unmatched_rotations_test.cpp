@@ -300,3 +300,16 @@ TEST_CASE("a rotation that has just been compressed precedes the new log") {
         CHECK(given == texts{"1", "2"});
     }
 }
+
+TEST_CASE("a longer copy continues a log that was empty when it was last seen") {
+    const scratch dir;
+    write_file(dir / "a.log", "");
+    reader input(dir, group, false, "a.log");
+    CHECK(input.all().empty());
+    write_file(dir / "a.log", "the line of Monday\n", true);
+    write_file(dir / "next", "the line of Monday\nthe line of Tuesday\n");
+    fs::rename(dir / "next", dir / "a.log");
+    CHECK(input.next() == texts{"the line of Monday", "the line of Tuesday"});
+    CHECK(input.next().empty());
+    CHECK(input.host.warnings.empty());
+}

@@ -57,6 +57,17 @@ std::vector<tracked_file*> reconciliation::possible_originals(const candidate& u
 
 void reconciliation::adopt_if_complete_copy(candidate& unknown) {
     if (unknown.status != candidate::undecided || unknown.head.head.size == 0) return;
+    // The file that this one has replaced was empty when it was last seen, so only the next listing can compare them.
+    const auto is_uninspected = [&](const auto& item) {
+        const tracked_file& entry = *item.second;
+        return entry.state == file_state::detached && entry.placed_in == state_.listings && entry.is_blank() && entry.size > 0 &&
+               entry.path == unknown.file->path && &entry != unknown.blank;
+    };
+    const auto [first, last] = departed_.equal_range(family_of(unknown.home));
+    if (std::any_of(first, last, is_uninspected)) {
+        unknown.status = candidate::postponed;
+        return;
+    }
     const std::vector<tracked_file*> originals = possible_originals(unknown);
     if (originals.empty()) return;
     const auto postpone = [&] {

@@ -225,7 +225,7 @@ void reconciliation::begin(candidate& unknown, const std::string& origin) {
     if (!rules_.follows_rotation()) return;
     table_.touch(entry);
     for (tracked_file* const other : entries_of(origin)) {
-        if (other->state == file_state::present || other->was_replaced || other->path != entry.path) continue;
+        if (other == &entry || other->state == file_state::present || other->was_replaced || other->path != entry.path) continue;
         other->was_replaced = true;
         // Under a pattern, the removal of a file that was read is no gap, and a later file of that name does not make it one.
         if (rules_.is_pattern && other->was_sought && other->end == end_state::unknown) other->end = end_state::seen;
