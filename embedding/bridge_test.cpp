@@ -2,6 +2,7 @@
 
 #include "embedding/opened_test.hpp"
 #include "embedding/own_types_test.hpp"
+#include "host/state/waiting_transfer.hpp"
 
 #include <doctest/doctest.h>
 
@@ -277,6 +278,30 @@ TEST_CASE("dead letters need a state directory; without one a message that can n
     const core::route_snapshot end = refused(without);
     CHECK(end.state == core::route_state::failed);
     CHECK(end.totals.dead_lettered == 0);
+}
+
+TEST_CASE("a message with a long backoff waits in a permanent state directory, and can be given up and replayed") {
+    const scratch dir;
+    bridge_options kept = alone();
+    kept.state_dir = dir / "state";
+    bridge b = opened(kept);
+    auto running = b.deploy_text(R"(
+permanent_state_dir: true
+routes:
+  orders:
+    input: {static: {body: first, count: 1}, steps: [{metadata: {set: {seen: once}}}]}
+    ordered: false
+    allow_fault_injection: true
+    output: {"null": {}, steps: [{retry: {initial_interval: 1h, max_interval: 1h}}, {random_panic: {mode: nack}}]}
+)");
+    REQUIRE_MESSAGE(running.has_value(), (running ? std::string{} : running.error().text));
+    REQUIRE(comes([&] { return running->front().snapshot().totals.postponed == 1; }));
+    running->clear();
+    CHECK(state::give_up_waiting({dir / "state/letters.db"}, {}, 1).value() == 1);
+
+    const endpoint dropping_input = texts("x", 1).step(middleware{"filter", R"("false")"});
+    const core::route_snapshot replayed = b.replay(route{"orders"}.input(dropping_input).output(endpoint{"null"})).value().join();
+    CHECK(replayed.totals.delivered == 1);
 }
 
 TEST_CASE("the log tells what happens, without secrets, and a function that throws harms nothing") {

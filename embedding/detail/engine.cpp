@@ -102,7 +102,9 @@ result<checked_routes> engine::replay_of(checked_routes checked) {
     const std::string name = planned.definition.name;
     const std::shared_ptr<occupant> original = find(name);
     const bool is_running = original && (!original->has_ended() || original->is_given_up());
-    const state::letter_filter which = state::first_replay_pass({directory_->letters_file()}, name);
+    state::letter_filter of_route;
+    of_route.route = name;
+    const state::letter_filter which = state::first_replay_pass({directory_->letters_file()}, of_route);
     const auto screen =
         std::make_shared<state::replay_screen>(planned.definition, checked.types->endpoints, checked.types->middlewares, is_running, which);
     const auto admits = [this, screen, name, logged = std::set<std::string_view>{}](const state::letter& record) mutable {

@@ -130,9 +130,7 @@ std::string_view replay_screen::why_skipped(const letter& record) const {
     return {};
 }
 
-letter_filter first_replay_pass(const letter_location& location, const std::string& route) {
-    letter_filter which;
-    which.route = route;
+letter_filter first_replay_pass(const letter_location& location, letter_filter which) {
     auto archive = location.open();
     const auto has_records = [&](bool is_past_input_steps) {
         letter_filter part = which;

@@ -55,8 +55,8 @@ private:
     std::map<std::string_view, tally> skipped_;  // by reason
 };
 
-// Selects the route's records that are past the input's steps if it has no others, and otherwise all. For a caller that runs one replay.
-[[nodiscard]] letter_filter first_replay_pass(const letter_location& location, const std::string& route);
+// For a caller that runs one replay: `which`, marked as past the input's steps if all of its records are. It reads the store.
+[[nodiscard]] letter_filter first_replay_pass(const letter_location& location, letter_filter which);
 
 [[nodiscard]] std::string replay_name(const std::string& route);  // "orders (replay)"
 

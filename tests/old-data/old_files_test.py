@@ -65,6 +65,18 @@ class Host(samples.Case):
         )
         self.assertEqual(second["payload_base64"], "AP/+gA==")
 
+    def test_waiting_messages_join_the_dead_letters(self):
+        self.restore(None, "dead_letters")
+        letters = self.query("dlq", "list")
+        self.assertEqual(self.query("dlq", "waiting"), [])
+        self.settings = {"permanent_state_dir": True}
+        steps = [{"retry": {"initial_interval": "1h", "max_interval": "1h"}}, {"random_panic": {"mode": "nack"}}]
+        running = self.launch(self.feed(1, name="new"), steps=steps, ordered=False, allow_fault_injection=True)
+        self.until(lambda: running.wait_a_moment() and self.query("dlq", "waiting"))
+        self.assertEqual(self.query("dlq", "list"), letters)
+        self.assertEqual(self.query("dlq", "give-up", "w1"), {"given_up": 1})
+        self.assertEqual([letter["id"] for letter in self.query("dlq", "list")], [1, 2, 3])
+
     def test_sequence(self):
         sources = [
             {"sequence": {"endpoints": [whole("backlog"), group(name)], "group": "é 1", "checkpoint_store": store}}

@@ -64,6 +64,29 @@ class DiskBuffer(samples.Case):
         self.assert_continues({"disk_buffer": buffer})
 
 
+class Waiting(samples.Case):
+    """No release has this format yet. Register the class in CMakeLists.txt with the samples of the next one."""
+
+    settings = {"permanent_state_dir": True}  # noqa: RUF012
+
+    def test_queues(self):
+        retry = {"retry": {"initial_interval": "1h", "max_interval": "1h"}}
+        options = {"order_by": "${payload:key}", "allow_fault_injection": True}
+        rows = [{"key": key, "n": number} for number, key in enumerate("aba")]
+
+        def write():
+            running = self.launch(self.feed(*rows), steps=[retry, {"random_panic": {"mode": "nack"}}], **options)
+            self.until(lambda: running.wait_a_moment() and len(json.loads(self.bridge("dlq", "waiting", "--json").stdout or "[]")) == 3)
+            self.stop(running)
+            return self.query("dlq", "waiting")
+
+        for before, now in zip(self.restore(write), self.query("dlq", "waiting"), strict=True):
+            self.assertEqual({name: now[name] for name in before}, before)
+        self.query("dlq", "send-now", "--all")
+        sent = map(json.loads, self.finish(self.feed({"key": "a", "n": 3}, name="new"), steps=[retry], **options))
+        self.assertEqual([row["n"] for row in sorted(sent, key=lambda row: row["key"])], [0, 2, 3, 1])
+
+
 class WindowRoute(samples.Case):
     """A route with a checkpoint, a store and a dead letter."""
 

@@ -65,7 +65,7 @@ class Placement(operations.Case):
 
     def test_replies_and_drains_wait_in_place(self):
         permanent = {"permanent_state_dir": True}
-        self.assert_waits(self.plan(permanent, source={"http": {"listen": "127.0.0.1:0"}}), "memory", "reply")
+        self.assert_waits(self.plan(permanent, source={"http": {"listen": f"127.0.0.1:{self.port}"}}), "memory", "reply")
         self.assert_waits(self.plan(permanent, exit_on_empty=True), "memory", "drains")
 
     def test_a_short_backoff_is_not_mentioned(self):
@@ -129,8 +129,8 @@ class Operation:
         self.assertNotIn("409", self.route_status()["waiting"]["error"])
         self.assertIn("409", json.loads(self.get("/api/details", AUTHORIZED).text)["routes"]["r"]["waiting"]["error"])
 
-        self.until(lambda: "postponed" in self.bridge("trace", "a1", *self.state_options).stdout)
-        self.assertIn(f"next attempt    {first['next_attempt']}", self.command("trace", "a1"))
+        self.until(lambda: "postponed" in self.bridge("trace", "a1", "routes.json").stdout)
+        self.assertIn(f"next attempt    {first['next_attempt']}", self.bridge("trace", "a1", "routes.json").stdout)
 
     def test_they_are_no_dead_letters_and_are_sent_now_in_the_order_of_their_key(self):
         self.serve_with_two_waiting(self.definition(dead_letters={"stop_after": 1}))
@@ -162,6 +162,16 @@ class Operation:
         self.assertIn("r: 1 of 2 replayed", self.command("dlq", "replay", code=1))
         self.assertEqual(json.loads(self.service.requests[-1].body), {"key": "a", "name": "a1", "passes": 1})
 
+    def test_the_live_page_replays_a_message_that_was_given_up(self):
+        definition = self.definition()
+        definition["input"]["steps"] = [{"transform": "set($root, 'passes', (passes ?? 0) + 1)"}]
+        self.serve_with_two_waiting(definition)
+        self.command("dlq", "give-up", "--all")
+        self.refused.clear()
+        response = self.get("/api/replay?route=r&id=1", AUTHORIZED, "POST")
+        self.assertEqual(response.status, 200, response.text)
+        self.assertEqual(json.loads(self.service.requests[-1].body), {"key": "a", "name": "a1", "passes": 1})
+
     def test_a_renamed_route_is_reported_and_gets_its_messages_with_state_move(self):
         self.stop(self.serve_with_two_waiting())
         running = self.serve({"new": self.definition()})
@@ -185,6 +195,18 @@ class Operation:
         self.command("dlq", "send-now", "--all")
         self.until(lambda: not self.waiting())
         self.assertEqual(self.accepted, ["b1", "a1", "a2", "a3"])
+
+    def test_a_full_store_pauses_the_route_until_messages_have_left(self):
+        self.serve({"r": self.definition(dead_letters={"max_bytes": 100})})
+        self.append(orders("a1"))
+        self.wait_for_route(postponed=1)
+        self.append(orders("a2"))
+        self.wait_for_route(state="paused")
+        self.assertIn("dead_letters.max_bytes", self.bridge("status").stdout)
+        self.refused.clear()
+        self.command("dlq", "send-now", "w1")
+        self.until(lambda: self.accepted == ["a1", "a2"])
+        self.wait_for_route(state="running")
 
     def test_an_isolated_route_stores_and_sends_them(self):
         self.serve_with_two_waiting(self.definition(isolate=True))

@@ -404,9 +404,24 @@ std::function<void()> host_requests::replay(const std::string& route, const json
     const std::string mode = text_at(request, "mode");
     const auto* const named = mode.empty() ? mode_names.begin() : std::ranges::find(mode_names, mode);
     if (named == mode_names.end()) return refuse("mode: must be checked, forced or unchanged"), nullptr;
-    const auto begun = all_.replay(route, {std::move(*which), static_cast<replay_mode>(named - mode_names.begin()), rate},
-                                   [this, give](const route_report& r) { give(summary_of(r, clean_)); });
-    if (!begun) return refuse(begun.error().text), nullptr;
+    const auto begin = [this, route, give, chosen = static_cast<replay_mode>(named - mode_names.begin()), rate](state::letter_filter pass) {
+        const auto begun =
+            all_.replay(route, {std::move(pass), chosen, rate}, [this, give](const route_report& r) { give(summary_of(r, clean_)); });
+        if (!begun) give("{\"error\":" + json_string(clean_.clean(begun.error().text)) + '}');
+        return begun.has_value();
+    };
+    const auto is_waiting_route = [&](const deployed_route* one) { return one->name() == route && may_have_waiting(one); };
+    if (!which->is_past_input_steps && std::ranges::any_of(all_.deployed(), is_waiting_route)) {
+        // Null once the client has left; otherwise, whether its replay has begun.
+        const auto has_begun = std::make_shared<std::optional<bool>>(false);
+        letters_.choose_replay_pass(*which, [begin, has_begun](state::letter_filter pass) {
+            if (has_begun->has_value()) *has_begun = begin(std::move(pass));
+        });
+        return [this, route, has_begun] {
+            if (std::exchange(*has_begun, std::nullopt) == true) all_.stop_replay(route);
+        };
+    }
+    if (!begin(std::move(*which))) return nullptr;
     return [this, route] { all_.stop_replay(route); };
 }
 

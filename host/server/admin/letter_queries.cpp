@@ -6,6 +6,7 @@
 #include "host/server/timers.hpp"
 #include "host/server/tracing/trace_report.hpp"
 #include "host/state/letter_json.hpp"
+#include "host/state/replay_plan.hpp"
 
 #include <fmt/format.h>
 #include <boost/asio/post.hpp>
@@ -126,6 +127,13 @@ void letter_queries::remove(const state::letter_filter& filter, requests::answer
         return fmt::format(R"({{"deleted":{}}})", *count);
     };
     respond(query, std::move(give));
+}
+
+void letter_queries::choose_replay_pass(const state::letter_filter& which, std::function<void(state::letter_filter)> then) {
+    thread_.post([this, which, then = std::move(then)]() mutable {
+        boost::asio::post(control_,
+                          [then = std::exchange(then, nullptr), pass = state::first_replay_pass(location_, which)] { then(pass); });
+    });
 }
 
 void letter_queries::trace(const std::string& value, const std::string& route, requests::answer give) {

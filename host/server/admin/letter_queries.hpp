@@ -31,6 +31,8 @@ public:
     void restore(std::int64_t id, requests::answer give);
     // {"deleted": COUNT}
     void remove(const state::letter_filter& filter, requests::answer give);
+    // As state::first_replay_pass.
+    void choose_replay_pass(const state::letter_filter& which, std::function<void(state::letter_filter)> then);
     // Searches the journal, whose entries refer to dead letters.
     void trace(const std::string& value, const std::string& route, requests::answer give);
     // False if the destructor would block.

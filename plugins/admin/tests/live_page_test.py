@@ -188,6 +188,21 @@ class Page(operations.Case):
         self.wait_for_text("#letters td:first-child", "1")
         self.until(lambda: not self.browser.find_element("id", "stall").is_displayed())
 
+    def test_waiting_messages_are_counted_and_their_error_needs_the_token(self):
+        stub = web.Stub(lambda handler: handler.reply(409))
+        self.addCleanup(stub.close)
+        self.settings["permanent_state_dir"] = True
+        output = with_steps(
+            {"http": {"url": stub.url, "retry_statuses": [409]}}, {"retry": {"initial_interval": "1h", "max_interval": "1h"}}
+        )
+        self.serve({"r": route(self.append(["first", "second"]), output)})
+        self.open()
+        self.until(lambda: self.texts("#waiting")[0].startswith("2 waiting · next attempt at "))
+        self.assertNotIn("status 409", self.texts("#waiting")[0])
+        self.assertIn("2 waiting", self.texts("#routes li")[0])
+        self.unlock()
+        self.until(lambda: "status 409" in self.texts("#waiting")[0])
+
     def test_a_step_leads_to_its_dead_letters(self):
         self.append(["no JSON"])
         self.serve_orders()
