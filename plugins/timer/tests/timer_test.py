@@ -200,7 +200,7 @@ class Live(bridge.Case):
             self.assertLessEqual(datetime.fromisoformat(headers["timer_scheduled_at"]), arrival)
 
     def test_a_failed_poll_is_reported(self):
-        request = {"to": self.serve(404)[0], "forward_to": FILE}
+        request = {"to": self.serve(400)[0], "forward_to": FILE}
         self.assertEqual(self.drain({"interval": "1ms"}, {"request": request | {"on_error": "pass"}}), ["{}"])
         self.assertIn("forwarded in place of a response", self.log)
         self.assertEqual(self.drain({"interval": "1ms"}, {"request": request}), [])
