@@ -88,8 +88,11 @@ std::optional<front_message> front_finder::in_ledger() const {
     return front_message{front_place::ledger, failing->subject, failing->failure, failing->is_beside_success};
 }
 
-// A failed receive names no message. It is the oldest open one, unless some step keeps messages in the normal course of its work.
+// A failed receive names no message, and neither does a step that waits for its full store.
+// It is the oldest open one, unless some step keeps messages in the normal course of its work.
 std::optional<front_message> front_finder::in_step() const {
+    if (const message* const held = reports_lack_of_space(health_.outage_cause()) ? ledger_.oldest_open() : nullptr)
+        return front_message{front_place::step, *held, {}};
     const message* const oldest = reader_.last_failure().failures > 1 && queue_.is_empty() ? ledger_.oldest_open() : nullptr;
     if (oldest == nullptr) return std::nullopt;
     for (const middleware_definition& step : route_.input.middlewares) {

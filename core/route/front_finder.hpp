@@ -31,6 +31,7 @@ public:
                  const ledger& book, const output_inquiry& inquiry);
 
     [[nodiscard]] std::optional<front_message> find() const;
+    [[nodiscard]] bool holds_messages_in_outage() const { return !health_.outage_cause().empty() && !ledger_.is_empty(); }
     // The flight that is sending this message or waits to send it again. Null if there is none.
     [[nodiscard]] flight* flight_of(const message& subject) const;
 

@@ -22,7 +22,7 @@ public:
     // Call it after every event of the route.
     void update() {
         const bool may_be_waiting = queue_.taken() != 0 || ledger_.has_waiting() || reader_.last_failure().failures != 0;
-        if (!timer_.is_pending() && may_be_waiting) start_timer();
+        if (!timer_.is_pending() && (may_be_waiting || finder_.holds_messages_in_outage())) start_timer();
     }
     void stop();
     [[nodiscard]] bool is_at_rest() const noexcept { return !timer_.is_pending(); }

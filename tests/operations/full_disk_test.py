@@ -81,10 +81,14 @@ class FullDisk(operations.Case):
 
     def test_a_stall_on_a_full_disk_waits_for_space(self):
         definitions = {"bad": self.definitions["bad"], "r": route(self.append([]), file("state/out"))}
+        count = {"aggregate": {"key": "${payload:k}", "into": "seen", "fields": {"n": "count"}, "store": "./state/counts"}}
+        definitions["store"] = route(self.append([], "keys"), file("counted"), steps=[count])
         self.store_a_letter()
         self.serve(definitions)
-        self.wait_for_route("r", state="running")
+        for name in definitions:
+            self.wait_for_route(name, state="running")
         self.fill()
+        self.append([json.dumps({"k": key}) for key in range(3000)], "keys")
         self.append(["x" * 10_000])
         self.append(["not JSON " * 10_000], "bad")
         for name in definitions:
