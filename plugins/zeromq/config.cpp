@@ -70,6 +70,8 @@ void config::check(std::uint32_t side) const {
         throw sdk::bad_config("socket_type: an output must be push, pub, req, dealer or router");
     if (ack && !is(reads ? pattern::router : pattern::dealer))
         throw sdk::bad_config("ack: needs socket_type: ", reads ? "router" : "dealer");
+    if (payload_frame && format != framing::plain && format != framing::multipart)
+        throw sdk::bad_config("payload_frame: needs format: plain or multipart");
     if (!reads && !is(pattern::pub) && (on_full == when_full::drop || wait_for_subscribers.value_or(0) != 0))
         throw sdk::bad_config("on_full and wait_for_subscribers need socket_type: pub");
     if (username.has_value() != password.has_value()) throw sdk::bad_config("username and password must be set together");

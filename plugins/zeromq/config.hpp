@@ -35,20 +35,16 @@ struct config : broker::settings {
     std::optional<curve_keys> curve;
     framing format;
     when_full on_full;
-    bool bind, ack;
+    bool bind, ack, strict_frames;
     int high_water_mark;
-    std::optional<int> wait_for_subscribers, linger_ms;
+    std::optional<int> wait_for_subscribers, linger_ms, payload_frame;
     std::size_t max_message_bytes;
     bool is_output = false, is_check = false;  // by in_route
 
     static constexpr auto options() {
         using sdk::option;
         constexpr std::string_view format_notes =
-            R"([{"limit":true,"unset":true,"sides":["publisher"],"without":["ack"],)"
-            R"("text":"each message has an extra frame with its metadata before the payload; set format: plain for an ordinary peer"},)"
-            R"({"limit":true,"unset":true,"sides":["consumer"],"with":{"socket_type":"router"},"without":["ack"],)"
-            R"("text":"each reply has an extra frame with its metadata before the payload; set format: plain for an ordinary peer"},)"
-            R"({"limit":true,"matches":"raw*","with":{"socket_type":"rep"},)"
+            R"([{"limit":true,"matches":"raw*","with":{"socket_type":"rep"},)"
             R"("text":"each reply is a JSON array of envelopes; set format: plain for an ordinary peer"},)"
             R"({"limit":true,"is":"multipart","with":{"socket_type":"rep"},)"
             R"("text":"each reply is a JSON array of envelopes; set format: plain for an ordinary peer"}])";
@@ -90,16 +86,26 @@ struct config : broker::settings {
                        .doc("On a `pub` output, the topic to send as the first frame, which can be a template. On a `sub` input, the "
                             "prefix to subscribe to, or a list of prefixes."),
                    option("format", &config::format)
-                       .by_default("raw_framed")
+                       .by_default("plain")
                        .value("raw_framed", framing::raw_framed)
                        .value("raw", framing::raw)
                        .value("json", framing::json)
                        .value("multipart", framing::multipart)
                        .value("plain", framing::plain)
-                       .suggested("plain")
                        .warns(format_notes)
-                       .doc("How a message maps to ZeroMQ frames. Use `plain` unless the peer is another bridge: it sends the payload "
-                            "without a metadata frame, and replies without an envelope."),
+                       .doc("How a message maps to ZeroMQ frames. `plain` sends only the payload, as other programs expect. Between two "
+                            "bridges, set `raw_framed` on both ends to send the metadata too."),
+                   option("payload_frame", &config::payload_frame)
+                       .consumer_only()
+                       .at_least(-1024)
+                       .at_most(1023)
+                       .doc("Which frame of a message is the payload, counted from 0 and including a topic frame. -1 is the last frame. "
+                            "The other frames become metadata. Without it, a message with several frames of data is dead-lettered."),
+                   option("strict_frames", &config::strict_frames)
+                       .consumer_only()
+                       .by_default(true)
+                       .doc("With `format: raw_framed` or `json`, dead-letters a message whose frames do not have that format. With "
+                            "`false`, such frames are read as data, as in mq-bridge."),
                    option("ack", &config::ack)
                        .warns(R"([{"unset":true,"loss":true}])")
                        .by_default(false)

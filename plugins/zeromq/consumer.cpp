@@ -75,11 +75,34 @@ void consumer::begin_message() {
         body = {end, body.end()};
     }
     topic_ = config_.is(pattern::sub) && body.size() > 1 ? std::optional(body.front()) : std::nullopt;
-    if (topic_ && config_.format != framing::multipart) body = body.subspan(1);
-    if (!frames_.is_cut()) return reader_.begin(config_.format, body);
-    reader_.begin_broken(body.first(std::min<std::size_t>(body.size(), 1)),
-                         sdk::join("a message of ", frames_.bytes(), " bytes exceeds max_message_bytes (", config_.max_message_bytes,
-                                   ") or ", frames::most, " frames; only its first frame is kept"));
+    const std::size_t skipped = topic_ && config_.format != framing::multipart ? 1 : 0;
+    if (frames_.is_cut())
+        reader_.begin_broken(body.subspan(skipped, std::min<std::size_t>(body.size(), 1)),
+                             sdk::join("a message of ", frames_.bytes(), " bytes exceeds max_message_bytes (", config_.max_message_bytes,
+                                       ") or ", frames::most, " frames; only its first frame is kept"));
+    else if (config_.payload_frame || config_.format == framing::plain)
+        begin_plain(body, skipped);
+    else
+        reader_.begin(config_.format, body.subspan(skipped));
+}
+
+// `skipped` is 1 if the first frame is a topic, and no part.
+void consumer::begin_plain(frame_views body, std::size_t skipped) {
+    if (!config_.payload_frame) {
+        const frame_views data = body.subspan(skipped);
+        // Empty frames before the data are delimiters, such as that of a REQ peer.
+        if (data.size() <= 1 || std::ranges::all_of(data.first(data.size() - 1), &std::string_view::empty))
+            return reader_.begin(config_.format, data);
+        return reader_.begin_broken(data, sdk::join("a message has ", body.size(), " frames; set payload_frame to the number of the one ",
+                                                    "that is the payload, from 0 to ", body.size() - 1));
+    }
+    const int wanted = *config_.payload_frame;
+    const std::ptrdiff_t index = wanted < 0 ? std::ssize(body) + wanted : wanted;
+    if (index < 0 || index >= std::ssize(body))
+        return reader_.begin_broken(body.subspan(skipped),
+                                    sdk::join("payload_frame is ", wanted, ", but a message has only ", body.size(), " frames"));
+    if (index == 0) skipped = 0;
+    reader_.begin(config_.format, body.subspan(skipped), static_cast<std::size_t>(index) - skipped);
 }
 
 // A socket has no end: a pause stands for it.

@@ -47,6 +47,7 @@ private:
     void add_message(sdk::batch& to);
     bool read_next();
     void begin_message();
+    void begin_plain(frame_views body, std::size_t skipped);
     void settle_one(const receipt& of);
     void address(const question& to);
     void add_response(question& to);
@@ -55,7 +56,7 @@ private:
     secret_source secrets_{config_};
     std::optional<connection> connection_;
     frames frames_;
-    frame_reader reader_{host()};
+    frame_reader reader_{host(), config_.strict_frames};
     frame_writer writer_;
     receipt current_;                        // of what reader_ reads
     std::optional<std::string_view> topic_;  // in frames_

@@ -17,10 +17,11 @@ inline constexpr std::string_view ack_word = "ACK", nack_word = "NACK";
 // The messages in one of the wire, one after the other. Threads: one.
 class frame_reader {
 public:
-    explicit frame_reader(sdk::host_ref host) : left_out_(host) {}
+    // Unless it is strict, it reads frames that do not have the format as data.
+    frame_reader(sdk::host_ref host, bool is_strict) : left_out_(host), is_strict_(is_strict) {}
 
-    // The frames are borrowed until next() is false.
-    void begin(framing format, frame_views body);
+    // The frames are borrowed until next() is false. `payload_index` is less than their number; the default is the last.
+    void begin(framing format, frame_views body, std::optional<std::size_t> payload_index = {});
     // One broken record.
     void begin_broken(frame_views body, std::string why);
     bool next();
@@ -29,9 +30,13 @@ public:
     std::string_view payload;
 
 private:
-    void keep_parts(frame_views parts);
+    void read_envelope();
+    bool read_metadata_frame(std::string_view frame, std::size_t later_frames);
+    void keep_parts(frame_views parts, std::size_t payload_index);
 
     broker::omissions left_out_;
+    const bool is_strict_;
+    std::optional<std::size_t> payload_index_;
     framing format_ = framing::raw;
     frame_views rest_;
     std::vector<std::string_view> items_;  // of an array of envelopes
@@ -48,9 +53,14 @@ public:
     frame_views all() const noexcept { return views_; }
 
 private:
+    void add_part(sdk::metadata_view metadata, std::size_t index);
+
     std::vector<std::string_view> views_;
     std::deque<std::string> kept_;
 };
+
+// Counts the headers and frames of the message that the format cannot carry.
+void count_left_out(framing format, sdk::message_view message, broker::omissions& left_out);
 
 // To the items of a JSON array, without its brackets.
 void append_item(std::string& items, sdk::message_view message);

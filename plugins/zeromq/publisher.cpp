@@ -70,6 +70,7 @@ socket::outcome publisher::send_message(broker::ticket number, sdk::message_view
     const std::size_t bytes = write(number, message);
     watched_frame* const last = follows_messages() ? &queue_.add(number, bytes) : nullptr;
     const socket::outcome result = connection_->data().send(writer_.all(), message.raw().payload, last);
+    if (result == socket::outcome::sent) count_left_out(config_.format, message, left_out_);
     last_call_ = result == socket::outcome::sent && last != nullptr ? socket_call::send : socket_call::other;
     if (result != socket::outcome::sent) {
         if (last != nullptr) queue_.remove_last();

@@ -56,8 +56,9 @@ private:
     send_queue queue_;
     std::optional<connection> connection_;
     frames frames_;
-    frame_reader reader_{host()};
+    frame_reader reader_{host(), /*is_strict=*/false};
     frame_writer writer_;
+    broker::omissions left_out_{host()};
     std::deque<broker::ticket> unanswered_;
     socket_call last_call_ = socket_call::other;
     int subscriptions_ = 0;

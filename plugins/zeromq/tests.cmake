@@ -6,3 +6,4 @@ mqb_add_python_test(e2e.zeromq_faults zeromq_faults_test.py PLUGINS zeromq COST 
 mqb_add_python_test(e2e.zeromq_peers zeromq_peers_test.py PLUGINS zeromq)
 mqb_add_python_test(e2e.zeromq_surface brokers/broker_surfaces_test.py Surfaces.test_zeromq PLUGINS zeromq)
 mqb_add_python_test(e2e.zeromq_idle brokers/idle_test.py ZeroMq PLUGINS zeromq)
+mqb_add_python_test(e2e.zeromq_example_checks brokers/example_checks_test.py ZeroMq PLUGINS zeromq)

@@ -39,13 +39,9 @@ class Examples:
         sides = {"input": {}, "output": {}}
         return [block.get("routes") or {"r": sides | block} for block in map(yaml.safe_load, blocks)]
 
-    def check_connect(self, path: Any) -> tuple[int, str]:
+    def assert_connects(self, path: Any) -> None:
         done = self.bridge("check", path, "--connect", "--state-dir", path.stem)
-        return done.returncode, done.stdout + done.stderr
-
-    def assert_passes_beside_its_routes(self, path: Any) -> None:
-        code, text = self.check_connect(path)
-        self.assertEqual(code, 0, text)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_a_check_passes_and_leaves_the_running_routes_alone(self) -> None:
         self.write("in", "")
@@ -54,13 +50,12 @@ class Examples:
         for number, example in enumerate(examples):
             with self.subTest(example):
                 path = self.write(f"example{number}.json", json.dumps({"routes": self.localized(example)}))
-                code, text = self.check_connect(path)
-                self.assertEqual(code, 0, text)
+                self.assert_connects(path)
                 running = self.start("run", path, "--state-dir", path.stem)
                 running.state = path.stem
                 for name in example:
                     self.until_state(running, name=name)
-                self.assert_passes_beside_its_routes(path)
+                self.assert_connects(path)
                 self.assertEqual({self.status(running, name)["state"] for name in example}, {"running"})
                 self.stop(running)
                 self.assertNotRegex(running.text, r"reconnect|\berror\b")
@@ -100,18 +95,11 @@ class ZeroMq(Examples, routes.Case):
         import zmq  # noqa: PLC0415 - the tests of the other plugins do not need it
 
         address = f"tcp://127.0.0.1:{servers.free_port()}"
-        self.listens = "listen" in options
-        if not self.listens:
-            context = zmq.Context()
-            self.addCleanup(context.destroy, 0)
-            self.peer = context.socket({"sub": zmq.PUB, "dealer": zmq.ROUTER}[options["socket_type"]])
-            self.peer.bind(address)
-        return options | {"listen" if self.listens else "url": address}
-
-    def assert_passes_beside_its_routes(self, path: Any) -> None:
-        """Like any listener, one that is checked cannot have the address of the running one."""
-        code, text = self.check_connect(path)
-        self.assertEqual((code, "already in use" in text), (int(self.listens), self.listens), text)
+        if "listen" in options:
+            return options | {"listen": address}
+        context = self.enterContext(zmq.Context())
+        self.enterContext(context.socket({"sub": zmq.PUB, "dealer": zmq.ROUTER}[options["socket_type"]])).bind(address)
+        return options | {"url": address}
 
 
 if __name__ == "__main__":

@@ -25,8 +25,11 @@ MESSAGES = [
 ]
 
 
+FEED = [b"tx", b'{"id":"7"}', b"\x29\0\0\xff"]  # a topic, a body and a sequence number
+
+
 def plain(kind: str, **options: Any) -> Options:
-    return {"zeromq": {"socket_type": kind, "format": "plain"} | options}
+    return {"zeromq": {"socket_type": kind} | options}
 
 
 class Peers(routes.Case):
@@ -145,7 +148,8 @@ class Peers(routes.Case):
                 client.subscribe(b"")
                 target = plain("pub", listen=self.back, topic="ticks.${metadata:mqb.src.topic}", format="raw")
                 running = self.run_route(plain("sub", url=f"ipc://{self.folder}/{form}", format=form), target)
-                self.assertEqual(self.publish_until(server, client, [b"EUR", b"1.1"]), [b"ticks.EUR", b"1.1"])
+                frame = b'{"message_id":"1","payload":"1.1"}' if form == "json" else b"1.1"
+                self.assertEqual(self.publish_until(server, client, [b"EUR", frame]), [b"ticks.EUR", b"1.1"])
                 running.close()
 
     def test_a_client_and_a_server_exchange_requests_and_replies(self) -> None:
@@ -165,7 +169,7 @@ class Peers(routes.Case):
             self.assertEqual(client.recv_multipart(), [reply])
 
     def test_a_router_replies_to_a_dealer_and_to_a_req_client(self) -> None:
-        self.run_route(plain("router", listen=self.front), {"response": {}})
+        self.run_route(plain("router", listen=self.front, payload_frame=-1), {"response": {}})
         for kind in (zmq.DEALER, zmq.REQ):
             client = self.peer(kind, connect=self.front)
             for frames in MESSAGES:
@@ -178,15 +182,13 @@ class Peers(routes.Case):
 
         source, response = {"static": "x"}, {"response": {}}
         rows: list[tuple[Options, Options, str]] = [
-            (source, at("push"), "extra frame"),
-            (source, at("push", format="plain"), ""),
+            (source, at("push"), ""),
             (source, at("push", format="raw_framed"), ""),
             (source, at("dealer", ack=True), ""),
             (at("pull"), file("out"), ""),
-            (at("router"), response, "extra frame"),
-            (at("rep"), response, "array of envelopes"),
+            (at("router"), response, ""),
+            (at("rep"), response, ""),
             (at("rep", format="raw"), response, "array of envelopes"),
-            (at("rep", format="plain"), response, ""),
         ]
         for row_input, row_output, note in rows:
             with self.subTest(input=row_input, output=row_output):
@@ -194,9 +196,74 @@ class Peers(routes.Case):
                 self.assertEqual((done.returncode, "set format: plain" in done.stdout), (0, bool(note)), done.stdout + done.stderr)
                 self.assertIn(note, done.stdout)
 
-    def test_new_route_uses_the_plain_format(self) -> None:
-        self.assertEqual(self.bridge("new", "route", "r", "--from", "zeromq", "--to", "zeromq").returncode, 0)
-        self.assertRegex((self.folder / "r.yaml").read_text(), r'(?s)\n +format: "?plain.*\n +format: "?plain')
+    def feed(self, *messages: list[bytes]) -> None:
+        publisher = self.peer(zmq.XPUB, connect=self.front)
+        publisher.recv()
+        for frames in messages:
+            publisher.send_multipart(frames)
+
+    def errors_of(self, running: Any, count: int) -> list[str]:
+        self.until(lambda: self.status(running).get("dead_lettered") == count)
+        return [letter["error"] for letter in self.dead_letters(running)]
+
+    def test_a_message_with_several_frames_of_data_is_not_cut(self) -> None:
+        running = self.run_route(plain("sub", listen=self.front), file("out"))
+        self.feed(FEED, [b"tx", b"body"])
+        self.assertIn("3 frames; set payload_frame", self.errors_of(running, 1)[0])
+        self.until(lambda: self.lines() == ["body"])
+
+    def test_payload_frame_names_the_payload_and_an_output_rebuilds_the_frames(self) -> None:
+        running = self.run_route(plain("sub", listen=self.front, payload_frame=1), file("out", format="envelope"))
+        self.feed(FEED, [b"short"])
+        self.assertIn("only 1 frames", self.errors_of(running, 1)[0])
+        self.until(self.lines)
+        self.stop(running)
+        parts = {"zeromq.parts": "2", "zeromq.payload_part": "0", "zeromq.part.1": "KQAA/w==", "zeromq.binary_parts": "1"}
+        self.assertEqual([(row["payload"], row["metadata"]) for row in map(json.loads, self.lines())], [('{"id":"7"}', parts)])
+
+        sink, link = self.peer(zmq.PULL, bind=self.back), f"ipc://{self.folder}/link"
+        check = {"filter": 'id == "7"'}
+        self.host(
+            near=routes.route(file("out", format="envelope"), plain("dealer", url=link, ack=True)),
+            far=routes.route(plain("router", listen=link, ack=True), plain("push", url=self.back), steps=[check]),
+        )
+        self.assertEqual(sink.recv_multipart(), FEED[1:])
+
+    def test_the_binary_parts_that_an_earlier_release_has_stored_are_sent(self) -> None:
+        sink = self.peer(zmq.PULL, bind=self.back)
+        metadata = {"zeromq.parts": "2", "zeromq.part.0.base64": "AP8="}
+        self.write("in", json.dumps({"message_id": 1, "payload": "x", "metadata": metadata}) + "\n")
+        self.run_route(file("in", format="envelope"), plain("push", url=self.back))
+        self.assertEqual(sink.recv_multipart(), [b"\0\xff", b"x"])
+
+    def test_frames_that_do_not_have_the_format_are_not_read_as_data(self) -> None:
+        for form, frames in (("raw_framed", [b"header", b"body"]), ("json", [b"body"])):
+            for is_strict in (True, False):
+                with self.subTest(form, is_strict=is_strict):
+                    url = f"ipc://{self.folder}/{form}{is_strict}"
+                    source = plain("pull", listen=url, format=form, **({} if is_strict else {"strict_frames": False}))
+                    running = self.host(r=routes.route(source, file(form)))
+                    self.peer(zmq.PUSH, connect=url).send_multipart(frames)
+                    if is_strict:
+                        self.assertIn("set the same format on both ends", self.errors_of(running, 1)[0])
+                    else:
+                        self.until(lambda form=form: self.lines(form) == ["body"])
+                    self.stop(running)
+
+    def test_an_output_counts_the_headers_and_frames_that_its_format_lacks(self) -> None:
+        self.peer(zmq.PULL, bind=self.back)
+        metadata = {"a": "1", "b": "2", "zeromq.parts": "2", "zeromq.part.0": "first"}
+        self.write("in", json.dumps({"message_id": 1, "payload": "x", "metadata": metadata}) + "\n")
+        for form, count in ((None, 2), ("raw", 3), ("json", 1), ("raw_framed", None)):
+            running = self.drain(file("in", format="envelope"), plain("push", url=self.back, **({"format": form} if form else {})))
+            self.assertEqual(self.counts(running).get("headers_left_out"), count, form)
+
+    def test_a_file_of_mq_bridge_keeps_its_metadata_frame(self) -> None:
+        sink = self.peer(zmq.PULL, bind=self.back)
+        self.write("in", "x\n")
+        definition = {"r": {"input": {"file": {"path": "in", "format": "raw"}}, "output": {"zeromq": {"url": self.back}}}}
+        self.start("run", self.write("old.json", json.dumps(definition)))
+        self.assertEqual(sink.recv_multipart(), [b"{}", b"x"])
 
     def test_a_peer_that_exits_is_reported_with_the_reason_of_the_system(self) -> None:
         address = self.front.removeprefix("tcp://")

@@ -62,7 +62,7 @@ class ZeroMq(Case):
         subscriber = self.peer(zmq.SUB, subscribe=b"t")
         for _ in range(50 if LONG else 10):
             running = self.host("--drain", r=route(self.append(numbers(3)), self.at("pub", bind=True, topic="to")))
-            self.assertEqual(([subscriber.recv_multipart() for _ in range(3)], running.end()), ([[b"to", b"{}", b"%d" % n] for n in range(3)], 0))
+            self.assertEqual(([subscriber.recv_multipart() for _ in range(3)], running.end()), ([[b"to", b"%d" % n] for n in range(3)], 0))
 
     def test_C052_the_high_water_mark_pushes_back_or_its_drops_are_counted(self):
         lines = [f"{n:0200}" for n in range(100000)]
@@ -103,7 +103,7 @@ class ZeroMq(Case):
         opened = row["payload"], row["metadata"]
         for form, sent, wanted in (("raw_framed", [['{"a":"1"}', "x"], ["y"], ["{}", "m", "z"]], [("x", {"a": "1"}), ("y", {}), ("z", {"zeromq.parts": "2", "zeromq.part.0": "m"})]),
                                    ("raw", [["a", "b"]], [("a", {}), ("b", {})]),
-                                   ("json", [[json.dumps([row] * 5000)], ["[]"], [json.dumps(row)], ["[1,2]"]], [opened] * 5001 + [("[1,2]", {})])):
+                                   ("json", [[json.dumps([row] * 5000)], ["[]"], [json.dumps(row)]], [opened] * 5001)):
             self.write("out", "")
             running = self.host(r=route(self.at("sub", bind=True, topic="t", format=form), file("out", format="envelope_text")))
             with self.peer(zmq.XPUB) as writer:
@@ -114,7 +114,7 @@ class ZeroMq(Case):
             self.stop(running)
 
     def test_C106_req_and_rep_speak_with_those_of_libzmq_and_a_late_answer_reaches_nobody(self):
-        running = self.host(r=route(self.at("rep", bind=True) | {"steps": [{"filter": "n > 0"}]}, {"response": {}}))
+        running = self.host(r=route(self.at("rep", bind=True, format="raw_framed") | {"steps": [{"filter": "n > 0"}]}, {"response": {}}))
         with self.peer(zmq.REQ) as asker:
             for question, answers in (('{"n":1}', ['{"n":1}']), ('{"n":0}', [])):
                 asker.send_string(question)
