@@ -55,6 +55,10 @@ void check_conversion(const config& options) {
     const converted_by mode = conversion_mode(options.convert_option);
     if (options.ccsid && !is_known_ccsid(*options.ccsid))
         throw sdk::bad_config("ccsid: this system does not know the code page ", *options.ccsid);
+    if (options.ccsid && options.ccsid != ccsid_utf8 && options.format.value_or("MQSTR") != "MQSTR")
+        throw sdk::bad_config("ccsid: only text in the format MQSTR can be converted; remove format or ccsid");
+    if (options.ccsid && !options.format && options.reply_format == reply_format_from::none)
+        throw sdk::bad_config("ccsid: sends replies in the format MQSTR, so it cannot be combined with reply_format: none");
     if (mode == converted_by::plugin && options.convert_to && !is_known_ccsid(*options.convert_to))
         throw sdk::bad_config("convert_to: this system does not know the code page ", *options.convert_to);
     if (options.convert_to && mode == converted_by::nobody) throw sdk::bad_config("convert_to: needs convert: true");

@@ -259,7 +259,8 @@ struct config : broker::settings, broker::header_settings {
                             "default with `target: jms`, returns the request's correlation id if it has one, and otherwise its MsgId."),
                    option("ccsid", &config::ccsid)
                        .at_least(1)
-                       .doc("The code page (CCSID) to which UTF-8 text in the format MQSTR is converted before it is put."),
+                       .doc("The code page (CCSID) to which UTF-8 text is converted before it is put. It implies the format MQSTR. A "
+                            "message that cannot be converted is dead-lettered, except for a JMS BytesMessage."),
                    option("properties", &config::properties)
                        .by_default(true)
                        .doc("Sends metadata as message properties, which older programs see as an MQRFH2 header."),

@@ -47,14 +47,19 @@ bool starts_with_correl_id(std::string_view id, const MQMD& descriptor) {
     return bytes_in(start) == bytes_in(descriptor.CorrelId);
 }
 
-bool set_jms_correlation_id(wire_message& message, std::string_view id) {
+bool fill_jms_id(unsigned char (&field)[24], std::string_view id) {
     if (id.empty() || !is_printable(id)) return false;
     if (const auto bytes = decode_provider_id(id))
-        fill(message.descriptor.CorrelId, *bytes);
+        fill(field, *bytes);
     else if (id.starts_with("ID:"))
         return false;
     else
-        fill(message.descriptor.CorrelId, id.substr(0, sizeof(MQMD::CorrelId)));
+        fill(field, id.substr(0, sizeof field));
+    return true;
+}
+
+bool set_jms_correlation_id(wire_message& message, std::string_view id) {
+    if (!fill_jms_id(message.descriptor.CorrelId, id)) return false;
     set_jms_field(message.properties, jms::correlation_id, id);
     erase_property(message.properties, keys::correlation_id);
     return true;

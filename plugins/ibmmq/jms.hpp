@@ -25,6 +25,8 @@ void erase_property(std::vector<property>& properties, std::string_view name);
 bool spells_correl_id(std::string_view id, const MQMD& descriptor);
 // Whether CorrelId holds the first 24 bytes of `id`.
 bool starts_with_correl_id(std::string_view id, const MQMD& descriptor);
+// Writes CorrelId or GroupId as JMS derives it from a string. Returns false, and changes nothing, for what set_jms_correlation_id refuses.
+bool fill_jms_id(unsigned char (&field)[24], std::string_view id);
 // Writes CorrelId and jms.Cid as JMS does. Returns false, and changes nothing, if `id` is empty or is not printable text.
 // It also refuses another provider's "ID:…", because IBM's JMS cannot read a message in which that is not hexadecimal.
 bool set_jms_correlation_id(wire_message& message, std::string_view id);

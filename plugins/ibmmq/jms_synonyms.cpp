@@ -67,6 +67,18 @@ void add_jms_synonyms(const std::vector<property>& properties, broker::arrival& 
     }
 }
 
+std::string given_jms_value(sdk::metadata_view metadata, std::string_view synonym, std::string_view canonical_key) {
+    const auto entry = metadata.get(synonym);
+    if (!entry || entry->is_null()) return {};
+    std::string scratch;
+    std::string value(broker::bytes_form(*entry, scratch));
+    const std::string_view name = std::ranges::find(jms_synonyms, synonym, &jms_synonym::synonym)->name;
+    const auto field = metadata.get(sdk::join(folder_prefix, name));
+    if (!field) return metadata.get(canonical_key) ? "" : value;
+    const auto received = metadata.get(sdk::join(received_prefix, synonym));
+    return value == field->value() || (received && value == received->value()) ? "" : value;
+}
+
 void erase_unchanged_synonyms(std::vector<property>& properties, sdk::metadata_view metadata) {
     for (const jms_synonym& entry : jms_synonyms) {
         const property* const field = find_property(properties, entry.name);

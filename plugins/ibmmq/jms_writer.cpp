@@ -32,6 +32,27 @@ std::string_view queue_in_uri(std::string_view uri) {
     return uri.substr(uri.find('/') + 1);
 }
 
+std::string_view manager_in_uri(std::string_view uri) {
+    uri.remove_prefix(std::string_view("queue://").size());
+    return uri.contains('/') ? uri.substr(0, uri.find('/')) : std::string_view();
+}
+
+void take_jms_reply_to(MQMD& descriptor, sdk::metadata_view metadata) {
+    const std::string uri = given_jms_value(metadata, "JMSReplyTo", keys::reply_to);
+    const std::string_view queue = queue_in_uri(uri);
+    if (!is_object_name(queue)) return;
+    fill(descriptor.ReplyToQ, queue);
+    fill(descriptor.ReplyToQMgr, is_object_name(manager_in_uri(uri)) ? manager_in_uri(uri) : "");
+    if (descriptor.MsgType == MQMT_DATAGRAM && !metadata.get(keys::role)) descriptor.MsgType = MQMT_REQUEST;
+}
+
+void take_jms_group(MQMD& descriptor, sdk::metadata_view metadata) {
+    const bool has_id = fill_jms_id(descriptor.GroupId, given_jms_value(metadata, "JMSXGroupID", keys::group_id));
+    const MQLONG sequence = broker::number_in<MQLONG>(given_jms_value(metadata, "JMSXGroupSeq", "ibmmq.sequence_number")).value_or(0);
+    if (sequence > 0) descriptor.MsgSeqNumber = sequence;
+    if (has_id || sequence > 0) descriptor.MsgFlags |= MQMF_MSG_IN_GROUP;
+}
+
 void update_if_present(std::vector<property>& properties, std::string_view name, MQLONG value) {
     if (!jms_field(properties, name).empty()) set_jms_field(properties, name, std::to_string(value));
 }
@@ -51,7 +72,9 @@ void message_writer::choose_format(sdk::metadata_view metadata, sdk::metadata_vi
     MQMD& descriptor = made_.descriptor;
     if (config_.format || !text_in(descriptor.Format).empty()) return;
     const auto request_format = reply_context.get(keys::request_format);
-    if (request_format) {
+    if (config_.ccsid && !(request_format && config_.targets_jms())) {
+        if (is_declared_binary(metadata) && !request_format) return;
+    } else if (request_format) {
         if (request_format->value() != "MQSTR" || config_.reply_format == reply_format_from::none) return;
     } else if (!config_.targets_jms() || is_declared_binary(metadata)) {
         return;
@@ -61,17 +84,40 @@ void message_writer::choose_format(sdk::metadata_view metadata, sdk::metadata_vi
     fill(descriptor.Format, "MQSTR");
 }
 
+// Sets the MQMD from the JMS names as IBM's classes do. The correlation id follows in write_correlation.
+void message_writer::take_jms_names(sdk::message_view message, bool is_addressed) {
+    const sdk::metadata_view metadata = message.metadata();
+    MQMD& descriptor = made_.descriptor;
+    const auto number = [&](std::string_view synonym, std::string_view canonical_key) {
+        return broker::number_in<std::int64_t>(given_jms_value(metadata, synonym, canonical_key)).value_or(-1);
+    };
+    if (const auto priority = number("JMSPriority", keys::priority); priority >= 0 && priority <= 9)
+        descriptor.Priority = static_cast<MQLONG>(priority);
+    if (const auto mode = number("JMSDeliveryMode", keys::persistent); mode == 1 || mode == 2)
+        descriptor.Persistence = mode == 2 ? MQPER_PERSISTENT : MQPER_NOT_PERSISTENT;
+    const std::int64_t expiration_ms = number("JMSExpiration", keys::expiry);
+    if (expiration_ms == 0) descriptor.Expiry = MQEI_UNLIMITED;
+    if (expiration_ms > 0) {
+        if (!is_addressed) check_expiry(expiration_ms, message);
+        take_expiry(expiration_ms);
+    }
+    take_jms_group(descriptor, metadata);
+    if (!is_addressed && !config_.reply_queue) take_jms_reply_to(descriptor, metadata);
+}
+
 void message_writer::write_jms_fields(sdk::message_view message, bool is_direct_reply, sdk::metadata_view reply_context) {
     const sdk::metadata_view metadata = message.metadata();
     const bool is_reply = is_direct_reply || is_association_reply(message);
     const bool is_indexed_request = broker::association::is_request(message);
     const bool is_readdressed = is_reply || is_indexed_request || config_.request_reply;
+    if (!is_direct_reply) take_jms_names(message, is_readdressed);
     apply_removed_synonyms(made_.properties, metadata);
     erase_unchanged_synonyms(made_.properties, metadata);
     if (is_readdressed || config_.targets_jms()) {
         apply_changed_synonyms(made_.properties);
         std::ranges::for_each(made_.properties, normalize_jms_field);  // other brokers' headers can be synonyms
     }
+    const std::string named_id = is_readdressed ? "" : given_jms_value(metadata, "JMSCorrelationID", keys::correlation_id);
     if (is_indexed_request) erase_property(made_.properties, jms::correlation_id);
     if (config_.request_reply)
         erase_property(made_.properties, jms::correlation_id);  // the queue manager generates the id
@@ -79,6 +125,8 @@ void message_writer::write_jms_fields(sdk::message_view message, bool is_direct_
         write_reply_correlation(metadata_bytes(reply_context, broker::association::reply_correlation_key), reply_context);
     else if (is_reply)
         write_reply_correlation(metadata_bytes(metadata, keys::correlation_id), reply_context);
+    else if (!named_id.empty())
+        write_named_correlation(named_id);
     else if (is_indexed_request || !metadata.get(keys::correlation_id_is_property))
         write_correlation(metadata);
 
@@ -121,7 +169,23 @@ void message_writer::write_correlation(sdk::metadata_view metadata) {
         return;
     }
     if (is_from_jms) erase_property(made_.properties, jms::correlation_id);
+    if (!fits) report_unfit_correlation_id();
+}
+
+// For the metadata JMSCorrelationID.
+void message_writer::write_named_correlation(std::string_view id) {
+    erase_property(made_.properties, "JMSCorrelationID");
+    erase_property(made_.properties, jms::correlation_id);
+    std::ranges::fill(made_.descriptor.CorrelId, 0);
+    const bool fits = fill_id(made_.descriptor.CorrelId, id);
+    const bool is_jms_id = set_jms_correlation_id(made_, id);
     if (fits) return;
+    if (is_jms_id) return report_cut_correlation_id();
+    if (config_.properties && is_printable(id)) set_jms_field(made_.properties, keys::correlation_id, id);
+    report_unfit_correlation_id();
+}
+
+void message_writer::report_unfit_correlation_id() {
     if (config_.targets_jms())
         left_out_.add(
             "JMSCorrelationID",

@@ -96,11 +96,16 @@ private:
     bool take_canonical(const sdk::metadata_entry& entry, bool is_from_mq);
     bool take_role(std::string_view role);
     void take_own(const sdk::metadata_entry& entry);
+    void check_expiry(std::int64_t ms, sdk::message_view of) const;
+    bool take_expiry(std::int64_t ms);
     void convert_text();
     // jms_writer.cpp
     void choose_format(sdk::metadata_view metadata, sdk::metadata_view reply_context);
     void write_jms_fields(sdk::message_view message, bool is_direct_reply, sdk::metadata_view reply_context);
+    void take_jms_names(sdk::message_view message, bool is_addressed);
     void write_correlation(sdk::metadata_view metadata);
+    void write_named_correlation(std::string_view id);
+    void report_unfit_correlation_id();
     void write_reply_correlation(std::string_view id, sdk::metadata_view reply_context);
     void write_types(sdk::metadata_view metadata);
     void report_cut_correlation_id();
@@ -113,7 +118,7 @@ private:
     wire_message made_;
     converter converter_;
     broker::omissions left_out_{host_};
-    notice ccsid_notice_{host_}, newline_notice_{host_}, correlation_notice_{host_};
+    notice newline_notice_{host_}, correlation_notice_{host_};
 };
 
 // Makes a descriptor that of a reply or report, as the report options of its question ask.

@@ -1,3 +1,4 @@
+#include "jms.hpp"
 #include "message.hpp"
 #include "support/expired_message.hpp"
 
@@ -12,11 +13,6 @@ constexpr std::string_view fields[] = {keys::correlation_id, keys::reply_to,  ke
 constexpr broker::dialect dialect{"ibmmq.", fields};
 // The first hop has sent these: who has asked for one report gets one.
 constexpr MQLONG reports_of_a_hop = MQRO_COA_WITH_FULL_DATA | MQRO_COD_WITH_FULL_DATA;
-
-void check_expiry(const sdk::metadata_entry& expiry, sdk::message_view of, sdk::host_ref host) {
-    const auto time = broker::time_of(expiry);
-    if (time && time->ms() <= static_cast<std::int64_t>(host.wall() / 1'000'000)) support::refuse_expired(of, time->ms());
-}
 
 void fill_put_time(MQMD& to, sdk::time_point time) {
     std::string digits;
@@ -59,7 +55,8 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     const bool is_publication = config_.topic && !question;
     const auto field = [&](const sdk::metadata_entry& entry) {
         if (entry.key().starts_with(dialect.prefix)) return take_own(entry), true;
-        if (entry.key() == keys::expiry && !is_addressed) check_expiry(entry, message, host_);
+        if (const auto time = entry.key() == keys::expiry && !is_addressed ? broker::time_of(entry) : std::nullopt)
+            check_expiry(time->ms(), message);
         // A subscriber's copy has a new MsgId and the CorrelId of its subscription, so both travel as properties.
         if (is_publication && entry.key() == keys::correlation_id) return take_canonical(entry, is_from_mq), false;
         return (is_addressed && broker::addressing::replaces(entry.key())) || take_canonical(entry, is_from_mq);
@@ -115,10 +112,18 @@ bool message_writer::take_canonical(const sdk::metadata_entry& entry, bool is_fr
     const auto time = broker::time_of(entry);
     if (!time) return false;
     if (key == keys::timestamp) return config_.pass_context ? (fill_put_time(to, *time), true) : is_from_mq;
+    return take_expiry(time->ms());
+}
+
+void message_writer::check_expiry(std::int64_t ms, sdk::message_view of) const {
+    if (ms <= static_cast<std::int64_t>(host_.wall() / 1'000'000)) support::refuse_expired(of, ms);
+}
+
+bool message_writer::take_expiry(std::int64_t ms) {
     constexpr std::int64_t max_tenths = 999'999'999;
-    const std::int64_t tenths = (time->ms() - static_cast<std::int64_t>(host_.wall() / 1'000'000)) / 100;
+    const std::int64_t tenths = (ms - static_cast<std::int64_t>(host_.wall() / 1'000'000)) / 100;
     if (tenths > max_tenths) return false;  // the message would expire early, so the time travels as a property
-    to.Expiry = static_cast<MQLONG>(std::max<std::int64_t>(tenths, 1));
+    made_.descriptor.Expiry = static_cast<MQLONG>(std::max<std::int64_t>(tenths, 1));
     return true;
 }
 
@@ -164,11 +169,14 @@ void message_writer::convert_text() {
     MQMD& to = made_.descriptor;
     if (!config_.ccsid) return;
     if (to.CodedCharSetId != ccsid_utf8 || text_in(to.Format) != "MQSTR") {
-        const bool is_bytes_message = config_.targets_jms() && text_in(to.Format).empty();
-        if (to.CodedCharSetId != *config_.ccsid && !is_bytes_message)
-            ccsid_notice_.warn("a message with the format ", broker::quoted(text_in(to.Format)), " in the code page ", to.CodedCharSetId,
-                               " is sent unconverted: ccsid needs format: MQSTR and UTF-8");
-        return;
+        const bool is_for_jms = config_.targets_jms() || !jms_field(made_.properties, jms::body_type).empty();
+        const bool is_bytes_message = is_for_jms && text_in(to.Format).empty();
+        if (to.CodedCharSetId == *config_.ccsid || is_bytes_message) return;
+        const std::string why = to.CodedCharSetId != ccsid_utf8 ? sdk::join("it is in the code page ", to.CodedCharSetId, ", not in UTF-8")
+                                : text_in(to.Format).empty()
+                                    ? "it is binary; if it is text, set format: MQSTR"
+                                    : sdk::join("its format is ", broker::quoted(text_in(to.Format)), ", not MQSTR");
+        throw sdk::rejected("it cannot be converted to the code page ", *config_.ccsid, ": ", why);
     }
     const conversion request{.from = ccsid_utf8, .to = *config_.ccsid, .newline = config_.newline_rule(config_.targets_jms())};
     const auto text = converter_.convert(made_.data, request);

@@ -1,5 +1,7 @@
 #include "reason.hpp"
 
+#include "reason_groups.hpp"
+
 namespace mqb::ibmmq {
 
 namespace {
@@ -132,22 +134,27 @@ constexpr known_reason reasons[] = {
 // clang-format on
 #undef MQB_NAMED
 
-const known_reason* find_reason(MQLONG number) noexcept {
-    const auto* const found = std::ranges::find(reasons, number, &known_reason::number);
-    return found == std::end(reasons) ? nullptr : found;
+std::optional<known_reason> find_reason(MQLONG number) noexcept {
+    if (number == MQRC_NONE) return {};
+    if (const auto* const found = std::ranges::find(reasons, number, &known_reason::number); found != std::end(reasons)) return *found;
+    for (const reason_group& group : reason_groups) {
+        const auto* const member = std::ranges::find(group.members, number, &named_reason::number);
+        if (member != group.members.end()) return known_reason{number, member->name, group.then, group.why};
+    }
+    return {};
 }
 
 }  // namespace
 
-remedy remedy_of(MQLONG reason) noexcept { return find_reason(reason) ? find_reason(reason)->then : remedy::reconnect; }
-
-bool is_conversion_warning(MQLONG reason) noexcept {
-    const bool is_about_code_page_or_encoding = reason >= MQRC_SOURCE_CCSID_ERROR && reason < MQRC_NOT_CONVERTED;
-    return is_about_code_page_or_encoding || remedy_of(reason) == remedy::unconverted;
+remedy remedy_of(MQLONG reason) noexcept {
+    const std::optional<known_reason> known = find_reason(reason);
+    return known ? known->then : remedy::reconnect;
 }
 
+bool is_conversion_warning(MQLONG reason) noexcept { return reason == MQRC_SOURCE_CCSID_ERROR || remedy_of(reason) == remedy::unconverted; }
+
 sdk::failure failure_of(std::string_view doing, MQLONG reason) {
-    const known_reason* const known = find_reason(reason);
+    const std::optional<known_reason> known = find_reason(reason);
     const remedy then = remedy_of(reason);
     return {then == remedy::refuse      ? sdk::status::rejected
             : then == remedy::configure ? sdk::status::bad_config

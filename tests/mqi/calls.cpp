@@ -1,7 +1,9 @@
 #include "calls.hpp"
 
+#include "fault_handlers.hpp"
 #include "session.hpp"
 
+#include <optional>
 #include <thread>
 
 using namespace mqb::test_mqi;
@@ -10,6 +12,7 @@ namespace {
 
 // A thread has one connection, which no other thread may use. One that ends without MQDISC has it backed out.
 thread_local std::unique_ptr<session> own;
+thread_local std::optional<fault_handlers> handlers;  // while it is connected
 thread_local MQHMSG last_handle = MQHM_NONE;
 
 std::string folder() { return std::getenv("MQB_TEST_MQI") ? std::getenv("MQB_TEST_MQI") : "/nowhere"; }
@@ -26,7 +29,11 @@ void answer(MQLONG* code, MQLONG* reason, const auto& work) noexcept try { std::
 
 // At the queue manager.
 void remote(const char* verb, MQHCONN handle, MQLONG options, MQLONG* code, MQLONG* reason, const std::function<MQLONG()>& work) {
-    answer(code, reason, [&] { return session_of(handle, verb).run(verb, options, work); });
+    answer(code, reason, [&] {
+        session& connected = session_of(handle, verb);
+        if (!fault_handlers::are_in_place()) connected.log("sigaction", 0, MQRC_ENVIRONMENT_ERROR);
+        return connected.run(verb, options, work);
+    });
 }
 
 // In the client; the work answers a failure or 0.
@@ -54,7 +61,9 @@ void MQCONNX(char* manager, MQCNO* options, MQHCONN* handle, MQLONG* code, MQLON
         auto made = std::make_unique<session>(folder());
         const auto done = made->run("MQCONNX", options->Options,
                                     [&] { return made->connect(text_in(*reinterpret_cast<char(*)[48]>(manager)), *options); });
-        if (done.first != MQCC_FAILED) own = std::move(made);
+        if (done.first == MQCC_FAILED) return done;
+        own = std::move(made);
+        handlers.emplace();
         return done;
     });
     *handle = own ? own->id : MQHC_UNUSABLE_HCONN;
@@ -67,6 +76,7 @@ void MQDISC(MQHCONN* handle, MQLONG* code, MQLONG* reason) {
         *handle = MQHC_UNUSABLE_HCONN;
         const auto done = ending->run("MQDISC", 0, [&] { return ending->end_unit(true); });
         ending->disconnect();
+        handlers.reset();
         return done;
     });
 }

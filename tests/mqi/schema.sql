@@ -41,7 +41,7 @@ CREATE TABLE messages (
   is_persistent, backouts DEFAULT 0, expires, descriptor, properties, data);
 CREATE INDEX in_order ON messages (unit, queue, rank, id);
 
-CREATE TABLE subscriptions (name, topic, queue, holder);  -- name '': not durable
+CREATE TABLE subscriptions (name, topic, queue, holder, user);  -- name '': not durable
 CREATE TABLE readers (connection, queue, is_exclusive, UNIQUE (connection, queue));
 CREATE TABLE connections (id INTEGER PRIMARY KEY AUTOINCREMENT, is_broken DEFAULT 0, application);
 CREATE TABLE conversion_exits (format);  -- MQGMO_CONVERT converts these formats as text

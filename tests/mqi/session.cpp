@@ -211,6 +211,7 @@ object session::resolve(MQOD& what, MQLONG options, bool is_for_one_put) {
     const rows queue =
         sql_("SELECT coalesce(base, name), base NOTNULL, is_model, denied FROM queues WHERE name = ?", text_in(what.ObjectName));
     demand(static_cast<bool>(queue), MQRC_UNKNOWN_OBJECT_NAME);
+    // Source: IBM, "Authorizations for MQI calls". The authority is that of the opened name, and not of the queue behind an alias.
     demand(!(options & queue.number(3)), MQRC_NOT_AUTHORIZED);
     object made{queue.text(0), {}, options, queue.number(1) != 0};
     if (queue.number(2) != 0) {
@@ -235,8 +236,10 @@ object session::subscribe(const MQSD& what) {
     demand(name.empty() == !(what.Options & MQSO_DURABLE), MQRC_SUB_NAME_ERROR);
     const std::string selector = checked_selector(what.SelectionString);
     object made{new_name("SYSTEM.MANAGED."), {}, MQOO_INPUT_SHARED | MQOO_BROWSE | MQOO_INQUIRE};
-    if (const rows old = sql_("SELECT queue, topic, holder FROM subscriptions WHERE name = ? AND name != ''", name)) {
+    if (const rows old = sql_("SELECT queue, topic, holder, user FROM subscriptions WHERE name = ? AND name != ''", name)) {
         demand(what.Options & (MQSO_RESUME | MQSO_ALTER), MQRC_SUB_ALREADY_EXISTS);
+        // Source: IBM, "2434 (0982) (RC2434): MQRC_IDENTITY_MISMATCH". It holds unless a subscription has MQSO_ANY_USERID.
+        demand(old.text(3) == user_, MQRC_IDENTITY_MISMATCH);
         demand(old.number(2) == 0, MQRC_SUBSCRIPTION_IN_USE);
         demand(!(what.Options & MQSO_ALTER) || old.text(1) == topic, MQRC_TOPIC_NOT_ALTERABLE);
         made.queue = old.text(0);
@@ -247,7 +250,7 @@ object session::subscribe(const MQSD& what) {
     }
     demand(what.Options & MQSO_CREATE, MQRC_NO_SUBSCRIPTION);
     sql_("INSERT INTO queues (name, owner, selector) VALUES (?, ?, ?)", made.queue, name.empty() ? id : 0, selector);
-    sql_("INSERT INTO subscriptions VALUES (?, ?, ?, ?)", name, topic, made.queue, id);
+    sql_("INSERT INTO subscriptions VALUES (?, ?, ?, ?, ?)", name, topic, made.queue, id, user_);
     return made;
 }
 

@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import struct
+import time
 from unittest import mock
 
 import bridge
@@ -87,6 +88,36 @@ class Fields(Case):
         self.assertEqual([self.get_jms()["body"] for _ in range(2)], [b"x", "x"])
         self.publish("x", {"amqp1.body_type": "bytes"}, target="jms")
         self.assertEqual(self.get_jms()["body"], b"x")
+
+    def test_each_jms_name_gives_the_descriptor_that_jms_writes(self):
+        expiration = int(time.time() * 1000) + 3_600_000
+        identifiers = (UUID, id_text(b"\1"))
+        rows = [
+            *(({name: value}, {"correlation_id": value}) for name in ("JMSCorrelationID", "correlation_id") for value in identifiers),
+            ({"JMSReplyTo": "queue://QM2/BACK?persistence=1"}, {"reply_to": "queue://QM2/BACK?persistence=1"}),
+            ({"JMSPriority": "7", "JMSDeliveryMode": "1"}, {"priority": 7, "persistent": False}),
+            ({"JMSExpiration": str(expiration), "JMSType": "order"}, {"expiration": expiration, "type": "order"}),
+            ({"JMSXGroupID": UUID, "JMSXGroupSeq": "2"}, {"properties": {"JMSXGroupID": UUID, "JMSXGroupSeq": 2}}),
+        ]
+        fields = ("correlation", "reply_to", "reply_manager", "type", "persistence", "group", "sequence", "flags")
+        for metadata, jms_fields in rows:
+            with self.subTest(metadata):
+                self.publish("x", metadata, target="jms")
+                actual, expected = self.get(), self.oracle.write_jms("x", **jms_fields)
+                expected["reply_manager"] = expected["reply_manager"] or self.connection["queue_manager"].encode()  # as MQPUT sets it
+                compared = fields + (("priority",) if "priority" in jms_fields else ())
+                self.assertEqual(pick(actual, *compared), pick(expected, *compared))
+                self.assertEqual(actual["expiry"] > 0, expected["expiry"] > 0)
+                views = [pick(self.oracle.read_jms(message), "correlation_id", "type", "persistent") for message in (actual, expected)]
+                self.assertEqual(*views)
+
+    def test_a_changed_jms_correlation_id_reaches_the_descriptor(self):
+        steps = [{"metadata": {"set": {"JMSCorrelationID": "new"}}}]
+        for target in ("mq", "jms"):
+            self.put_jms("x", correlation_id=UUID)
+            self.drain(self.source, self.server.output(OUT, target=target) | {"steps": steps})
+            message = self.get()
+            self.assertEqual((message["correlation"], self.oracle.read_jms(message)["correlation_id"]), (b"new", "new"))
 
     def test_other_programs_get_no_new_header_and_a_lost_id_is_reported(self):
         self.publish("x", {"correlation_id": "order-17"})
@@ -178,7 +209,7 @@ class Fields(Case):
         actual, expected = self.get_jms(), self.oracle.read_jms(sent)
         for part in ("properties", "property_types"):
             self.assertEqual(pick(actual[part], *numbers), pick(expected[part], *numbers))
-        self.assertNotIn("ccsid needs", host.text)
+        self.assertEqual(self.dead_letters(host), [])
 
     def test_the_group_of_another_jms_provider_is_kept(self):
         self.publish("x", {"amqp1.group_id": UUID, "amqp1.group_sequence": "2"}, target="jms")
@@ -304,11 +335,20 @@ class Text(Case):
             self.publish("a\nb", **options)
             self.assertEqual(self.get_jms()["body"], "a\nb")
 
-    def test_ccsid_without_a_format_is_reported(self):
-        self.assertIn("is sent unconverted", self.publish("ü", ccsid=37).text)
-        self.assertEqual(pick(self.get(), "ccsid", "data"), (1208, "ü".encode()))
-        self.assertNotIn("needs format", self.publish("ü", ccsid=37, format="MQSTR").text)
-        self.assertEqual(pick(self.get(), "ccsid", "data"), (37, self.oracle.encode("ü", 37)))
+    def test_ccsid_implies_text(self):
+        for options in ({}, {"format": "MQSTR"}):
+            self.assertNotIn("warning", self.publish("Grüße [ação] 5!", ccsid=500, **options).text)
+            self.assertEqual(pick(self.get(), "format", "ccsid", "data"), (b"MQSTR", 500, bytes.fromhex("c799dc5985404a814846965a40f54f")))
+
+    def test_a_message_is_not_sent_in_another_code_page_than_ccsid(self):
+        self.put(b"binary")
+        self.put(b"record", format=b"SITE")
+        self.put(b"latin", format=b"MQSTR", ccsid=819)
+        self.put(b"\xc1", format=b"MQSTR", ccsid=500)
+        host = self.drain(self.server.input(self.name, convert=False), self.server.output(OUT, ccsid=500))
+        self.assertEqual([message["data"] for message in self.program.receive_all(OUT)], [b"\xc1"])
+        self.assertEqual(["code page 500" in letter["error"] for letter in self.dead_letters(host)], [True] * 3)
+        self.assert_refused([("output", {"ccsid": 500, "format": "SITE"}, "only text in the format MQSTR")])
 
     def test_an_unknown_code_page_is_named(self):
         self.put(b"\xc1", format=b"MQSTR", ccsid=9)

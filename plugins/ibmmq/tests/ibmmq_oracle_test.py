@@ -30,6 +30,13 @@ BODIES = {"text": "Grüße <&>", "bytes": bytes(range(256)), "map": {"a b": 1, "
 PROPERTIES = {"text": "<&>\"' é😀", "empty": "", "flag": True, "number": -3, "large": 2**53 + 1, "real": 1.5e20, "nothing": None}
 NARROW_PROPERTIES = {"tiny": Typed("byte", -1), "small": Typed("short", 7), "single": Typed("float", 0.5)}
 
+# The reason codes of events, of the administration interface, of services and exits, and of calls that the plugin does not make.
+FOREIGN_REASONS = """
+2020 2040 2075-2078 2107-2108 2121-2122 2125-2126 2128 2134 2143-2146 2210-2212 2216 2222-2227 2229 2233-2234 2261-2264 2279-2296
+2299-2329 2356-2359 2361-2363 2367-2372 2377 2379 2397 2410-2413 2418-2419 2426 2430 2437-2438 2444-2446 2448 2481 2483-2489 2494
+2501 2507 2529-2530 2535 2552 2571-2572 2577-2582 2599
+"""
+
 
 def payload_of(row):
     return base64.b64decode(row["payload_base64"]) if "payload_base64" in row else row["payload"].encode()
@@ -67,6 +74,16 @@ class Declarations(unittest.TestCase):
         self.assertGreater(len(ours), 270)
         differences = {name: theirs.get(name) for name, value in ours.items() if theirs.get(name) != value}
         self.assertEqual(differences, {"MQCNO_LOCAL_BINDING": None, "MQCNO_CLIENT_BINDING": None})
+
+    def test_every_reason_of_our_calls_has_a_class(self):
+        theirs = {name: value for name, value in self.oracle.constants().items() if name.startswith("MQRC_")}
+        grouped = re.findall(r'\{(\d+), "(MQRC_\w+)"\}', (ROOT / "plugins/ibmmq/reason_groups.hpp").read_text())
+        self.assertEqual([name for number, name in grouped if theirs[name] != int(number)], [])
+        single = re.findall(r"MQB_NAMED\((MQRC_\w+)\)", (ROOT / "plugins/ibmmq/reason.cpp").read_text())
+        known = {theirs[name] for name in single} | {int(number) for number, _ in grouped}
+        spans = [span.split("-") for span in FOREIGN_REASONS.split()]
+        known |= {number for span in spans for number in range(int(span[0]), int(span[-1]) + 1)}
+        self.assertEqual([name for name, number in theirs.items() if 2000 < number < 3000 and number not in known], [])
 
     def test_every_structure_has_ibms_size_and_initial_values(self):
         differences = set()

@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import json
 import os
+import signal
 import time
 from unittest import mock
 
@@ -209,6 +210,41 @@ class Delivery(contract.Queues, Case):
         for reason in (2035, 2085):
             self.inject("MQOPEN", reason)
             self.assertIn(f"MQOPEN queue {self.name}: {reason} MQRC_", self.drain(self.source, None, code=1).text)
+
+    def test_a_permanent_reason_fails_the_route_or_the_message(self):
+        for reason in (2001, 2091, 2092, 2196, 2401, 2594):
+            self.inject("MQOPEN", reason)
+            self.assertIn(f"{reason} MQRC_", self.drain(self.source, None, code=1).text)
+        for reason in (2435, 2436, 2509):
+            self.inject("MQSUB", reason)
+            self.assertIn(f"{reason} MQRC_", self.drain(self.server.input(self.name, queue=None, topic="t"), None, code=1).text)
+        for reason in (2228, 2338, 2527):
+            self.inject("MQPUT", reason)
+            (letter,) = self.dead_letters(self.send(["refused", "sent"], self.target))
+            self.assertIn(f"{reason} MQRC_", letter["error"])
+        self.assertEqual(self.received(self.source), ["sent"] * 3)
+
+    def test_the_subscription_of_another_user_fails_the_route_and_its_check(self):
+        first, second = (self.server.input(self.name, queue=None, topic="t", username=name, password="p") for name in ("ada", "bob"))
+        self.drain(first, None)
+        self.assertIn("belongs to another user", self.drain(second, None, code=1).text)
+        self.assertIn("belongs to another user", self.check(second, None, "--connect").stdout)
+
+    def test_the_host_leaves_the_signal_handlers_of_the_library_in_place(self):
+        self.put("x")
+        running = self.host(r=route(self.source, self.server.output("OUT")))
+        self.until(lambda: self.status(running).get("delivered") == 1)
+        running.process.send_signal(signal.SIGFPE)
+        self.assertNotEqual(running.end(), 0)
+        self.assertEqual((self.sql("SELECT * FROM calls WHERE verb = 'sigaction'"), "changed the handler" in running.text), ([], False))
+        self.assertIn("mqbridge: SIGFPE", running.text)
+
+    def test_an_input_on_an_alias_needs_inq_on_the_base_queue(self):
+        inquire, source = 32, self.server.input("ALIAS")
+        self.alter("ALIAS", base=self.name, denied=inquire)
+        self.assertNotIn("without +inq", self.drain(source, None).text)
+        self.alter(denied=inquire)
+        self.assertIn(f"without +inq for the queue {self.name}", self.drain(source, None).text)
 
     def test_a_full_queue_holds_the_route_up_in_order_and_a_long_message_fails_alone(self):
         self.alter(max_depth=5, max_length=100)
