@@ -193,7 +193,7 @@ class EverydayTasks(web.Case):
             self.queue_with(rows), {"http": {"url": api.url}}, {"limiter": {"messages_per_second": 10}}, {"retry": {"max_attempts": 3}}
         )
         began = time.monotonic()
-        with self.running(expected_warning="dead-lettered") as host:
+        with self.running(expected_warning="status 500") as host:
             self.until_delivered(host, 20)
             self.until(lambda: self.dead_letters(host))
             before_replay = parsed(api.bodies())
