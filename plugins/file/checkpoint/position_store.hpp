@@ -4,6 +4,8 @@
 // digits, as mq-bridge writes it. Without the sidecar there is no position, and a smaller number in it sets the position back.
 #pragma once
 
+#include <functional>
+
 #include <mqb/sdk/unique_fd.hpp>
 
 #include "entry_text.hpp"

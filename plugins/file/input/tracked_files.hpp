@@ -71,7 +71,7 @@ private:
     void release_oldest_descriptors();
     void release(std::uint64_t number);
     void hold_path();
-    [[nodiscard]] bool is_sync_due() const;
+    void sync_if_due();
     void sync();
     std::shared_ptr<open_file> open(const tracked_file& entry, std::uint64_t position);
     std::shared_ptr<open_file> open_next();

@@ -39,7 +39,7 @@ void tracked_files::save() {
         if (!store_ || (inbox_ && plan_.is_check)) return tracker_.table().forget_changes();
         try {
             store_->save(tracker_.table());
-            if (is_sync_due()) sync();
+            sync_if_due();
         } catch (const sdk::failure& failed) {
             if (!settings_.is_group() || settings_.checkpoints_in_state || !is_forbidden_write(failed)) throw;
             throw sdk::bad_config(failed.what(), "; set `position_in_state_dir: true` to keep the position in the state directory");
@@ -55,15 +55,18 @@ void tracked_files::save() {
 
 // A position that a power failure sets back only repeats records. But a stamp promises that settled records never return, and a queue
 // cuts its file at the position.
-bool tracked_files::is_sync_due() const {
+void tracked_files::sync_if_due() {
     constexpr std::int64_t sync_interval = one_second;
-    return !store_->is_synced() && (plan_.gives_stamps || queue_ || now().steady - synced_at_ >= sync_interval);
+    if (store_->is_synced()) return;
+    if (plan_.gives_stamps || queue_) return sync();
+    if (now().steady - synced_at_ < sync_interval) return;
+    sync();
+    synced_at_ = now().steady;
 }
 
+// The destructor calls it, and may not ask the host for the time.
 void tracked_files::sync() {
-    if (!store_) return;
-    store_->sync();
-    synced_at_ = now().steady;
+    if (store_) store_->sync();
 }
 
 void tracked_files::rewind() {
