@@ -55,6 +55,7 @@ struct planned_route {
     std::string feeder = {};  // of a forwarder, which is in no file: the route that writes its input
     bool replies = false;     // the input sends the output's responses to the senders of the messages
     std::optional<long_backoff_plan> long_backoff = {};
+    std::string order_by = {};  // as written; empty if it has none
 };
 
 // Tells every error that is left: unknown types, configurations, promises. The answer means something without errors only.

@@ -88,6 +88,7 @@ void limit_order(guarantee& has, const core::route_definition& effective) {
 }  // namespace
 
 void plan_waiting(planned_route& route, const route_shape& written, const settings& given, const known_types& types) {
+    route.order_by = written.options.limits.order_by;
     if (!route.has) return;
     core::route_definition effective = core::effective_definition(route.definition, types.endpoints, types.middlewares);
     backoff_obstacles obstacles = obstacles_to_leaving(route, written, effective, types);

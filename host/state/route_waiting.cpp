@@ -1,5 +1,6 @@
 #include "host/state/route_waiting.hpp"
 
+#include "core/text/quotations.hpp"
 #include "host/state/replay_claim.hpp"
 #include "host/state/task_thread.hpp"
 #include "host/state/utf8.hpp"
@@ -44,10 +45,10 @@ core::waiting_message engine_message(const stored_waiting& stored) {
 
 class route_waiting final : public core::waiting_store {
 public:
-    route_waiting(const letter_location& location, letter_limits limits, const std::string& route, std::uint64_t max_bytes,
-                  core::mailbox& box)
+    route_waiting(const letter_location& location, letter_limits limits, const std::string& route, std::optional<std::string> order_by,
+                  std::uint64_t max_bytes, core::mailbox& box)
         : server_(location.server), fence_(server_ ? server_->fence_of(route) : fence{}), limits_(std::move(limits)), route_(route),
-          max_bytes_(max_bytes), box_(box), archive_(location, fence_) {}
+          order_by_(std::move(order_by)), max_bytes_(max_bytes), box_(box), archive_(location, fence_) {}
 
     [[nodiscard]] bool is_shared() const noexcept override { return server_ && fence_.epoch == 0; }
     core::status add(core::add_waiting_call& request) override {
@@ -89,11 +90,17 @@ private:
 
     // The rest runs on the thread.
 
-    void set_failure(waiting_head& head, const core::failure_note& note) const {
+    [[nodiscard]] std::string stored_error(const std::string& error) const {
+        return storable_text(limits_.clean ? limits_.clean(error) : error, max_waiting_error_bytes);
+    }
+
+    void set_failure(waiting_head& head, const core::failure_note& note, std::string_view payload) const {
         letter& record = head.record;
         record.endpoint = storable_text(note.endpoint, max_waiting_error_bytes);
         record.why = note.why;
-        record.error = storable_text(limits_.clean ? limits_.clean(note.error) : note.error, max_waiting_error_bytes);
+        record.error = stored_error(core::show_quotations(note.error));
+        head.masked_error =
+            note.error.empty() ? std::string{} : stored_error(core::hide_quotations(core::mark_quotations(note.error, payload)));
         record.attempts = note.attempts;
         record.first_at = note.first_at;
         record.last_at = note.last_at;
@@ -105,7 +112,8 @@ private:
         const core::message& message = waiting.content.get();
         stored_waiting stored;
         waiting_head& head = stored.head;
-        set_failure(head, waiting.note);
+        set_failure(head, waiting.note, message.payload.text());
+        head.order_by = order_by_;
         head.record.route = route_;
         core::failure_note origin;
         origin.is_past_input_steps = waiting.note.is_past_input_steps;
@@ -166,15 +174,21 @@ private:
     core::result<void> apply(core::finish_waiting_call& request) {
         using kind = core::waiting_change::kind;
         std::map<std::int64_t, const core::waiting_change*> by_id;
+        std::vector<std::int64_t> rescheduled_ids;
         std::vector<std::uint64_t> keys;
         for (const core::waiting_change& change : request.changes) {
+            if (change.what == kind::reschedule) rescheduled_ids.push_back(change.id);
             if (change.what != kind::release) by_id[change.id] = &change;
             if (change.key) keys.push_back(*change.key);
         }
+        auto rescheduled = archive_.load(rescheduled_ids, waiting_archive::parts::whole);
+        if (!rescheduled) return rescheduled.error();
+        std::map<std::int64_t, std::string> payloads;
+        for (stored_waiting& stored : *rescheduled) payloads[stored.head.record.id] = std::move(stored.body.content.payload).value_or("");
         const auto changed = archive_.change(std::ranges::to<std::vector>(std::views::keys(by_id)), [&](waiting_head& head) {
             const core::waiting_change& change = *by_id.at(head.record.id);
             if (change.what == kind::remove) return waiting_archive::verdict::remove;
-            set_failure(head, change.note);
+            set_failure(head, change.note, payloads[change.id]);
             head.due_at = change.due_at;
             head.resume = change.resume;
             return waiting_archive::verdict::replace;
@@ -198,6 +212,7 @@ private:
     const fence fence_;
     const letter_limits limits_;
     const std::string route_;
+    const std::optional<std::string> order_by_;
     const std::uint64_t max_bytes_;
     core::mailbox& box_;
     waiting_archive archive_;
@@ -209,8 +224,9 @@ private:
 }  // namespace
 
 std::unique_ptr<core::waiting_store> open_route_waiting(const letter_location& location, const letter_limits& limits,
-                                                        const std::string& route, std::uint64_t max_bytes, core::mailbox& box) {
-    return std::make_unique<route_waiting>(location, limits, route, max_bytes, box);
+                                                        const std::string& route, std::optional<std::string> order_by,
+                                                        std::uint64_t max_bytes, core::mailbox& box) {
+    return std::make_unique<route_waiting>(location, limits, route, std::move(order_by), max_bytes, box);
 }
 
 }  // namespace mqb::state

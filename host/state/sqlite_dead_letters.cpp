@@ -100,7 +100,15 @@ std::unique_ptr<core::dead_letter_store> sqlite_dead_letters::open(const std::st
 
 std::unique_ptr<core::waiting_store> sqlite_dead_letters::open_waiting(const std::string& route, std::uint64_t max_bytes,
                                                                        core::mailbox& box, core::logger& /*log*/) {
-    return open_route_waiting(writer_->location(), writer_->limits(), route, max_bytes, box);
+    const std::lock_guard lock{order_by_mutex_};
+    std::optional<std::string> order_by;
+    if (const auto known = order_by_.find(route); known != order_by_.end()) order_by = known->second;
+    return open_route_waiting(writer_->location(), writer_->limits(), route, std::move(order_by), max_bytes, box);
+}
+
+void sqlite_dead_letters::set_order_by(const std::string& route, std::string order_by) {
+    const std::lock_guard lock{order_by_mutex_};
+    order_by_[route] = std::move(order_by);
 }
 
 }  // namespace mqb::state

@@ -8,7 +8,9 @@
 #include "host/state/letter_limits.hpp"
 
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 
 namespace mqb::state {
@@ -31,6 +33,8 @@ public:
                                                   core::logger& log) override;
     std::unique_ptr<core::waiting_store> open_waiting(const std::string& route, std::uint64_t max_bytes, core::mailbox& box,
                                                       core::logger& log) override;
+    // Before the route starts. Its waiting messages record this text, by which a later start notices that their keys are outdated.
+    void set_order_by(const std::string& route, std::string order_by);
     // The same store, except that it skips a message that the route has stored already, with equal id, metadata and payload. For routes
     // whose aborted transactions make the source redeliver such messages.
     [[nodiscard]] core::dead_letter_stores* without_repeats() noexcept { return without_repeats_.get(); }
@@ -40,6 +44,8 @@ private:
 
     std::unique_ptr<letter_writer> writer_;
     std::unique_ptr<core::dead_letter_stores> without_repeats_;
+    std::mutex order_by_mutex_;
+    std::map<std::string, std::string> order_by_;  // by route
 };
 
 }  // namespace mqb::state

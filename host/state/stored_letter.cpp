@@ -94,7 +94,7 @@ auto visit_waiting_head(Head& head, Codec codec) {
     auto& record = head.record;
     return codec(record.id, record.route, record.endpoint, record.why, record.error, record.attempts, record.first_at, record.last_at,
                  record.may_have_arrived, record.source, record.size, head.taken, head.has_key, head.key, head.due_at, head.is_behind,
-                 head.receipts, head.resume);
+                 head.receipts, head.resume, head.masked_error, head.order_by);
 }
 
 template <class Body, class Codec>

@@ -38,6 +38,8 @@ struct waiting_head {
     bool is_behind = false;    // an earlier message of its key is stored
     std::string receipts = {};
     std::string resume = {};
+    std::string masked_error = {};             // without what it quotes of the payload
+    std::optional<std::string> order_by = {};  // from which `key` was computed; empty if the route had none; none if unknown
 
     [[nodiscard]] std::uint64_t next_attempt(std::uint64_t now) const noexcept { return due_at == 0 ? now : due_at; }
 };

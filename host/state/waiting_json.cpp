@@ -40,7 +40,7 @@ std::string waiting_json(const waiting_usage& usage, const text_filter& clean, s
                                                       {"next_attempt", next_attempt},
                                                       {"attempts", next.record.attempts},
                                                       {"endpoint", waiting_text(next.record.endpoint, clean)},
-                                                      {"error", waiting_text(next.record.error, clean)}});
+                                                      {"error", waiting_text(next.masked_error, clean)}});
 }
 
 }  // namespace mqb::state

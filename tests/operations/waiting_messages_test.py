@@ -43,6 +43,7 @@ class Placement(operations.Case):
         self.assert_waits(self.plan(source=file("in", position_in_state_dir=False)), "memory")
         volumes = {"replicas": {"count": 1, "permanent_paths": [f"{self.folder}/data"]}}
         self.assert_waits(self.plan(volumes | {"state_dir": f"{self.folder}/data/state"}), "store")
+        self.assertIn("not known to last", self.bridge("check", "routes.json", "--state-dir", f"{self.folder}/other").stdout)
         self.assert_waits(self.plan(volumes | {"state_dir": f"{self.folder}/database"}), "memory")
 
     def test_replicas_with_keys_need_the_state_server(self):
@@ -87,7 +88,7 @@ class Operation:
     def respond(self, handler):
         name = json.loads(handler.seen.body)["name"]
         if name in self.refused:
-            return handler.reply(409)
+            return handler.reply(409, handler.seen.body)
         self.accepted.append(name)
         return handler.reply()
 
@@ -121,6 +122,8 @@ class Operation:
         line = r"r: 2 waiting \(1 behind their keys\); next attempt in \d+m; attempt 1 failed: .*409"
         self.until(lambda: "2 waiting" in self.bridge("status", *self.state_options).stdout)
         self.assertRegex(self.command("status"), line)
+        self.assertIn('"a1"', first["error"])
+        self.assertNotIn('"a1"', json.loads(self.bridge("status", "--json").stdout)["routes"]["r"]["waiting"]["error"])
 
         metrics = self.metrics()
         self.assertEqual([metrics[f'mqbridge_waiting_messages{{route="r",waits_for="{cause}"}}'] for cause in ("backoff", "key")], [1, 1])
@@ -144,6 +147,7 @@ class Operation:
 
         self.command("dlq", "send-now", "w1")
         self.until(lambda: self.waiting("w1")[0]["attempts"] == 2)
+        self.assertIn("***", json.loads(self.bridge("status", "--json").stdout)["routes"]["r"]["waiting"]["error"])
         self.refused.clear()
         self.command("dlq", "send-now", "--all")
         self.until(lambda: not self.waiting())
@@ -195,6 +199,15 @@ class Operation:
         self.command("dlq", "send-now", "--all")
         self.until(lambda: not self.waiting())
         self.assertEqual(self.accepted, ["b1", "a1", "a2", "a3"])
+
+    def test_another_order_is_refused_until_no_message_waits(self):
+        self.stop(self.serve_with_two_waiting())
+        changed = {"r": self.definition(order_by="${payload:name}")}
+        self.configure(changed)
+        self.assertIn("has waiting messages (2), and they were stored under another order", self.command("run", "routes.json", code=2))
+        self.command("dlq", "give-up", "--route", "r")
+        self.serve(changed)
+        self.wait_for_route(state="running")
 
     def test_a_full_store_pauses_the_route_until_messages_have_left(self):
         self.serve({"r": self.definition(dead_letters={"max_bytes": 100})})

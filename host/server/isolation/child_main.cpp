@@ -147,6 +147,7 @@ public:
                                    pool_.executor(),
                                    kept_.letters_for(order.route),
                                    kept_.instance_directories(order.route, link)};
+        kept_.letters->set_order_by(order.route.name, order.options.order_by);
         in.waiting = kept_.letters.get();
         stop_hooks hooks;
         if (order.may_extend_stop) hooks.on_extended = [this] { update([&] { ++status_.stop_extensions; }); };

@@ -64,6 +64,8 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
         for (config::route_shape& route : file.routes) route.definition.drain |= options.drain;
     if (!set.files.empty()) set.files.back().set.state = state_flags::of_process().applied_to(set.all_settings().state, out.found);
     out.set = set.all_settings();
+    // The planner asks whether the directory that is really used is permanent.
+    if (!set.files.empty() && !options.state_dir.empty()) set.files.back().set.state_dir = options.state_dir;
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
     add_built_in(out.types);
     loading::plugin_catalogue catalogue = open_catalogue(plugins, options.plugins);

@@ -270,6 +270,7 @@ std::vector<config::finding> position_guard::check(const loaded_routes& loaded) 
         }
     }
     watch_.check(loaded, found);
+    watch_.check_waiting(loaded, places, found);
     steps_.check(loaded, places, found);
     proposed_ = updated_record(recorded_, current, loaded);
     std::vector<config::finding> result = found.sorted();

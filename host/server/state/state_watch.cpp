@@ -1,10 +1,10 @@
 #include "host/server/state/state_watch.hpp"
 
 #include "host/server/state/buffer_watch.hpp"
-#include "host/state/waiting_archive.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace mqb::host {
@@ -23,6 +23,22 @@ std::vector<std::string> routes_with_letters(const state::letter_location& locat
     return routes;
 }
 
+// Empty if they cannot be read.
+std::vector<state::waiting_usage> waiting_usages(const state::letter_location& location) {
+    auto usages = state::waiting_archive{location}.usage_by_route();
+    return usages ? std::move(*usages) : std::vector<state::waiting_usage>{};
+}
+
+// Why the route must not start while these messages wait. Empty if it may.
+std::string_view conflict_with_waiting(const config::planned_route& route, const state::waiting_usage& usage) {
+    const core::route_definition& definition = route.definition;
+    if (definition.requires_exactly_once) return "an exactly-once route would not send them";
+    const bool is_ordered = definition.order_by || definition.keep_order || definition.steps_keep_order;
+    if (!is_ordered || !usage.next || !usage.next->order_by) return {};
+    if (!route.order_by.empty() && usage.next->order_by == route.order_by) return {};
+    return "they were stored under another order, so new messages would pass them";
+}
+
 }  // namespace
 
 state_watch::state_watch(const state::state_directory& directory, core::logger& log)
@@ -30,7 +46,13 @@ state_watch::state_watch(const state::state_directory& directory, core::logger& 
     try {
         read_records();
     } catch (const std::runtime_error& error) { warn(fmt::format("{}; state that has vanished is not noticed", error.what())); }
-    if (!shared_.server || is_server_read_) routes_with_waiting_ = state::routes_with_waiting({letters_file_, shared_.server});
+    if (!shared_.server || is_server_read_) waiting_ = waiting_usages({letters_file_, shared_.server});
+}
+
+std::set<std::string> state_watch::routes_with_waiting() const {
+    std::set<std::string> routes;
+    for (const state::waiting_usage& usage : waiting_) routes.insert(usage.route);
+    return routes;
 }
 
 state_watch::~state_watch() {
@@ -93,6 +115,21 @@ void state_watch::check(const loaded_routes& loaded, config::findings& found) {
         proposed_.shared.paths.erase(route.definition.name);
         for (const config::state_item& item : route.inventory)
             if (!item.local_path.empty()) check_item(route, item, found);
+    }
+}
+
+// A reload must not wait for a server.
+void state_watch::check_waiting(const loaded_routes& loaded, config::findings& places, config::findings& found) const {
+    if (shared_.server && has_committed_) return;
+    for (const state::waiting_usage& usage : shared_.server ? waiting_ : waiting_usages({letters_file_})) {
+        const auto route = std::ranges::find(loaded.routes, usage.route, [](const auto& one) { return one.definition.name; });
+        if (route == loaded.routes.end() || !route->is_enabled) continue;
+        const std::string_view conflict = conflict_with_waiting(*route, usage);
+        if (conflict.empty()) continue;
+        found.error({.source = places.source(loaded.file_of_route.at(usage.route))}, usage.route,
+                    fmt::format("has waiting messages ({}), and {}; run the route as it was until `mqbridge dlq waiting` lists none, "
+                                "or use `mqbridge dlq give-up --route {}`",
+                                usage.count, conflict, usage.route));
     }
 }
 
@@ -166,7 +203,7 @@ void state_watch::report_orphans() const {
         if (!current_.routes.contains(route))
             log_.write(core::log_level::info, "", "",
                        fmt::format(R"(the dead letters of "{}" have no route; see `mqbridge state list`)", route));
-    for (const std::string& route : shared_.server ? routes_with_waiting_ : state::routes_with_waiting({letters_file_}))
+    for (const std::string& route : shared_.server ? routes_with_waiting() : state::routes_with_waiting({letters_file_}))
         if (!current_.routes.contains(route))
             log_.write(core::log_level::info, "", "",
                        fmt::format(R"(the waiting messages of "{}" have no route, and are not sent; see `mqbridge state list`)", route));

@@ -4,6 +4,7 @@
 #include "host/server/plans/loaded_routes.hpp"
 #include "host/server/state/state_record.hpp"
 #include "host/state/state_directory.hpp"
+#include "host/state/waiting_archive.hpp"
 
 #include <future>
 
@@ -22,8 +23,10 @@ public:
     // Why no route may start with this state. Empty if they may.
     [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
     // As the constructor found them. Empty if the store could not be read.
-    [[nodiscard]] const std::set<std::string>& routes_with_waiting() const noexcept { return routes_with_waiting_; }
+    [[nodiscard]] std::set<std::string> routes_with_waiting() const;
     void check(const loaded_routes& loaded, config::findings& found);
+    // Refuses the routes whose change would reorder or strand their waiting messages. `places` numbers the files.
+    void check_waiting(const loaded_routes& loaded, config::findings& places, config::findings& found) const;
     // Records the state of the last check, whose routes now run.
     void commit();
 
@@ -50,8 +53,8 @@ private:
     const state_notes shared_;
     records current_;
     records proposed_;
-    std::set<std::string> buffers_;  // of the last check
-    std::set<std::string> routes_with_waiting_;
+    std::set<std::string> buffers_;              // of the last check
+    std::vector<state::waiting_usage> waiting_;  // when the host started
     std::string refusal_;
     bool is_server_read_ = false;
     bool is_server_new_ = false;

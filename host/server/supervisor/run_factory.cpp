@@ -43,6 +43,7 @@ void run_factory::create(watched_route& route, std::shared_ptr<const lease_term>
     if (kept_ != nullptr) {
         kept_->warn_of_volatile_letters(definition, log_);
         environment.dead_letters = kept_->letters_for(definition);
+        kept_->letters->set_order_by(route.name(), route.plan.order_by);
         environment.waiting = kept_->letters.get();
         environment.directory_of = kept_->instance_directories(definition, log_);
     }

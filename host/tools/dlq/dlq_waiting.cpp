@@ -128,7 +128,7 @@ int dlq_waiting(const dlq_waiting_options& options) {
     if (options.json)
         std::cout << (is_first ? "[]\n" : "\n]\n");
     else if (is_first)
-        std::cout << "no waiting messages\n";
+        std::cout << "no messages wait in the store; those that wait in place count as in_flight in `mqbridge status`\n";
     return std::cout.flush() ? exit_done : exit_failed;
 }
 
