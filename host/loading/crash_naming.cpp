@@ -30,21 +30,8 @@ constexpr std::array handled{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
 #endif
 std::atomic<bool> is_installed{false};
 
-// What runs after our handler of one signal: the newest first. A handler among them that calls what it had found, which is ours, gets
-// to the next older one.
-struct chained {
-    static constexpr std::size_t most = 8;
-    std::array<struct sigaction, most> all{};  // the oldest first
-    std::atomic<std::size_t> count{0};         // set after what it counts
-};
-std::array<chained, handled.size()> previous;
-
-// The handlers of ours that this thread is inside of. A frame that is not around the present one has been left by a jump.
-struct crash_frame {
-    const void* at = nullptr;
-    std::size_t passed = 0;  // of the chain
-};
-thread_local constinit crash_frame around;
+// What runs after our handler of each signal.
+std::array<struct sigaction, handled.size()> previous{};
 
 // A line that is put together without allocation. What does not fit is left out.
 class line {
@@ -154,17 +141,8 @@ void run(const struct sigaction& next, int signal, siginfo_t* info, void* contex
 void on_crash(int signal, siginfo_t* info, void* context) noexcept {
     static std::atomic<bool> is_said{false};
     if (!is_said.exchange(true)) say(signal, context);
-    const crash_frame before = around;
-    const void* here = __builtin_frame_address(0);
-    const bool is_nested = before.at && here < before.at;
-    const std::size_t passed = is_nested ? before.passed : 0;
-    for (std::size_t i = 0; i < handled.size(); ++i) {
-        if (handled[i] != signal) continue;
-        const std::size_t count = previous[i].count.load(std::memory_order_acquire);
-        around = {here, passed + 1};
-        run(previous[i].all[passed < count ? count - 1 - passed : 0], signal, info, context);
-        around = before;
-    }
+    for (std::size_t i = 0; i < handled.size(); ++i)
+        if (handled[i] == signal) run(previous[i], signal, info, context);
 }
 
 // Unmapped when its thread ends.
@@ -198,41 +176,31 @@ void ensure_signal_stack() {
 }
 
 namespace {
-// What was there runs after ours from then on.
-void put_in_front(std::size_t i) {
+void install_handler(int signal) {
     struct sigaction ours {};
-    struct sigaction found {};
     ours.sa_sigaction = &on_crash;
     ours.sa_flags = SA_SIGINFO | SA_ONSTACK | SA_NODEFER;
     sigemptyset(&ours.sa_mask);
-    ::sigaction(handled[i], nullptr, &found);
-    chained& chain = previous[i];
-    const std::size_t count = chain.count.load(std::memory_order_relaxed);
-    const bool is_handler = (found.sa_flags & SA_SIGINFO) || (found.sa_handler != SIG_DFL && found.sa_handler != SIG_IGN);
-    const bool is_known = std::any_of(chain.all.begin(), chain.all.begin() + static_cast<std::ptrdiff_t>(count), [&](const auto& known) {
-        return (found.sa_flags & SA_SIGINFO) ? known.sa_sigaction == found.sa_sigaction : known.sa_handler == found.sa_handler;
-    });
-    if (count == 0 || (is_handler && !is_known && count < chained::most)) {
-        chain.all[count] = found;
-        chain.count.store(count + 1, std::memory_order_release);
-    }
-    ::sigaction(handled[i], &ours, nullptr);
+    ::sigaction(signal, &ours, nullptr);
 }
 }  // namespace
 
 void install_crash_naming() {
     if (is_installed.exchange(true)) return;
     ensure_signal_stack();
-    for (std::size_t i = 0; i < handled.size(); ++i) put_in_front(i);
+    for (std::size_t i = 0; i < handled.size(); ++i) {
+        ::sigaction(handled[i], nullptr, &previous[i]);
+        install_handler(handled[i]);
+    }
 }
 
 void restore_crash_naming(const std::function<void(int signal)>& changed) {
     if (!is_installed.load(std::memory_order_relaxed)) return;
-    for (std::size_t i = 0; i < handled.size(); ++i) {
+    for (const int signal : handled) {
         struct sigaction now {};
-        if (::sigaction(handled[i], nullptr, &now) != 0 || ((now.sa_flags & SA_SIGINFO) && now.sa_sigaction == &on_crash)) continue;
-        put_in_front(i);
-        changed(handled[i]);
+        if (::sigaction(signal, nullptr, &now) != 0 || (now.sa_handler != SIG_DFL && now.sa_handler != SIG_IGN)) continue;
+        install_handler(signal);
+        changed(signal);
     }
 }
 

@@ -11,8 +11,8 @@ namespace mqb::loading {
 // from main. "mqbridge: SIGSEGV in plugin NAME.FUNCTION (route R)"
 void install_crash_naming();
 
-// Puts those handlers in front again where a plugin has replaced one, whose own runs after ours from then on and before what was there
-// first. `changed` is told each such signal. One thread at a time.
+// Installs those handlers again where a plugin has left a signal without any, and tells `changed` each such signal. A library's own
+// handler stays, because the library may need it to run first; it is expected to pass on what is not its own. One thread at a time.
 void restore_crash_naming(const std::function<void(int signal)>& changed);
 
 // Where that line goes, and the one about a plugin that calls exit().

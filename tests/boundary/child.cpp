@@ -90,7 +90,7 @@ const std::map<std::string, std::function<void(const char*)>> cases{
      [](const char*) {
          install_crash_naming();
          put_handler_over_ours();
-         if (restore_signals() != "SIGSEGV") ::_exit(98);
+         if (!restore_signals().empty()) ::_exit(98);
          call(entry_point::connect, [] { *nowhere = 1; });
      }},
     {"ignored-after",

@@ -79,9 +79,9 @@ TEST_CASE("the handler that was there before runs afterwards") {
     CHECK(WEXITSTATUS(e.how) == 7);
 }
 
-TEST_CASE("a handler that a plugin has put over the host's runs after it, and may call what it had found") {
+TEST_CASE("a handler that a plugin has put over the host's stays, and may call what it had found") {
     const ending e = run("handler-after");
-    CHECK(e.text == "mqbridge: SIGSEGV in plugin kafka.connect (route orders)\ntheirs\n");
+    CHECK(e.text == "theirs\nmqbridge: SIGSEGV in plugin kafka.connect (route orders)\n");
     CHECK(WIFSIGNALED(e.how));
     CHECK(WTERMSIG(e.how) == SIGSEGV);
 }
