@@ -18,6 +18,11 @@ void spare_attempts(flight& interrupted) {
     }
 }
 
+// A note is left if its step has been removed, or was not passed this time.
+void forget_notes(resume_notes& notes, const message_list& delivered) {
+    for (std::uint32_t index = 0; index < delivered.count; ++index) notes.forget(delivered[index].id);
+}
+
 }  // namespace
 
 flight_sender::flight_sender(route_context& context, route_health& health, const send_plan& plan, dispatch_queue& queue, flusher& flushes,
@@ -138,6 +143,7 @@ void flight_sender::on_sent(flight& sent, status answer) {
     const bool is_whole_batch = sent.index.empty() && sent.responses.empty();
     if (is_whole_batch && std::ranges::all_of(sent.outcomes, [](const outcome& result) { return result.delivered(); })) {
         health_.note_send_succeeded();
+        if (room_ != nullptr && room_->owns(sent.batch)) forget_notes(*context_.notes, sent.messages);
         sent.unsettled = 0;
         if (observer != nullptr) observer->on_settled(sent.messages.count, now - sent.received_ns);
         return settle(sent, acks_.range(0, sent.messages.count));

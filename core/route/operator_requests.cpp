@@ -22,6 +22,7 @@ void operator_requests::stop() {
 }
 
 void operator_requests::set_paused(bool is_paused) {
+    has_operator_paused_ = is_paused;
     wants_pause_ = is_paused;
     wake();
 }

@@ -37,9 +37,14 @@ public:
 
     [[nodiscard]] bool wants_stop() const noexcept { return wants_stop_; }
     [[nodiscard]] bool wants_pause() const noexcept { return wants_pause_.load(std::memory_order_relaxed); }
+    [[nodiscard]] bool has_operator_paused() const noexcept { return has_operator_paused_; }
     // The route stops or pauses by itself. The second returns whether a pause was already wanted.
     void note_own_stop() noexcept { wants_stop_ = true; }
     [[nodiscard]] bool note_own_pause() noexcept { return wants_pause_.exchange(true); }
+    void end_own_pause() noexcept {
+        wants_pause_ = false;
+        if (has_operator_paused_) wants_pause_ = true;
+    }
     void open();
     void open_for_lag();
     // Undoes that, and answers all who wait.
@@ -78,6 +83,7 @@ private:
     wake_up wake_up_;
     std::atomic<bool> wants_stop_{false};
     std::atomic<bool> wants_pause_{false};
+    std::atomic<bool> has_operator_paused_{false};
     std::atomic<bool> is_lag_due_{false};
     std::atomic<bool> is_control_due_{false};
     input_call lag_call_;

@@ -43,7 +43,10 @@ route_context::route_context(route_definition written, const route_environment& 
       reads_waiting_store(uses_waiting_store(*this)), notes(notes_for(*this)),
       waiter(box, *clock, in.executor, std::move(hooks.before_events)),
       shutdown(*clock, definition.shutdown_timeout, std::move(hooks.on_late), [this] { return hand_over_overdue_stop(); }),
-      meter(metered_parts(definition), 1 + definition.input.middlewares.size()), on_failure_(std::move(hooks.on_failure)) {}
+      meter(metered_parts(definition), 1 + definition.input.middlewares.size()), on_failure_(std::move(hooks.on_failure)) {
+    if (definition.has_stored_messages && definition.replayed_route.empty() && in.waiting != nullptr && !reads_waiting_store)
+        warn({}, "its waiting messages are not sent, because the route is exactly once; use `mqbridge dlq give-up`, and replay them");
+}
 
 ledger_totals route_context::totals() const noexcept {
     using all = ledger_totals;

@@ -10,6 +10,8 @@
 
 namespace mqb::core {
 
+class waiting_room;
+
 // route_startup fills the members, so each may be missing if the route ends early.
 //
 // Invariants:
@@ -75,7 +77,7 @@ public:
     std::optional<leaf_gate> gate;  // between the workers and the output
     std::vector<std::shared_ptr<route_worker>> workers;
     std::vector<std::unique_ptr<buffer_publisher>> joiners;  // one for each slot, if the plan joins sends
-    consumer* room = nullptr;                                // the route's waiting_room, if it has one
+    waiting_room* room = nullptr;                            // null unless the route has one
     std::vector<publisher*> entries;                         // to which each slot sends
 };
 

@@ -60,6 +60,11 @@ void route_status::set_trouble(std::string cause) {
     trouble_ = hide_quotations(cause);
 }
 
+void route_status::set_waiting(std::string summary) {
+    const std::scoped_lock lock{mutex_};
+    waiting_ = std::move(summary);
+}
+
 void route_status::set_stall(std::optional<route_stall> stall) {
     if (stall) stall->error = hide_quotations(stall->error);
     const std::lock_guard lock{mutex_};
@@ -114,7 +119,8 @@ bool route_status::has_count(std::string_view name) const {
 const std::string& route_status::foremost_cause() const {
     if (is_final(state_)) return cause_;
     if (!blocked_.empty()) return blocked_;
-    return cause_.empty() ? trouble_ : cause_;
+    if (!cause_.empty()) return cause_;
+    return trouble_.empty() ? waiting_ : trouble_;
 }
 
 // An outage is also a stall if no message is waiting, as before the first connection.

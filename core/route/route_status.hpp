@@ -32,6 +32,7 @@ public:
     // For both, an empty cause ends the condition.
     void set_blocked(std::string cause);
     void set_trouble(std::string cause);
+    void set_waiting(std::string summary);
     void set_stall(std::optional<route_stall> stall);
     void set_next_try(std::uint64_t steady_ns);
     void set_quiet(bool is_quiet);
@@ -58,6 +59,7 @@ private:
     cause_code code_ = cause_code::other;  // of `cause_`
     std::string blocked_;
     std::string trouble_;  // why messages come back from the output, until some are through
+    std::string waiting_;  // what waits in memory for a retry
     std::optional<route_stall> stall_;
     std::uint64_t next_try_ns_ = 0;  // as in connection
     bool has_failure_ = false;

@@ -178,6 +178,7 @@ boost::asio::awaitable<void> running_route::move_messages() {
             context.status.set_quiet(!path.reader.is_receiving() && path.queue.is_empty() && context.links.batches_read_ahead == 0);
         tasks_->update(path.queue.taken() != 0);
         path.stalls.update();
+        if (path.room) path.room->report(path.queue.is_empty());
         if (!has_read && !has_sent && !context.box.has_mail()) {
             context.meter.set_wait(current_wait());
             co_await context.waiter.next_events();
@@ -234,7 +235,6 @@ void running_route::serve_requests() {
     } else {
         context_->links.reads = chain_links::reading::ahead;  // also for a receive that began in the pause
         path_->book.resume();
-        if (path_->room) path_->room->resume();
         health_->resume();
     }
 }
@@ -243,7 +243,9 @@ void running_route::follow_waiting_store() {
     constexpr cause_code code = cause_code::waiting_unwritable;
     const std::string_view obstacle = path_->room->obstacle();
     if (!obstacle.empty() && !health_->is_paused()) on_halt(code, obstacle);
-    if (obstacle.empty() && health_->is_paused_for(code)) context_->requests.set_paused(false);
+    if (!health_->is_paused_for(code)) return;
+    if (context_->requests.has_operator_paused()) return health_->pause();
+    if (obstacle.empty()) context_->requests.end_own_pause();
 }
 
 // What the ledger reports.
@@ -258,7 +260,7 @@ void running_route::on_halt(cause_code code, std::string_view why) {
     if (is_undeliverable) return context_->fail_permanently(std::string{why}, code);
     if (context_->shutdown.is_stopping()) return;
     if (definition().drain) return context_->fail(std::string{why}, false, code);
-    if (context_->requests.note_own_pause() && health_->is_paused()) return;
+    if (context_->requests.note_own_pause() && health_->is_paused() && !health_->is_paused_for(cause_code::waiting_unwritable)) return;
     path_->reader.interrupt();
     health_->pause(std::string{why}, code);
 }

@@ -120,7 +120,6 @@ bool send_review::postpone(flight& sent, std::uint32_t position, flight::remaind
     note.attempts = static_cast<std::uint32_t>(wait->attempts);
     note.first_at = wait->first_at;
     note.may_have_arrived = note.may_have_arrived || wait->may_have_arrived;
-    note.error = context_.log.without_secrets(note.error);
     room_->postpone({sent.batch, index}, subject, sent.tries_of(position), std::move(note), wait->due_at);
     sent.departed.push_back(index);
     order_.note_set_aside();

@@ -4,6 +4,10 @@
 
 namespace mqb::core {
 
+std::uint64_t memory_shelf::next_due_at() const {
+    return schedule_.empty() ? 0 : queues_.at(schedule_.begin()->second).entries.front().due_at;
+}
+
 bool memory_shelf::has_returned(std::uint64_t lane) const {
     const auto found = ending_lanes_.find(lane);
     return found != ending_lanes_.end() && found->second;
@@ -41,6 +45,7 @@ void memory_shelf::put(const batch_place& place, const message& subject, waiting
             const std::uint64_t key = waiting.key ? *waiting.key : next_unkeyed_++;
             const auto [position, is_new] = queues_.try_emplace(key);
             position->second.entries.push_back(std::move(added));
+            ++count_;
             if (is_new) schedule(key);
         }
     }
@@ -55,7 +60,7 @@ void memory_shelf::end_loan(loan& ended) {
 void memory_shelf::schedule(std::uint64_t key) {
     queue& waiting = queues_.at(key);
     waiting.is_blocked = false;
-    if (!ending_lanes_.empty()) waiting.entries.remove_if([this](const entry& one) { return return_if_ending(one); });
+    if (!ending_lanes_.empty()) count_ -= waiting.entries.remove_if([this](const entry& one) { return return_if_ending(one); });
     if (waiting.entries.empty()) {
         queues_.erase(key);
         return;
@@ -111,6 +116,7 @@ void memory_shelf::settle(settle_call& request) {
         loan& lent = batch.loans[request.entries[position].index];
         source_.settle(lent.position->origin, request.entries[position]);
         queues_.at(lent.key).entries.erase(lent.position);
+        --count_;
         end_loan(lent);
         request.outcomes[position].set(settle_result::ok);
     }
@@ -142,6 +148,7 @@ void memory_shelf::give_back() {
     wake_up_.cancel();
     if (!lent_.empty()) return;  // a send has outlasted the shutdown timeout
     schedule_.clear();
+    count_ = 0;
     const auto left = std::exchange(queues_, {});
     for (const queue& waiting : left | std::views::values)
         for (const entry& one : waiting.entries) source_.drop(one.origin);

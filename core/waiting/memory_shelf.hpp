@@ -23,6 +23,9 @@ public:
     void free_batch(void* batch) override;
 
     [[nodiscard]] bool may_block() const noexcept { return !queues_.empty() || !ending_lanes_.empty(); }
+    [[nodiscard]] std::size_t count() const noexcept { return count_; }
+    // Of the message that is due first; 0 if none is scheduled.
+    [[nodiscard]] std::uint64_t next_due_at() const;
     // Returns the messages of these lanes to the source, whose next reader must not wait for them.
     void end_lanes(std::span<const std::uint64_t> lanes);
     // At a stop, when no due batch is left: the messages return to the source.
@@ -67,6 +70,7 @@ private:
     std::unordered_map<void*, std::unique_ptr<lent_batch>> lent_;
     std::map<std::uint64_t, bool> ending_lanes_;  // true: a message of the lane has been returned
     std::uint64_t next_unkeyed_ = 0;
+    std::size_t count_ = 0;  // of all entries
     callback_timer wake_up_{clock_, [this] { arm_wake_up(); }};
 };
 

@@ -40,7 +40,7 @@ std::vector<waiting_message> store_client::take_claimed() {
 }
 
 bool store_client::is_exhausted() const noexcept {
-    return !is_writing() && claimed_.empty() && (is_store_empty_ || (has_none_due_ && context_.drains()));
+    return running_ == operation::none && !is_writing() && claimed_.empty() && (is_store_empty_ || (has_none_due_ && context_.drains()));
 }
 
 template <class Call>
@@ -114,8 +114,21 @@ void store_client::on_completed(const call& ended, status answer) {
 
 void store_client::on_keys_loaded() {
     const std::vector<std::uint64_t> loaded = std::exchange(keys_call_.keys, {});
-    keys_.reserve(loaded.size());
-    keys_.insert(loaded.begin(), loaded.end());
+    replace_keys(loaded);
+}
+
+void store_client::replace_keys(std::span<const std::uint64_t> stored) {
+    constexpr std::size_t min_growth = 1U << 16U;
+    keys_ = decltype(keys_){};
+    keys_.reserve(stored.size());
+    keys_.insert(stored.begin(), stored.end());
+    add_unstored_keys();
+    reload_at_ = 2 * keys_.size() + min_growth;
+}
+
+void store_client::add_unstored_keys() {
+    for (const waiting_message& waiting : unstored_)
+        if (waiting.key) keys_.insert(*waiting.key);
 }
 
 void store_client::on_finished() {
@@ -123,8 +136,7 @@ void store_client::on_finished() {
     is_poll_due_ = true;
     if (finish_call_.emptied_keys.empty()) return;
     for (const std::uint64_t key : finish_call_.emptied_keys) keys_.erase(key);
-    for (const waiting_message& waiting : unstored_)
-        if (waiting.key) keys_.insert(*waiting.key);
+    add_unstored_keys();
     if (keys_.empty()) keys_ = decltype(keys_){};
 }
 
@@ -137,13 +149,16 @@ void store_client::on_added() {
     adding_.clear();
     add_limit_ = std::min(2 * add_limit_, max_messages_per_add);
     if (unstored_.empty()) obstacle_.clear();
+    if (is_shared() && keys_.size() > reload_at_) load_keys();  // other hosts empty queues too
     source_.flush();
 }
 
 void store_client::on_taken() {
     claimed_ = std::exchange(take_call_.messages, {});
+    is_claim_stale_ = false;
     has_none_due_ = claimed_.empty();
     is_store_empty_ = take_call_.is_empty;
+    if (is_store_empty_ && has_keys()) replace_keys({});
     is_poll_due_ = !claimed_.empty();
     if (is_winding_down_) release_claimed();
 }
@@ -172,8 +187,10 @@ void store_client::on_failed(operation what, const std::string& reason) {
 void store_client::on_tick() {
     has_add_failed_ = has_other_failed_ = false;
     is_poll_due_ = true;
-    wants_messages_ = false;  // the route asks again unless it is paused
+    if (is_shared() && std::exchange(is_claim_stale_, true)) release_claimed();  // another host can send them
+    wants_messages_ = false;                                                     // the route asks again unless it is paused
     start_next();
+    if (!claimed_.empty() && !tick_.is_pending() && !context_.shutdown.is_stopping()) tick_.start_after(to_ns(store_poll_interval));
 }
 
 void store_client::wind_down() {

@@ -36,14 +36,16 @@ public:
     [[nodiscard]] std::size_t unstored() const noexcept { return origins_.size(); }
     // Why messages cannot be stored; empty if they can.
     [[nodiscard]] const std::string& obstacle() const noexcept { return obstacle_; }
-    [[nodiscard]] bool is_writing() const noexcept { return running_ != operation::none || !unstored_.empty() || !changes_.empty(); }
+    [[nodiscard]] bool is_writing() const noexcept { return !origins_.empty() || !changes_.empty() || !finishing_.empty(); }
     // Nothing is stored, or in a drain nothing is due.
     [[nodiscard]] bool is_exhausted() const noexcept;
 
     // The route has no flights any more. What is left is written, until a call fails.
     void wind_down();
     void give_up();
-    [[nodiscard]] bool is_at_rest() const noexcept { return !is_writing() && !tick_.is_pending() && !next_call_.is_posted(); }
+    [[nodiscard]] bool is_at_rest() const noexcept {
+        return running_ == operation::none && !is_writing() && !tick_.is_pending() && !next_call_.is_posted();
+    }
 
 private:
     enum class operation : std::uint8_t { none, load_keys, finish, add, take_due };
@@ -58,6 +60,8 @@ private:
     void start_add();
     void on_completed(const call& ended, status answer);
     void on_keys_loaded();
+    void replace_keys(std::span<const std::uint64_t> stored);
+    void add_unstored_keys();
     void on_finished();
     void on_added();
     void on_taken();
@@ -70,6 +74,7 @@ private:
     const std::unique_ptr<waiting_store> store_;
     held_batches& source_;
     boost::unordered_flat_set<std::uint64_t> keys_;
+    std::size_t reload_at_ = SIZE_MAX;  // a size of `keys_`
 
     std::deque<waiting_message> unstored_;  // behind `adding_`
     std::deque<batch_place> origins_;       // of `adding_`, and then of `unstored_`
@@ -91,6 +96,7 @@ private:
     bool wants_keys_ = false;
     bool wants_messages_ = false;
     bool is_poll_due_ = true;
+    bool is_claim_stale_ = false;  // `claimed_` has outlasted a tick
     bool is_store_empty_ = false;  // both as of the last take, unless something has been written since
     bool has_none_due_ = false;
     bool has_add_failed_ = false;  // both since the last tick

@@ -109,6 +109,7 @@ stored_shelf::stored_shelf(route_context& context, std::unique_ptr<waiting_store
     book_ = std::make_unique<ledger>(std::move(leaf), promised, context.counters_of_stored, context.box, *context.clock);
     policy.counts_source_deliveries = true;
     policy.discards_unstored = false;
+    policy.stop_after = 0;  // this ledger never sees the good messages between those that die
     policy.is_past_input_steps = !context.definition.input.middlewares.empty();
     policy.watcher = context.observer != nullptr ? context.observer->watcher_of_stored() : nullptr;
     book_->set_policy(std::move(policy));

@@ -25,6 +25,9 @@ public:
     [[nodiscard]] bool may_block() const noexcept { return client_.has_keys() || !lent_.empty(); }
     // Another host may have stored keys of a lane that is new to this one.
     void note_lanes(const message_list& received);
+    void forget_lanes() {
+        if (client_.is_shared()) known_lanes_.clear();
+    }
 
     [[nodiscard]] ledger& book() const noexcept { return *book_; }
     [[nodiscard]] store_client& client() noexcept { return client_; }

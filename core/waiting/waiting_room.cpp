@@ -2,7 +2,15 @@
 
 #include "core/text/quotations.hpp"
 
+#include <format>
+
 namespace mqb::core {
+
+namespace {
+
+constexpr std::uint64_t always_due = 1;  // whatever the clock does; 0 would also waive the backoffs in the notes
+
+}  // namespace
 
 waiting_room::waiting_room(route_context& context, consumer& source, ledger& book, const failure_policy& policy)
     : passing_consumer(source), context_(context), book_(book), held_(source) {
@@ -52,9 +60,9 @@ bool waiting_room::put_behind_key(const batch_place& place, const message& subje
     const std::uint64_t key = route_.order_by(subject);
     shelf* const target = shelf_blocking(place, subject, key);
     if (target == nullptr) return false;
-    waiting_message waiting{.key = key, .due_at = context_.clock->now_wall(), .resume = extract_notes(place, subject, tries)};
+    waiting_message waiting{.key = key, .due_at = always_due, .resume = extract_notes(place, subject, tries)};
     waiting.note.endpoint = route_.output.path;
-    waiting.note.first_at = waiting.note.last_at = waiting.due_at;
+    waiting.note.first_at = waiting.note.last_at = context_.clock->now_wall();
     target->put(place, subject, std::move(waiting));
     return true;
 }
@@ -66,6 +74,7 @@ void waiting_room::postpone(const batch_place& place, const message& subject, st
     if (target == nullptr && waiting.key) target = shelf_blocking(place, subject, *waiting.key);
     if (target == nullptr && stored_ && context_.waits_in == waiting_place::store) target = stored_.get();
     if (target == nullptr) target = &memory_;
+    last_error_ = hide_quotations(mark_quotations(waiting.note.error, subject.payload.text()));
     log_wait(waiting, target != &memory_);
     if (context_.observer != nullptr) context_.observer->on_retry(1);
     waiting.note.error = show_quotations(waiting.note.error);
@@ -79,9 +88,8 @@ void waiting_room::log_wait(const waiting_message& waiting, bool is_stored) {
     if (delay_ns < to_ns(1s) || clock.now_steady() < next_warning_ns_) return;
     next_warning_ns_ = later(clock.now_steady(), to_ns(10s));
     const std::string seconds = std::to_string((delay_ns + to_ns(500ms)) / to_ns(1s));
-    const std::string& error = waiting.note.error;
     context_.warn(route_.output.path, "a message " + std::string{is_stored ? "is stored" : "stays unacknowledged"} +
-                                          " and will be retried in " + seconds + " s" + (error.empty() ? "" : ": " + error));
+                                          " and will be retried in " + seconds + " s" + (last_error_.empty() ? "" : ": " + last_error_));
 }
 
 std::optional<due_batch> waiting_room::take_due() {
@@ -89,8 +97,28 @@ std::optional<due_batch> waiting_room::take_due() {
     return due || !stored_ ? due : stored_->take_due();
 }
 
-void waiting_room::resume() {
-    if (stored_) stored_->book().resume();
+void waiting_room::report(bool is_idle) {
+    using namespace std::chrono;
+    const memory_report now{memory_.count(), memory_.next_due_at(), is_idle && memory_.count() != 0 && !book_.has_room()};
+    if (std::exchange(reported_, now) == now) return;
+    if (now.count == 0) return context_.status.set_waiting({});
+    std::string text = now.count == 1 ? "1 message waits in memory" : std::to_string(now.count) + " messages wait in memory";
+    const sys_seconds next_attempt{ceil<seconds>(duration<std::uint64_t, std::nano>{now.due_at})};
+    if (now.due_at > always_due) text += std::format("; next attempt at {:%FT%TZ}", next_attempt);
+    if (now.blocks_input)
+        text +=
+            "; no other message is read until then, because max_in_flight_bytes or the input's limit of unacknowledged messages is "
+            "reached (`mqbridge check` says what would let them leave)";
+    if (!last_error_.empty()) text += "; last error: " + last_error_;
+    if (now.blocks_input && context_.clock->now_steady() >= next_blocked_warning_ns_) {
+        next_blocked_warning_ns_ = later(context_.clock->now_steady(), to_ns(1min));
+        context_.warn({}, text);
+    }
+    context_.status.set_waiting(std::move(text));
+}
+
+void waiting_room::note_input_reconnect() {
+    if (stored_) stored_->forget_lanes();
 }
 
 bool waiting_room::is_empty() const noexcept {

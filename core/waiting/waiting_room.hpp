@@ -24,6 +24,8 @@ public:
 
     // Of a batch of the input, before it is sent.
     void note_received(const message_list& messages);
+    // The input has lost or regained its connection. Another host may have read it in between.
+    void note_input_reconnect();
     // Nothing new may be sent while this is false.
     [[nodiscard]] bool knows_keys() const noexcept { return !stored_ || stored_->client().knows_keys(); }
     // Whether put_behind_key can be true.
@@ -40,7 +42,8 @@ public:
     [[nodiscard]] bool is_backlogged() const noexcept { return stored_ && stored_->client().unstored() >= max_unstored; }
     // Why messages cannot be stored; empty if they can.
     [[nodiscard]] std::string_view obstacle() const noexcept { return stored_ ? std::string_view{stored_->client().obstacle()} : ""; }
-    void resume();
+    // Shows in the status what waits in memory, and warns if that keeps the input from being read. `is_idle`: the route has no flight.
+    void report(bool is_idle);
     // No message is left for which the route would have to go on.
     [[nodiscard]] bool is_empty() const noexcept;
 
@@ -52,6 +55,12 @@ public:
 
 private:
     static constexpr std::size_t max_unstored = 4096;
+    struct memory_report {
+        std::size_t count = 0;
+        std::uint64_t due_at = 0;
+        bool blocks_input = false;
+        friend bool operator==(const memory_report&, const memory_report&) = default;
+    };
 
     [[nodiscard]] shelf* owner_of(void* batch);
     [[nodiscard]] shelf* shelf_blocking(const batch_place& place, const message& subject, std::uint64_t key);
@@ -64,7 +73,10 @@ private:
     held_batches held_;
     memory_shelf memory_{context_, held_};
     std::unique_ptr<stored_shelf> stored_;  // null if the route has no store
+    std::string last_error_;                // without quotations of the payload
+    memory_report reported_;
     std::uint64_t next_warning_ns_ = 0;
+    std::uint64_t next_blocked_warning_ns_ = 0;
 };
 
 }  // namespace mqb::core

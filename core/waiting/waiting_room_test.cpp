@@ -117,6 +117,30 @@ TEST_CASE("without a lasting store a message waits unacknowledged, and holds no 
     CHECK(test.stored.empty());
 }
 
+TEST_CASE("the status says what waits in memory, and that it keeps the input from being read") {
+    rig test{waiting_place::memory};
+    test.definition.max_in_flight_bytes = 200;
+    test.failures["out:a1"] = 1;
+    test.start();
+    test.feed({"a1"});
+    CHECK(test.running->snapshot().cause.starts_with("1 message waits in memory; next attempt at 1970-01-01T00:00:2"));
+    CHECK(test.running->snapshot().cause.contains("no other message is read"));
+    CHECK(test.running->snapshot().cause.ends_with("; last error: not now"));
+    test.wait_s(21);
+    CHECK(test.running->snapshot().cause.empty());
+}
+
+TEST_CASE("stored messages that die one after another do not count towards stop_after") {
+    rig test{waiting_place::store};
+    test.definition.dead_letters.stop_after = 2;
+    test.failures = {{"out:a1", 9}, {"out:a3", 9}, {"out:a5", 9}};
+    test.start();
+    test.feed({"a1", "a2", "a3", "a4", "a5"});
+    test.wait_s(62);
+    CHECK(test.dead.size() == 3);
+    CHECK(test.running->state() == route_state::running);
+}
+
 TEST_CASE("an outage stores nothing") {
     rig test{waiting_place::store};
     test.is_down = true;
@@ -155,7 +179,8 @@ TEST_CASE("the new reader of a lane first loads the keys that another host has s
     test.start();
     test.feed({"b1"});
     test.stored.push_back({++test.last_id, std::move(owned_message{"a1"}.set_id({1})), 'a', 30'000'000'000});
-    test.named->source->lane = 2;
+    SUBCASE("the lane is new") { test.named->source->lane = 2; }
+    SUBCASE("the input has been away") { test.named->source->listener->on_link_state("input.named", link_state::down, "lost"); }
     test.feed({"a2", "b2"});
     test.wait_s(30);
     CHECK(test.attempts["out"] == names{"b1", "b2", "a1", "a2"});
@@ -185,6 +210,13 @@ TEST_CASE("a full store pauses the route until due messages have made room") {
         test.wait_s(25);
         CHECK(test.running->state() == route_state::running);
         CHECK(std::ranges::is_permutation(test.delivered["out"], names{"a1", "b1", "c1"}));
+    }
+    SUBCASE("an operator's pause outlasts it") {
+        test.running->pause();
+        test.capacity = 9;
+        test.wait_s(25);
+        CHECK(test.running->state() == route_state::paused);
+        CHECK(test.delivered["out"].empty());
     }
     SUBCASE("a stop returns what is not stored") {
         test.stop();
