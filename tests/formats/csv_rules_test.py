@@ -244,6 +244,11 @@ class Rows(Files):
             self.assert_rejected(1, "line 9,")
         self.assertIn({"id": "Export of Mar 2", "name": " 2026"}, self.read(text, csv={"keep_all_rows": True}))
 
+    def test_a_row_in_the_place_of_a_title_is_rejected_if_it_has_no_word_of_the_first_title(self):
+        rows = self.read("Customer list,\nname,age\nAnn,5\nBob,\nname,age\nEve,7\n")
+        self.assertEqual([row["name"] for row in rows], ["Ann", "Eve"])
+        self.assert_rejected(1, "line 4,", "csv.keep_all_rows")
+
     def test_a_last_row_with_the_form_of_the_title_is_delivered(self):
         self.assertEqual(self.read("Stock report,\nname,age\nAnn,5\nBob,\n", **GROUP)[1:], [{"name": "Bob", "age": ""}])
 

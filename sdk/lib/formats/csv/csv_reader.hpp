@@ -60,6 +60,13 @@ public:
         lacks_titles_ = false;
         has_extra_lines_ = true;
     }
+    // The last row may be a title or data, and is rejected.
+    void note_doubtful_title() {
+        lacks_titles_ = false;
+        note_wrong(
+            "the row stands above a repeated header, and has the form of the file's titles. If it is data, set `csv.keep_all_rows: true`",
+            0);
+    }
     // As it is written; empty if there is none.
     const std::string& header() const noexcept { return header_; }
     // Whether a row, with its line end, repeats the header in another order.

@@ -1,6 +1,7 @@
 #include "csv_titles.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <ranges>
 #include <utility>
@@ -17,6 +18,18 @@ constexpr std::size_t max_lines_with_comments = 200;
 
 // How far below a later title its header can end.
 constexpr std::size_t max_bytes_to_header = 64 << 10;
+
+std::vector<std::string> words_of(std::string_view line) {
+    constexpr std::string_view breaks = " \t\r\n\"',;:|";
+    std::vector<std::string> words;
+    line = base::without_byte_order_mark(line);
+    for (std::size_t begin = line.find_first_not_of(breaks); begin != std::string_view::npos;) {
+        const std::size_t end = line.find_first_of(breaks, begin);
+        words.emplace_back(line.substr(begin, end - begin));
+        begin = line.find_first_not_of(breaks, end);
+    }
+    return words;
+}
 
 class header_search {
 public:
@@ -194,8 +207,15 @@ header_choice choose_header(csv_lines& lines, char separator, std::string_view c
 }
 
 later_titles::later_titles(const std::vector<std::string>& first_titles, csv_dialect dialect) : dialect_(std::move(dialect)) {
-    for (const std::string& title : first_titles)
-        if (!declared_separator(title)) forms_.push_back(form_of(title));
+    for (const std::string& title : first_titles) {
+        if (declared_separator(title)) continue;
+        forms_.push_back(form_of(title));
+        std::ranges::move(words_of(title), std::back_inserter(words_));
+    }
+}
+
+bool later_titles::shares_word(std::string_view line) const {
+    return std::ranges::any_of(words_of(line), [this](const std::string& word) { return std::ranges::contains(words_, word); });
 }
 
 later_titles::verdict later_titles::judge(std::string_view row, std::string_view following, bool at_end, std::string_view header) const {

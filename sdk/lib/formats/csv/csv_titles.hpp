@@ -38,6 +38,8 @@ public:
 
     // `row` has its line end, and `following` is the text behind it. at_end: nothing follows that.
     verdict judge(std::string_view row, std::string_view following, bool at_end, std::string_view header) const;
+    // Whether the line has a word of the first titles, as `April report` has one of `March report`.
+    bool shares_word(std::string_view line) const;
 
 private:
     using line_form = std::vector<cell_form>;
@@ -49,6 +51,7 @@ private:
 
     csv_dialect dialect_;
     std::vector<line_form> forms_;
+    std::vector<std::string> words_;
 };
 
 }  // namespace mqb::formats

@@ -144,9 +144,13 @@ private:
             if (later_titles_ && (seen.what == found::wrong_type || out.at != start)) [[unlikely]] {
                 const std::string_view row = rest.substr(seen.begin, seen.size);
                 const later_titles::verdict verdict = later_titles_->judge(row, rest.substr(seen.taken), at_end, reader_->header());
+                const bool fits_table = (odd & (short_row | long_row)) == 0 && seen.what == found::record;
                 if (verdict != later_titles::verdict::row) odd &= ~oddities_of_cells;
                 if (verdict == later_titles::verdict::needs_more_text) seen = {found::more, 0, 0, seen.begin};
-                if (verdict == later_titles::verdict::title) {
+                if (verdict == later_titles::verdict::title && fits_table && !later_titles_->shares_word(row)) {
+                    reader_->note_doubtful_title();
+                    seen.what = found::wrong_type;
+                } else if (verdict == later_titles::verdict::title) {
                     reader_->note_title();
                     odd |= changed_title;
                     seen.what = found::record;
