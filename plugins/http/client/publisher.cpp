@@ -108,24 +108,29 @@ private:
         return step::confirm();
     }
 
-    // The message has chosen what to read, and any other message may read the same.
-    bool reads_own_resource() const noexcept {
-        return request.method == "GET" && !request.is_stream && !trusted_headers_ && selects_target() && !selects_credentials();
+    // As a lookup does, for which a missing resource is an everyday answer.
+    bool asks_own_question() const noexcept {
+        return wants_replies() && !trusted_headers_ && (selects_target() || request.method != "GET");
     }
 
+    // Any other message may ask the same question.
+    bool is_repeatable() const noexcept { return request.method == "GET" && !request.is_stream && !selects_credentials(); }
+
     // A 404 can come from a proxy that has lost its backend. A GET may be repeated, so a URL that has worked can show at once that it
-    // has not: also in an ordered route, and for the last message. Returns nothing if the usual rules decide.
+    // has not: also in an ordered route, and for the last message. Without such a URL, the answer is believed.
+    // Returns nothing if the usual rules decide.
     std::optional<step> search_missing_resource() {
         const config& settings = sink_.session_.settings();
         const int status = response.status;
         const bool is_missing = status == 404 || status == 410;
         switch (search_) {
             case search_stage::unstarted:
-                if (!reads_own_resource() || sink_.has_callers_ || settings.pass_through_status) return std::nullopt;
-                if (response.is_success()) sink_.found_url_ = request.url;
+                if (!asks_own_question() || sink_.has_callers_ || settings.pass_through_status) return std::nullopt;
+                if (response.is_success() && is_repeatable()) sink_.found_url_ = request.url;
                 if (!is_missing || settings.is_retryable(status) || std::ranges::contains(settings.reject_statuses, status))
                     return std::nullopt;
-                if (sink_.found_url_.empty() || sink_.found_url_ == request.url) return std::nullopt;
+                if (!is_repeatable() || sink_.found_url_.empty() || sink_.found_url_ == request.url)
+                    return step::reject(describe_failure(*this));
                 own_url_ = std::exchange(request.url, sink_.found_url_);
                 search_ = search_stage::asks_witness;
                 return step::send();

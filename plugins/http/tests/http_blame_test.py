@@ -41,13 +41,16 @@ class Blame(web.Case):
                     status, lambda stub, path=path: ({"http": {"url": stub.url + path}, "steps": [RETRY]}, {})
                 )
 
+    def test_a_404_for_every_message_makes_no_dead_letter_with_default_options(self):
+        self.assert_outage_blames_nothing(404, lambda stub: ({"http": {"url": stub.url}}, {}))
+
     def test_an_outage_of_a_lookup_uses_no_attempts(self):
         ways = {
             "input": lambda stub: (file("out"), {"steps": [lookup(stub)], "max_deliveries": 1}),
             "ordered": lambda stub: (file("out"), {"steps": [lookup(stub)], "max_deliveries": 1, "require": ["ordered"]}),
             "output": lambda stub: (web.with_steps(file("out"), lookup(stub)), {"max_deliveries": 1}),
         }
-        for way, status in (("input", 404), ("input", 503), ("ordered", 500), ("output", 503)):
+        for way, status in (("input", 503), ("ordered", 503), ("output", 503)):
             with self.subTest(way=way, status=status):
                 self.assert_outage_blames_nothing(status, ways[way])
 
@@ -73,19 +76,66 @@ class Blame(web.Case):
         self.until(lambda: self.dead_letters(running))
         self.assertEqual([one.target for one in stub.requests], ["/known", "/unknown", "/known", "/unknown"])
 
-    def test_the_stall_report_names_a_message_that_no_success_follows(self):
+    def test_a_lookup_that_cannot_test_its_server_believes_a_404(self):
         stub = self.stub(lambda call: call.reply(404))
+        for options in ({}, {"payload": "${payload:n}", "from": {"http": {"url": stub.url}}}):
+            running = self.send(documents(["unknown"]), file("out"), steps=[lookup(stub, **options)])
+            self.assertIn("status 404", self.dead_letters(running)[-1]["error"])
+        self.assertEqual([one.method for one in stub.requests], ["GET", "POST"])
+
+    def test_a_404_for_a_url_that_has_worked_makes_no_dead_letter_of_a_lookup(self):
+        is_down = threading.Event()
+        stub = self.stub(lambda call: call.reply(404 if is_down.is_set() else 200, b"1"))
+        running = self.host(r=route(self.append(documents([0])), file("out"), steps=[lookup(stub)], reconnect_interval="10ms"))
+        self.until(self.lines)
+        is_down.set()
+        self.append(documents([1]))
+        self.until(lambda: len(stub.requests) > 12)
+        is_down.clear()
+        self.until(lambda: len(self.lines()) == 2)
+        self.assertEqual(self.dead_letters(running), [])
+
+    def test_an_ordered_output_gets_past_one_failing_message(self):
+        ways = ((404, [], {}), (403, [], {}), (500, [], {"max_deliveries": 3}), (500, [RETRY], {}))
+        for status, steps, options in ways:
+            with self.subTest(status=status, options=options):
+                stub = self.stub(lambda call, status=status: call.reply(status if call.path == "/1" else 200))
+                output = {"http": {"url": stub.url + "/${payload:n}"}, "steps": steps}
+                running = self.send(documents(range(4)), output, require=["ordered"], **options)
+                self.assertEqual([one.target for one in stub.requests if one.target != "/1"], ["/0", "/2", "/3"])
+                self.assertEqual(running.ledgers()["r"]["dead_lettered"], 1)
+
+    def test_an_output_repeats_no_earlier_get_after_a_404(self):
+        stub = self.stub(lambda call: call.reply(404 if call.path == "/1" else 200))
+        self.send(documents(range(3)), {"http": {"url": stub.url + "/${payload:n}", "method": "GET", "concurrency": 1}})
+        self.assertEqual([one.target for one in stub.requests if one.target != "/1"], ["/0", "/2"])
+
+    def test_a_404_uses_attempts_without_wait_in_outage(self):
+        stub = self.stub(lambda call: call.reply(404))
+        running = self.send(numbers(1), {"http": {"url": stub.url, "wait_in_outage": False}}, max_deliveries=2)
+        self.assertEqual((len(self.dead_letters(running)), len(stub.requests)), (1, 2))
+
+    def test_a_lookup_gets_past_a_message_that_fails_alone_in_its_batch(self):
+        for status, options in ((403, {}), (405, {}), (500, {"max_deliveries": 2})):
+            stub = self.stub(lambda call, status=status: call.reply(status if call.path == "/1" else 200, b"1"))
+            for output, steps in ((file("out"), [lookup(stub)]), (web.with_steps(file("out"), lookup(stub)), [])):
+                with self.subTest(status=status, is_on_input=bool(steps)):
+                    ledger = self.send(documents(range(3)), output, steps=steps, batch_size=1, **options).ledgers()["r"]
+                    self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
+
+    def test_the_stall_report_names_a_message_that_no_success_follows(self):
+        stub = self.stub(lambda call: call.reply(503 if call.path == "/bad" else 404))
         bad = documents(["bad"])
         running = self.host(
             "--drain",
-            output=route(self.append(bad, "first"), {"http": {"url": stub.url}}),
+            output=route(self.append(bad, "first"), {"http": {"url": stub.url}}, max_deliveries=1),
             step=route(self.append(bad, "second"), file("out"), steps=[lookup(stub)], max_deliveries=1),
         )
-        for name in ("output", "step"):
+        for name, status in (("output", 404), ("step", 503)):
             self.until(lambda name=name: (self.status(running, name).get("stall") or {}).get("can_skip"))
             stall = self.status(running, name)["stall"]
             self.assertEqual((stall["waits_for"], stall["message_size"]), (name, len(bad[0])))
-            self.assertIn("reject_statuses: [404]", stall["error"])
+            self.assertIn(f"reject_statuses: [{status}]", stall["error"])
             self.assertIn(f"mqbridge skip {name} {stall['message_id']}", stall["remedy"])
 
     def test_a_lookup_keeps_the_metadata_of_its_response(self):

@@ -133,7 +133,7 @@ class Refusals(web.Case):
         self.assertEqual(self.post(b'{"token":"wrong"}').status, 422)
 
     def test_a_route_that_is_held_up_names_the_option_that_releases_it(self):
-        for status in (401, 403, 404):
+        for status in (401, 403):
             statuses = [407]  # an earlier outage must not hide the advice
             stub = self.stub(lambda h, first=statuses, later=status: h.reply(first.pop() if first else later))
             running = self.host("--drain", r=route(file(self.write("in", "1\n")), {"http": {"url": stub.url}}, require=["ordered"]))
