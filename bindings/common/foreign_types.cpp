@@ -59,7 +59,7 @@ core::handled_list outcomes_of(packet result, std::size_t count) {
     for (std::size_t next = 0; out.size() < count;) {
         if (!error.empty()) {
             out.push_back(result.is_set("closed")        ? handled::untried()
-                          : result.is_set("unavailable") ? handled::unavailable(error)
+                          : result.is_set("unavailable") ? handled::rejected_unless_outage(error)
                           : result.is_set("permanent")   ? handled::rejected(error)
                                                          : handled::again(error));
             continue;
@@ -68,7 +68,7 @@ core::handled_list outcomes_of(packet result, std::size_t count) {
         if (const boost::json::object* const failure = one.if_object()) {
             std::string why{std::string_view{failure->begin()->value().as_string()}};
             if (failure->contains("unavailable"))
-                out.push_back(handled::unavailable(std::move(why)));
+                out.push_back(handled::rejected_unless_outage(std::move(why)));
             else
                 out.push_back(failure->contains("retry") ? handled::again(std::move(why)) : handled::rejected(std::move(why)));
             continue;

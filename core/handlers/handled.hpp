@@ -46,6 +46,12 @@ public:
         out.said_.flags = suspect_flag;
         return out;
     }
+    // As `unavailable`, but a message that keeps failing while others succeed is rejected.
+    [[nodiscard]] static handled rejected_unless_outage(std::string why) {
+        handled out = unavailable(std::move(why));
+        out.said_.flags |= may_be_refused_flag;
+        return out;
+    }
     // It was not looked at, so this is not a delivery attempt.
     [[nodiscard]] static handled untried() { return {send_result::unsent, {}, {}}; }
     // The source is to deliver it again, to anybody; where it cannot, as above.

@@ -10,8 +10,7 @@ namespace mqb::core {
 
 namespace {
 
-constexpr std::uint32_t may_be_refused = 16;  // MQB_MAY_BE_REFUSED
-constexpr std::uint32_t suspect_marks = suspect_flag | may_be_refused;
+constexpr std::uint32_t suspect_marks = suspect_flag | may_be_refused_flag;
 constexpr std::uint32_t losses_before_search = 2;  // besides the one that ends the dormant state
 constexpr std::size_t singles_after_blame = 256;   // the next one of its kind then takes no neighbours with it
 constexpr std::size_t max_remembered_ids = 1U << 16;
@@ -402,7 +401,7 @@ void isolating_publisher::blame(queued_send& entry, std::uint32_t index, bool is
     has_blamed_ = true;
     outcome& result = entry.upper->outcomes[index];
     if (result.sent() == send_result::uncertain) result.flags |= was_uncertain;
-    result.set(is_proven && (result.flags & may_be_refused) != 0 ? send_result::refused : send_result::again);
+    result.set(is_proven && (result.flags & may_be_refused_flag) != 0 ? send_result::refused : send_result::again);
     const std::string_view own_reason = entry.upper->texts.of(index);
     entry.upper->texts.set(index, (own_reason.empty() ? cause_ : std::string{own_reason}) + " (other messages succeed)");
     std::erase(entry.open, index);

@@ -39,9 +39,10 @@ private:
     void judge(const message& subject, outcome& result) {
         if (result.sent() == send_result::done) return judge_.note_success(subject.id);
         if (result.sent() != send_result::again || (result.flags & suspect_flag) == 0) return;
-        result.flags &= ~suspect_flag;
-        const auto backoff = judge_.judge_failure(subject.id);
-        if (!backoff) return;
+        const bool may_be_refused = (result.flags & may_be_refused_flag) != 0;
+        result.flags &= ~(suspect_flag | may_be_refused_flag);
+        const auto backoff = may_be_refused ? judge_.judge_refusal(subject.id) : judge_.judge_failure(subject.id);
+        if (!backoff) return result.set(may_be_refused ? send_result::refused : send_result::again);
         result.set(send_result::unsent);
         result.number = std::max(result.number, static_cast<std::uint64_t>(backoff->count()));
     }

@@ -2,6 +2,7 @@
 
 #include "core/route/component_traits.hpp"
 #include "core/route/lack_of_space.hpp"
+#include "core/step_blame.hpp"
 #include "core/steps/step_place.hpp"
 #include "core/text/encoding.hpp"
 
@@ -114,12 +115,16 @@ bool front_finder::has_step_with_server() const {
 // A failed receive is an outage too, unless the step could not have returned the message without breaking the order.
 void front_finder::judge_step_failure(front_message& front) const {
     wait_reason& cause = front.failure.cause;
-    if (cause == wait_reason::message) {
+    const bool is_in_place = front.held_in == front_place::step;
+    if (is_in_place && front.failure.error.contains(outage_note)) front.failure.is_outage = true;
+    if (is_in_place && front.failure.error.contains(blame_note)) {
+        cause = wait_reason::message;
+    } else if (cause == wait_reason::message) {
         const bool is_in_step = front.failure.endpoint == route_.input.path || names_step(front.failure.error);
         if (is_in_step && !front.is_beside_success && has_step_with_server()) cause = wait_reason::step;
     } else if (cause == wait_reason::step && !front.failure.is_outage && !has_step_with_server()) {
         const bool keeps_order = route_.asks_for_order(consumer_side) || route_.steps_keep_order || route_.requires_exactly_once;
-        if (front.held_in != front_place::step || keeps_order) cause = wait_reason::message;
+        if (!is_in_place || keeps_order) cause = wait_reason::message;
     }
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 // Delivers every message but "x". With `keeps_order`, it leaves those behind "x" unsent.
 struct fussy_output final : publisher {
-    enum class reaction : std::uint8_t { fail, throttle, lose_connection, stay_silent, accept };
+    enum class reaction : std::uint8_t { fail, leave_unsent, throttle, lose_connection, stay_silent, accept };
 
     status connect(call& request) override {
         if (!is_reachable) request.texts.set(whole_call, "refused");
@@ -31,6 +31,7 @@ struct fussy_output final : publisher {
             request.outcomes[k].set(fails ? send_result::again : send_result::done);
             if (!fails) delivered += letters[k];
             if (fails) request.texts.set(k, "no x");
+            if (fails && to_culprit == reaction::leave_unsent) request.outcomes[k].set(send_result::unsent);
             if (fails && to_culprit == reaction::throttle) request.outcomes[k].number = 1;
             if (fails && keeps_order) break;
         }
@@ -217,6 +218,21 @@ TEST_CASE("a drain fails after five minutes of one message's own failure, and le
     CHECK(rig.snapshot().cause.find(stall.message_id) != std::string::npos);
     CHECK_FALSE(rig.has_acked_culprit());
     CHECK(rig.store.texts.empty());
+}
+
+TEST_CASE("a drain fails at its last messages if they use no attempts, but waits with a backlog") {
+    route_definition route = drain_route(true);
+    route.max_deliveries = 3;
+    stall_rig rig{route};
+    rig.leaf.to_culprit = output_reaction::leave_unsent;
+    bool has_backlog = false;
+    SUBCASE("the last message") {}
+    SUBCASE("a backlog") { has_backlog = true; }
+    CHECK(rig.stall_at(has_backlog ? "xabcdefghi" : "ax", 299).waits_for == wait_reason::output);
+    CHECK_FALSE(rig.context.shutdown.has_failed());
+    rig.run_seconds(60);
+    CHECK(rig.context.shutdown.has_failed() == !has_backlog);
+    CHECK_FALSE(rig.has_acked_culprit());
 }
 
 TEST_CASE("a drain keeps waiting for anything but a message's own failure") {

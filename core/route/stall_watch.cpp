@@ -17,6 +17,7 @@ constexpr auto look_interval = 1s;
 constexpr auto min_time_in_front = 3s;
 constexpr auto stall_log_interval = 1min;
 constexpr auto drain_patience = 5min;
+constexpr std::uint64_t max_last_messages = 8;  // of a drain; if more of them wait, it is taken for an outage
 constexpr auto replay_patience = 30s;
 constexpr auto min_silence = 20s;       // of an output that reports no failure
 constexpr auto loss_search_time = 25s;  // in which isolating_publisher finds which of several messages loses the connection
@@ -39,6 +40,12 @@ std::string_view outlook_for(wait_reason cause) {
 bool may_take_turns(const front_message& front) {
     const wait_reason cause = front.failure.cause;
     return front.held_in != front_message::place::failing_send && cause != wait_reason::message && cause != wait_reason::response;
+}
+
+// The server or the step responds, but only a later success could show that the message is the cause.
+bool awaits_witness(const front_message& front) {
+    const wait_reason cause = front.failure.cause;
+    return (cause == wait_reason::output || cause == wait_reason::step) && !front.lacks_dead_letters;
 }
 
 std::string stall_summary(const route_stall& stall) {
@@ -226,13 +233,16 @@ bool stall_watch::is_given_up_in_time(const front_message& front) const {
 
 void stall_watch::limit_drain(const front_message& front, observation& seen) {
     const bool has_failed_again = std::exchange(seen.failures, front.failure.failures) != front.failure.failures;
-    if (!route_.drain || front.failure.cause != wait_reason::message) return seen.own_since_ns.reset();
+    const bool is_at_fault = front.failure.cause == wait_reason::message;
+    const bool may_be_at_fault = awaits_witness(front) && context_.counters.in_flight.get() <= max_last_messages;
+    if (!route_.drain || !(is_at_fault || may_be_at_fault)) return seen.own_since_ns.reset();
     const std::uint64_t now = clock_.now_steady();
     seen.own_since_ns = seen.own_since_ns.value_or(now);
-    if (!has_failed_again || now - *seen.own_since_ns < to_ns(drain_patience) || is_given_up_in_time(front)) return;
+    const bool uses_attempts = front.failure.cause != wait_reason::output && !front.failure.is_outage;
+    if (!has_failed_again || now - *seen.own_since_ns < to_ns(drain_patience) || (uses_attempts && is_given_up_in_time(front))) return;
     route_stall stall = describe(front);
-    stall.remedy =
-        "it stays unacknowledged; correct the error, set max_deliveries on the route, or use `mqbridge skip` while the route runs";
+    stall.remedy = std::string{"it stays unacknowledged; correct the error, "} + (is_at_fault ? "set max_deliveries on the route, " : "") +
+                   "or use `mqbridge skip` while the route runs";
     context_.fail_permanently("the drain gives up after five minutes of failures at " + stall_summary(stall));
 }
 

@@ -89,8 +89,11 @@ void batch_stage::judge(stage_item& item) {
     const failure_origin reported = std::exchange(item.origin, failure_origin::message);
     if (item.what != verdict::again || reported == failure_origin::message || has_callers_) return;
     const std::optional<std::chrono::nanoseconds> backoff =
-        reported == failure_origin::outage ? judge_.note_outage(item.given.id) : judge_.judge_failure(item.given.id);
-    if (!backoff) return;
+        reported == failure_origin::outage ? judge_.note_outage(item.given.id) : judge_.judge_refusal(item.given.id);
+    if (!backoff) {
+        item.what = verdict::refused;
+        return;
+    }
     item.origin = failure_origin::outage;
     item.backoff_ns = static_cast<std::uint64_t>(backoff->count());
 }

@@ -2,8 +2,10 @@
 #include "core/dead_letters.hpp"
 #include "core/stateful/batch_stage.hpp"
 #include "core/stateful/holding_consumer.hpp"
+#include "core/step_blame.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 
 namespace mqb::core {
@@ -17,6 +19,10 @@ public:
           max_deliveries_(context.max_deliveries) {}
 
 private:
+    static constexpr std::uint32_t outages_before_witness = 2;
+    static constexpr std::size_t max_witnesses = 32;
+    static constexpr std::uint64_t witness_wait_ns = 100'000'000;
+
     struct changed_batch : given_batch {
         taken_ptr from;
         std::vector<stage_item> items;
@@ -28,11 +34,12 @@ private:
     errand fill(receive_call& c) override {
         for (;;) {
             if (!next_) {
-                auto batch = std::make_unique<changed_batch>();
-                const status answer = co_await take(c, batch->from);
-                if (!batch->from) co_return answer;
-                batch->items = batch_stage::items_of(batch->from->messages);
-                next_ = std::move(batch);
+                if (ahead_.empty()) {
+                    const status answer = co_await read_batch(c);
+                    if (ahead_.empty()) co_return answer;
+                }
+                next_ = std::move(ahead_.front());
+                ahead_.pop_front();
                 failures_.clear();
             }
             const status answer = co_await stage_->apply(next_->items, with_, deadline_);
@@ -42,24 +49,71 @@ private:
             if (failed != next_->items.end()) {
                 log_.warn("a message will be retried:" + failed->why.substr(failed->why.find(' ')));
                 if (keeps_order_ && failed == next_->items.begin()) {
-                    c.texts.set(whole_call, failed->why);
+                    const std::string error = failed->why + std::string{note_on_first(next_->items)};
+                    if (failed->origin == failure_origin::outage && ++outages_ >= outages_before_witness) co_await try_witness(c);
+                    c.texts.set(whole_call, error);
                     co_return status::retry;
                 }
             }
+            outages_ = 0;
             auto batch = std::move(next_);
             next_ = split_off_waiting(*batch);
             sort_out(*batch);
             if (!batch->messages.empty()) co_return give(c, std::move(batch));
         }
     }
-    bool has_messages() const override { return next_ != nullptr; }
-    void give_back() override { next_.reset(); }
+
+    // A stage may count each failure, also in an outage, so only a success shows that the first message is the cause.
+    static std::string_view note_on_first(const std::vector<stage_item>& items) {
+        if (items.front().origin == failure_origin::outage) return outage_note;
+        return std::ranges::contains(items, verdict::goes_on, &stage_item::what) ? blame_note : std::string_view{};
+    }
+
+    // Adds it to `ahead_`.
+    errand read_batch(receive_call& c) {
+        auto batch = std::make_unique<changed_batch>();
+        const status answer = co_await take(c, batch->from);
+        if (!batch->from) co_return answer;
+        batch->items = batch_stage::items_of(batch->from->messages);
+        ahead_.push_back(std::move(batch));
+        co_return status::ok;
+    }
+
+    // A failure that may be an outage counts against its message only after another one has succeeded. So the stage gets a later
+    // message, if the source has one, and its result waits behind the failing message.
+    errand try_witness(const receive_call& c) {
+        if (ahead_.size() < max_witnesses) {
+            errand_call<receive_call> own;
+            own.max_messages = 1;
+            own.max_bytes = c.max_bytes;
+            own.drain = c.drain;
+            errand deadline = interrupt_read_later();
+            co_await read_batch(own);
+            witness_alarm_.ring();
+            co_await deadline;
+        }
+        if (!ahead_.empty() && !reading_.is_requested) co_await stage_->apply(ahead_.back()->items, with_, deadline_);
+        co_return status::ok;
+    }
+
+    errand interrupt_read_later() {
+        co_await witness_alarm_.after(witness_wait_ns);
+        reading_.interrupt();
+        co_return status::ok;
+    }
+
+    bool has_messages() const override { return next_ != nullptr || !ahead_.empty(); }
+    void give_back() override {
+        next_.reset();
+        ahead_.clear();
+    }
 
     void drop_read_ahead() override {
-        if (!next_) return;
-        for (const stage_item& one : next_->items)
-            if (one.what == verdict::goes_on) stage_->expect_again(one);
-        next_.reset();
+        if (next_) ahead_.push_front(std::move(next_));
+        for (const auto& batch : ahead_)
+            for (const stage_item& one : batch->items)
+                if (one.what == verdict::goes_on) stage_->expect_again(one);
+        give_back();
     }
 
     void freed(given_batch& given) override {
@@ -136,8 +190,11 @@ private:
     const std::unique_ptr<batch_stage> stage_;
     const bool keeps_order_;
     const std::uint32_t max_deliveries_;
-    std::unique_ptr<changed_batch> next_;             // read, and not through the stage yet
-    std::map<std::uint32_t, failure_note> failures_;  // of its items, by their index in the inner batch
+    std::unique_ptr<changed_batch> next_;               // read, and not through the stage yet
+    std::map<std::uint32_t, failure_note> failures_;    // of its items, by their index in the inner batch
+    std::deque<std::unique_ptr<changed_batch>> ahead_;  // read behind `next_`
+    std::uint32_t outages_ = 0;                         // failed receives in a row that have blamed no message
+    alarm_clock witness_alarm_{clock_};
 };
 
 }  // namespace

@@ -47,13 +47,25 @@ void errand::gather_results() {
             results.emplace_back();
             continue;
         }
-        for (result& made : supervisor_.exchange(rest, count_ - results.size(), may_be_last_)) {
+        std::vector<result> answered = supervisor_.exchange(rest, count_ - results.size(), may_be_last_);
+        const bool lacks_witness = std::ranges::all_of(answered, [](const result& one) { return one.origin == failure_origin::unknown; });
+        const std::span<const mqb_message> later = rest.subspan(answered.size());
+        for (result& made : answered) {
             judge(batch_.all()[results.size()], made);
             for (const record& one : made.records) bytes += one.payload ? one.payload->size() : 0;
             results.push_back(std::move(made));
         }
+        if (lacks_witness && results.back().origin == failure_origin::outage) find_witness(later);
         if (results.back().kind == verdict::again || std::chrono::steady_clock::now() >= deadline) return;
     }
+}
+
+// One message can fail its whole request, so the next requests are small. The choice varies, because the chosen message may fail too.
+void errand::find_witness(std::span<const mqb_message> later) {
+    supervisor_.shorten_requests();
+    if (later.empty()) return;
+    const std::span<const mqb_message> candidates = later.subspan(witness_count_++ % later.size());
+    if (supervisor_.passes_later(candidates)) judge_.note_success(std::to_array(candidates.front().id));
 }
 
 void errand::judge(const mqb_message& message, result& made) {
@@ -62,8 +74,11 @@ void errand::judge(const mqb_message& message, result& made) {
     const failure_origin reported = std::exchange(made.origin, failure_origin::message);
     if (reported == failure_origin::message || reports_each_failure_) return;
     const std::optional<std::chrono::nanoseconds> backoff =
-        reported == failure_origin::outage ? judge_.note_outage(id) : judge_.judge_failure(id);
-    if (!backoff) return;
+        reported == failure_origin::outage ? judge_.note_outage(id) : judge_.judge_refusal(id);
+    if (!backoff) {
+        made.kind = verdict::refused;
+        return;
+    }
     made.origin = failure_origin::outage;
     made.backoff_ns = static_cast<std::uint64_t>(backoff->count());
 }

@@ -37,9 +37,12 @@ public:
     // Makes it finish soon, which can cost the child its life.
     void interrupt() noexcept { is_stopping_ = true; }
     report take();
+    // While it is idle: a later errand reuses this result of the message.
+    void keep_result(const mqb_message& message, result made) { supervisor_.keep_result(message, std::move(made)); }
 
 private:
     void run();
+    void find_witness(std::span<const mqb_message> later);
     void gather_results();
     void judge(const mqb_message& message, result& made);
 
@@ -48,6 +51,7 @@ private:
     const std::uint64_t max_bytes_;
     const bool reports_each_failure_;  // a caller, `on_error: pass` or a simulation does not wait for the end of an outage
     base::step_judge judge_;
+    std::size_t witness_count_ = 0;
     const bool is_simulated_ = is_simulation();
     bool is_idle_ = true;
     std::atomic<bool> is_stopping_ = false;

@@ -12,6 +12,8 @@ namespace {
 // A cancelled receive waits this long for the child, because a source without acknowledgements cannot repeat the batch.
 constexpr std::uint64_t cancel_grace_ns = 500'000'000;
 constexpr std::uint64_t look_ahead_ns = 100'000'000;
+// The stall report of the host looks for these words.
+constexpr const char* outage_note = "; this failure uses no attempt";
 
 // For a result that gives no message.
 std::optional<stateful::settlement> settlement_of(const result& made, std::uint32_t index) {
@@ -124,7 +126,10 @@ sdk::status step::collect(const sdk::receive_call& call) {
         if (one.kind == verdict::again && retries_.retries_in_place()) {
             wants_witness_ =
                 one.origin == failure_origin::outage || retries_.allows_another_attempt(messages_[current_->next + results_.size()]);
-            if (wants_witness_) return call.fail(sdk::status::retry, "command: " + one.error);
+            if (wants_witness_) {
+                keep_later_results(report.results);
+                return call.fail(sdk::status::retry, "command: " + one.error + (one.origin == failure_origin::outage ? outage_note : ""));
+            }
             one.kind = verdict::refused;
         }
         results_.push_back(std::move(one));
@@ -132,7 +137,14 @@ sdk::status step::collect(const sdk::receive_call& call) {
     if (report.answer == sdk::status::done) return sdk::status::done;
     wants_witness_ = true;
     has_started_ = current_ != nullptr;
-    return call.fail(report.answer, "command: " + report.error);
+    const bool is_outage = report.answer == sdk::status::retry && current_ != nullptr;
+    return call.fail(report.answer, "command: " + report.error + (is_outage ? outage_note : ""));
+}
+
+// Those behind the message that is retried, so that the program does not run again for them. `results_` has those before it.
+void step::keep_later_results(std::vector<result>& all) {
+    for (std::size_t index = results_.size() + 1; index < all.size(); ++index)
+        if (all[index].kind != verdict::again) errand_.keep_result(messages_[current_->next + index], std::move(all[index]));
 }
 
 // False: the results had no message.

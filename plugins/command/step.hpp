@@ -39,6 +39,7 @@ private:
     sdk::status advance(const sdk::receive_call& call) override;
     void on_batch(void* batch, const mqb_list& messages) override;
     sdk::status collect(const sdk::receive_call& call);
+    void keep_later_results(std::vector<result>& all);
     void start_errand();
     void look_ahead(const sdk::receive_call& call);
     bool give(const sdk::receive_call& call);

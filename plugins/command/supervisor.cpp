@@ -11,7 +11,7 @@ namespace mqb::command {
 namespace {
 
 constexpr std::size_t max_suspects = 2 * std::size_t{max_batch_messages};
-constexpr std::size_t max_early_results = 1024;
+constexpr std::size_t max_early_results = max_batch_messages;
 // A service that lets one request through during its outage must not cost a whole backlog.
 constexpr std::size_t max_refusals_per_pass = 8;
 constexpr std::chrono::seconds witness_patience{5};
@@ -189,8 +189,7 @@ bool supervisor::passes_later(std::span<const mqb_message> later) {
             result made = std::move(request({witness, 1}).front());
             const bool passes = has_passed(made);
             if (made.kind == verdict::again) return false;
-            if (early_results_.size() == max_early_results) early_results_.pop_front();
-            early_results_.push_back({std::to_array(witness->id), content_hash(*witness), std::move(made)});
+            keep_result(*witness, std::move(made));
             if (passes) return true;
         } catch (const crash& error) {
             note_crash(*witness, true);
@@ -200,6 +199,12 @@ bool supervisor::passes_later(std::span<const mqb_message> later) {
         if (std::chrono::steady_clock::now() >= deadline || (witness != nullptr && crashes_of(*witness) != 0)) return false;
     }
     return false;
+}
+
+void supervisor::keep_result(const mqb_message& message, result made) {
+    if (goes_around(message)) return;
+    if (early_results_.size() == max_early_results) early_results_.pop_front();
+    early_results_.push_back({std::to_array(message.id), content_hash(message), std::move(made)});
 }
 
 // The first of those that have crashed least often; null if all have a result.

@@ -42,6 +42,12 @@ public:
     std::vector<result> exchange(std::span<const mqb_message> messages, std::size_t count, bool may_be_last);
     // One request without a search. It notes the messages that pass.
     std::vector<result> request(std::span<const mqb_message> batch);
+    // The next exchange that begins with this message returns this result, without a request.
+    void keep_result(const mqb_message& message, result made);
+    // Tries some of them alone, and keeps their results. True: one has passed.
+    bool passes_later(std::span<const mqb_message> later);
+    // The next request has one message. Later ones grow again.
+    void shorten_requests() noexcept { batch_limit_ = 1; }
     std::string finish() { return child_ ? child_->finish() : std::string(); }
 
 private:
@@ -66,7 +72,6 @@ private:
     std::optional<result> make_way(const crash& error, std::size_t crashes, std::size_t waiting_messages) const;
 
     bool passes_witness(std::span<const mqb_message> later, std::size_t attempt);
-    bool passes_later(std::span<const mqb_message> later);
     const mqb_message* choose_witness(std::span<const mqb_message> later) const;
     std::deque<early_result>::const_iterator find_early(const mqb_message& message) const;
     std::size_t crashes_of(const mqb_message& message) const;

@@ -127,6 +127,12 @@ test("an I/O error is retried", async () => {
   assert.deepEqual(sink.texts(), ["a"]);
 });
 
+test("a missing file is the fault of its message", async () => {
+  const missing = Object.assign(new Error("missing"), { code: "ENOENT", syscall: "open" });
+  await runIncomplete(route("missing", ["a"]).withHandler(() => missing));
+  assert.deepEqual(sink.texts(), []);
+});
+
 test("handlers by kind and by batch", async () => {
   const kinds = ["add", "other"].map((kind) => Message.fromJson({ n: 1 }, { kind }));
   await runIncomplete(route("kinds", kinds).addHandler("add", (data) => data.n + 1));

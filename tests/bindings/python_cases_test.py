@@ -100,7 +100,7 @@ class Handlers(Case):
         self.assertEqual(self.sink[9].metadata, {"same": "2", "new": "é", "correlation_id": f"{10:032x}"})
         self.assertEqual(kept[9].id, "00000000-0000-0000-0000-00000000000a")
 
-    def test_an_io_error_uses_attempts_only_while_other_messages_succeed(self):
+    def test_a_network_error_makes_a_dead_letter_only_while_other_messages_succeed(self):
         tries = []
 
         def fetch(message):
@@ -109,7 +109,7 @@ class Handlers(Case):
                 raise RuntimeError("cannot fetch") from ConnectionError("down")
             return message
 
-        route = self.route(["bad", "good"], max_deliveries=1).with_handler(fetch)
+        route = self.route(["bad", "good"]).with_handler(fetch)
         self.assertRaisesRegex(mqbridge.IncompleteError, "1 dead letter$", route.run)
         self.assertEqual(self.sink.texts(), ["good"])
 

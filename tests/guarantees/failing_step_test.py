@@ -6,6 +6,7 @@ import sqlite3
 from typing import Any
 
 import bridge
+import flaky_child
 import web
 from routes import route
 
@@ -56,6 +57,18 @@ class FailingStep(web.Case):
         self.assertEqual(self.delivered(), [0, 2])
         self.assertEqual([(letter["class"], letter["attempts"]) for letter in self.dead_letters(running)], [("max_deliveries", 3)])
         self.assertEqual(sum(seen.target == "/1" for seen in self.server.requests), 3)
+
+    def test_a_message_that_fails_alone_in_its_batch_is_not_taken_for_an_outage(self) -> None:
+        self.fill([{"n": number} for number in range(6)])
+        running = self.drain(SOURCE, FILE, steps=[self.lookup(1_000_000, 500)], max_deliveries=2, batch_size=1)
+        self.assertEqual((self.delivered(), len(self.dead_letters(running))), ([0, 2, 3, 4, 5], 1))
+        self.assertEqual([seen.target for seen in self.server.requests if seen.target != "/1"], ["/0", "/2", "/3", "/4", "/5"])
+
+    def test_a_program_runs_once_for_the_messages_behind_a_retried_one(self) -> None:
+        self.fill([{"n": number, "failures": 2 * (number in (1, 4))} for number in range(8)])
+        self.drain(SOURCE, FILE, steps=[flaky_child.config("attempts", "failures")])
+        successes = [attempt.number for attempt in flaky_child.parse((self.folder / "attempts").read_bytes()) if attempt.has_succeeded]
+        self.assertEqual((self.delivered(), sorted(successes)), (list(range(8)), list(range(8))))
 
     def test_scattered_bad_records_do_not_count_as_a_row(self) -> None:
         self.write("in.csv", "id,qty\n" + "".join(f"{number},{'n/a' if number % 4 == 0 else 1}\n" for number in range(8000)))

@@ -53,3 +53,12 @@ TEST_CASE("a server that fails half of its requests uses up the attempts of hard
     }
     CHECK(given_up <= 1);  // three failures in a row would be 125
 }
+
+TEST_CASE("a step refuses a message at its second verdict") {
+    step_judge judge;
+    CHECK(judge.judge_refusal(numbered_id(1)));
+    judge.note_success(numbered_id(2));
+    CHECK(judge.judge_refusal(numbered_id(1)));
+    CHECK(judge.judge_refusal(numbered_id(1)));
+    CHECK_FALSE(judge.judge_refusal(numbered_id(1)));
+}

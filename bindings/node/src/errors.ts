@@ -1,5 +1,3 @@
-import { constants } from "node:os";
-
 /** A route has failed, or an operation cannot be done. */
 export class BridgeError extends Error {
   override name = this.constructor.name;
@@ -17,14 +15,21 @@ export class RetryableError extends BridgeError {}
 /** The message can never succeed. */
 export class NonRetryableError extends BridgeError {}
 
-/** @internal Whether it is an I/O error, or has one as its cause. The codes are those of the system and of `fetch`. */
+// Those of the system and of `fetch`. Bad data can cause others, such as ENOENT.
+const outageCodes = [
+  /^E(CONN(REFUSED|RESET|ABORTED)|TIMEDOUT|PIPE|NOTFOUND|AI_AGAIN|NETDOWN|NETUNREACH|HOSTUNREACH)$/,
+  /^E(NOSPC|DQUOT|IO|MFILE|STALE)$/,
+  /^UND_ERR_(SOCKET|\w+_TIMEOUT)$/,
+];
+
+/** @internal Whether the network or a disk has failed, or it has such an error as its cause. */
 export function mayBeOutage(error: unknown): boolean {
   const maxCauses = 8; // they can form a cycle
   for (let depth = 0; depth < maxCauses && error instanceof Error; depth++, error = error.cause) {
     if (error instanceof RetryableError || error instanceof NonRetryableError) return false;
-    if ("syscall" in error || error.name === "TimeoutError") return true;
+    if (error.name === "TimeoutError") return true;
     const code = "code" in error && typeof error.code === "string" ? error.code : "";
-    if (code in constants.errno || /^UND_ERR_(SOCKET|\w+_TIMEOUT)$/.test(code)) return true;
+    if (outageCodes.some((pattern) => pattern.test(code))) return true;
   }
   return false;
 }

@@ -1,5 +1,6 @@
 """The exceptions of the package."""
 
+import errno
 import traceback
 
 
@@ -23,18 +24,30 @@ class NonRetryableError(BridgeError):
     """The message can never succeed."""
 
 
-STATUSES_THAT_NAME_THE_MESSAGE = (400, 409, 413, 415, 422)
+OUTAGE_STATUSES = (401, 407, 408, 429, 502, 503, 504, 507)
+OUTAGE_CODES = (errno.ENETDOWN, errno.ENETUNREACH, errno.EHOSTUNREACH, errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EMFILE, errno.ESTALE)
+# By name, because their modules may be missing or slow to import.
+NETWORK_ERRORS = ("ConnectionError", "TimeoutError", "gaierror", "SSLError", "URLError", "RequestException")
+
+
+def is_fault_of_network_or_disk(error: OSError) -> bool:
+    """Bad data raises an OSError too, such as BadGzipFile or FileNotFoundError. urllib and requests report an HTTP status as one."""
+    status = getattr(getattr(error, "response", None), "status_code", getattr(error, "code", None))
+    if isinstance(status, int):
+        return status in OUTAGE_STATUSES
+    if isinstance(error, ValueError):
+        return False
+    return error.errno in OUTAGE_CODES or any(base.__name__ in NETWORK_ERRORS for base in type(error).__mro__)
 
 
 def may_be_outage(error: BaseException) -> bool:
-    """Whether it is an I/O error, or was raised `from` one. The HTTP errors of urllib and requests are judged by their status."""
+    """Whether the network or a disk has failed, or it was raised `from` such an error."""
     cause: BaseException | None = error
     for _ in range(8):  # causes can form a cycle
         if cause is None or isinstance(cause, RetryableError | NonRetryableError):
             return False
         if isinstance(cause, OSError):
-            status = getattr(getattr(cause, "response", None), "status_code", getattr(cause, "code", None))
-            return status not in STATUSES_THAT_NAME_THE_MESSAGE and not isinstance(cause, ValueError)
+            return is_fault_of_network_or_disk(cause)
         cause = cause.__cause__
     return False
 

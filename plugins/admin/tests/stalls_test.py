@@ -88,7 +88,7 @@ class Stalls(operations.Case):
         for name in shapes:
             with self.subTest(name):
                 stall = self.skip_front("queue_buffer" if name == "queue" else name)
-                self.assertEqual(stall["waits_for"], "output" if name == "ordered_retry" else "message")  # no success follows there
+                self.assertEqual(stall["waits_for"], "message")
                 self.assertIn("status 500", stall["error"])
                 got = self.accepted[f"/{name}"]
                 self.assertEqual(got if "require" in shapes[name][1] else sorted(got), documents(1, 2, 3))
@@ -117,6 +117,12 @@ class Stalls(operations.Case):
                 self.assertIn("max_deliveries", stall["remedy"])
                 self.source(name, documents(1))
                 self.until(lambda name=name: self.lines(name) == documents(2))
+
+    def test_a_step_that_waits_in_place_for_its_server_blames_no_message(self):
+        step = {"command": {"run": ["false"]}}
+        self.serve({"r": route(self.source("r", [BAD]), file("r"), steps=[step])})
+        stall = self.stall_of("r")
+        self.assertEqual((stall["waits_for"], "max_deliveries" in stall["remedy"]), ("step", False), stall)
 
     def test_a_message_that_a_step_with_a_condition_retries_in_place_is_skipped_in_order(self):
         step = {"command": {"run": ["jq", "-c", "{n: (.n + 1)}"]}, "when": "n != 0"}
@@ -161,9 +167,9 @@ class Stalls(operations.Case):
         lines = [json.dumps({"k": 1, "n": n}) for n in (1, 2, "bad", 4, 5)]
         shapes = {"unordered": {"ordered": False}, "ordered": ORDERED}
         self.serve({name: route(self.source(name, lines), file(name), steps=[count, lookup], **more) for name, more in shapes.items()})
-        for name, cause in (("unordered", "message"), ("ordered", "step")):
+        for name in shapes:
             with self.subTest(name):
-                self.assertEqual(self.skip_front(name, lines[2])["waits_for"], cause)
+                self.assertEqual(self.skip_front(name, lines[2])["waits_for"], "message")
                 self.wait_for_route(name, delivered=4)
                 results = [json.loads(line) for line in self.lines(name)]
                 self.assertEqual([(result["n"], result["seen"]["n"]) for result in results], [(1, 1), (2, 2), (4, 4), (5, 5)])

@@ -31,6 +31,20 @@ class Output:
 
 mqbridge.serve(output=Output)
 """
+FAILING_STEP = """
+import mqbridge
+
+class Step:
+    def __init__(self, route_name, config):
+        pass
+
+    def on_receive(self, messages):
+        if any(message.text() == "bad" for message in messages):
+            raise ConnectionResetError("closed")
+        return messages
+
+mqbridge.serve(step=Step)
+"""
 
 
 class PythonPlugin(bridge.Case):
@@ -104,6 +118,17 @@ class PythonPlugin(bridge.Case):
         done = self.bridge(*shlex.split(RUN)[1:])
         self.assertEqual((done.returncode, json.loads(done.stdout)), (3, {"price": 2, "count": 3, "total": 6}), done.stderr)
         self.assertIn("KeyError", self.succeed("mqbridge dlq list --json"))
+
+    def test_a_message_that_fails_its_whole_batch_with_a_network_error_is_one_dead_letter(self):
+        self.write("jobs/__main__.py", FAILING_STEP)
+        self.declare(step={"schema": {"type": "object"}})
+        self.write("orders.txt", "a\nbad\nb\nc\n")
+        route = {"exit_on_empty": True, "input": {"file": {"path": "orders.txt", "format": "lines"}}, "steps": [{"jobs": {}}]}
+        route |= {"output": {"file": {"path": "out", "format": "lines"}}, "reconnect_interval": "10ms"}
+        self.write("routes.yaml", json.dumps({"routes": {"totals": route}}))
+        done = self.bridge(*shlex.split(RUN)[1:])
+        self.assertEqual((done.returncode, (self.folder / "out").read_text()), (3, "a\nb\nc\n"), done.stderr)
+        self.assertIn("ConnectionResetError", self.succeed("mqbridge dlq list --json"))
 
     def test_ids_are_those_of_the_host(self):
         id_bytes = runpy.run_path(str(self.folder / "jobs/mqbridge/_native.py"))["id_bytes"]

@@ -139,10 +139,11 @@ class Runner(unittest.TestCase):
 
     def test_an_io_error_of_a_step_may_be_an_outage(self):
         http_error = "__import__('urllib.error').error.HTTPError('u', {}, 'text', None, None)"
-        errors = ["ConnectionError()", "TimeoutError()", http_error.format(502), http_error.format(422), "ValueError()"]
+        errors = ["ConnectionError()", "TimeoutError()", http_error.format(502), http_error.format(404), "ValueError()"]
+        errors += ["FileNotFoundError(2, 'text')", "__import__('gzip').BadGzipFile()"]
         self.open("step", f"on_receive=lambda all: [{', '.join(errors)}]")
-        results = self.give("process", 5)["results"]
-        self.assertEqual([(one["permanent"], "unavailable" in one) for one in results], [(False, True)] * 3 + [(True, False)] * 2)
+        results = self.give("process", 7)["results"]
+        self.assertEqual([(one["permanent"], "unavailable" in one) for one in results], [(False, True)] * 3 + [(True, False)] * 4)
 
     def test_a_step_keeps_tombstones_and_the_types_of_other_metadata(self):
         self.open("step", "on_send=lambda all: all[0].metadata.update(z=','.join(all[0].metadata.values())) or all")

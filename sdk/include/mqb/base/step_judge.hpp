@@ -32,6 +32,14 @@ public:
         return std::nullopt;
     }
 
+    // The same, for a caller that refuses a blamed message. It needs a second verdict, which leaves time to notice random failures.
+    [[nodiscard]] std::optional<std::chrono::nanoseconds> judge_refusal(const message_id& message) {
+        const std::chrono::nanoseconds backoff = note_outage(message);
+        history_.isolate(message);
+        if (history_.is_at_fault(message) && history_.note_verdict(message)) return std::nullopt;
+        return backoff;
+    }
+
 private:
     failure_history history_;
     std::uint64_t results_ = 0;
