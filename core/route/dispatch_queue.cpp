@@ -39,6 +39,7 @@ flight& dispatch_queue::new_flight(void* batch, const message_list& messages, st
     fresh.index.clear();
     fresh.again.clear();
     fresh.tried.clear();
+    fresh.keys.clear();
     return fresh;
 }
 
@@ -147,6 +148,11 @@ void dispatch_queue::resize_window(bool has_delivered, std::chrono::nanoseconds 
 void dispatch_queue::note_settled(const flight& settled) {
     if (!keyed_) return;
     for (const settle_entry& entry : settled.entries) keyed_->finish(settled.sequence, entry.index);
+}
+
+std::uint64_t dispatch_queue::key_of(const flight& part, std::uint32_t index) const {
+    if (!keyed_) return part.key_of(index, route_.order_by);
+    return plan_.orders_by_key ? keyed_->key_of(part.sequence, index) : route_.order_by(part.messages[index]);
 }
 
 void dispatch_queue::note_departures(const flight& part) {

@@ -43,6 +43,8 @@ public:
     // Returns whether that has ended a flight with unsettled messages.
     bool drop_waiting();
 
+    // The value of order_by for a message of the flight's batch.
+    [[nodiscard]] std::uint64_t key_of(const flight& part, std::uint32_t index) const;
     [[nodiscard]] std::uint32_t taken() const noexcept { return taken_; }
     [[nodiscard]] bool is_empty() const noexcept { return waiting_ == 0 && taken_ == 0; }
     // Includes flights that are waiting or done.

@@ -107,6 +107,17 @@ struct flight {
 
     std::vector<std::uint32_t> departed;  // the messages of the batch that the waiting room has taken since the last send began
 
+    mutable std::vector<std::optional<std::uint64_t>> keys;  // see key_of
+
+    // The value of order_by for a message of the batch. It is computed once, because a flight can be sent many times.
+    template <class OrderBy>
+    [[nodiscard]] std::uint64_t key_of(std::uint32_t in_batch, const OrderBy& order_by) const {
+        keys.resize(messages.count);
+        std::optional<std::uint64_t>& key = keys[in_batch];
+        if (!key) key = order_by(messages[in_batch]);
+        return *key;
+    }
+
     // The messages of its present or next send.
     [[nodiscard]] message_list sent_messages() const noexcept {
         return index.empty() ? messages : message_list{std::span<const message>{again}};

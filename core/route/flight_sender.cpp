@@ -9,6 +9,8 @@ namespace mqb::core {
 
 namespace {
 
+constexpr std::uint32_t serial_sends_after_departure = 4;
+
 // A cancellation or the failure of the whole output has made these outcomes uncertain, and not the messages.
 void spare_attempts(flight& interrupted) {
     for (outcome& result : interrupted.outcomes) {
@@ -92,7 +94,7 @@ void flight_sender::leave_behind_keys(flight& next) {
     flight::remainder left;
     for (std::uint32_t position = 0; position < messages.count; ++position) {
         const std::uint32_t index = next.batch_index(position);
-        if (room_->put_behind_key({next.batch, index}, messages.copy(position), next.tries_of(position)))
+        if (room_->put_behind_key({next.batch, index}, messages.copy(position), queue_.key_of(next, index), next.tries_of(position)))
             next.departed.push_back(index);
         else
             left.add(index, next.tries_of(position));
@@ -130,6 +132,7 @@ void flight_sender::on_sent(flight& sent, status answer) {
     order_.note_send_ended();
     flushes_.note_send_ended(sent.slot->number);
     context_.meter.on_send_completed();
+    if (serial_sends_ != 0 && sent.has_delivered()) --serial_sends_;
     if (plan_.window_ceiling != 0) {
         const std::chrono::nanoseconds now{context_.clock->now_steady()};
         queue_.resize_window(sent.has_delivered(), context_.links.distance->longest(), now);
@@ -152,6 +155,8 @@ void flight_sender::on_sent(flight& sent, status answer) {
     if (sent.is_recalled || answer == status::bad_config) spare_attempts(sent);
     review_.review(sent, answer);
     queue_.note_departures(sent);
+    if (!sent.departed.empty() && plan_.pipelines_in_order && !may_collect_messages(context_.definition))
+        serial_sends_ = serial_sends_after_departure;
     sent.is_recalled = false;
     sent.skipped.reset();
     if (!had_failed && sent.first_failed_at != 0) dispatch_queue::note_first_failure(sent);

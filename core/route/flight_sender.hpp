@@ -41,7 +41,7 @@ public:
     [[nodiscard]] ledger& ledger_of(const flight& one) const { return review_.ledger_of(one); }
 
 private:
-    [[nodiscard]] bool may_send() { return order_.may_send() && !shutdown_.has_failed(); }
+    [[nodiscard]] bool may_send() { return order_.may_send() && !shutdown_.has_failed() && (serial_sends_ == 0 || sending() == 0); }
     void drop_forbidden();
     void adopt(flight& fresh);
     [[nodiscard]] bool knows_keys() const noexcept;
@@ -69,6 +69,8 @@ private:
     retry_order order_{plan_.pipelines_in_order};
     send_review review_{context_, health_, plan_, order_, *input_.book, room_, queue_.flights()};
     plain_acks acks_;
+    // A message that leaves an ordered send brings back all sends behind it. More are likely to, so this many go one at a time.
+    std::uint32_t serial_sends_ = 0;
     flight* recalled_ = nullptr;
     std::optional<status> held_answer_;  // of its send, while it is held
 };

@@ -39,6 +39,9 @@ public:
     [[nodiscard]] std::size_t ready(std::size_t slot) const noexcept { return ready_[slot].size(); }
     // Takes a part of the oldest batch that has a ready message: appends up to `limit` indexes in ascending order. Needs ready(slot) > 0.
     const batch& take(std::size_t slot, std::size_t limit, std::vector<std::uint32_t>& indexes);
+    [[nodiscard]] std::uint64_t key_of(std::uint64_t sequence, std::uint32_t index) const {
+        return batches_.at(sequence).entries[index].key;
+    }
     // A taken message will not be sent again, so the next one of its key becomes ready.
     void finish(std::uint64_t sequence, std::uint32_t index);
     // Ends a part whose messages have finished. Returns whether the caller must now free the batch.

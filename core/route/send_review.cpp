@@ -130,7 +130,7 @@ bool send_review::postpone(flight& sent, std::uint32_t position, flight::remaind
 bool send_review::would_overtake(const flight& sent, const message& subject, const flight::remainder& left) const {
     if (!route_.order_by || plan_.mode == dispatch_mode::one_by_one) return false;
     const std::uint64_t key = route_.order_by(subject);
-    const auto has_key = [&](const flight& other, std::uint32_t index) { return route_.order_by(other.messages[index]) == key; };
+    const auto has_key = [&](const flight& other, std::uint32_t index) { return other.key_of(index, route_.order_by) == key; };
     if (std::ranges::any_of(left.index, [&](std::uint32_t index) { return has_key(sent, index); })) return true;
     return flights_.any([&](const flight& other) {
         if (other.slot != sent.slot || other.sequence >= sent.sequence || other.unsettled == 0) return false;

@@ -56,8 +56,7 @@ std::string waiting_room::extract_notes(const batch_place& place, const message&
     return context_.notes->extract(subject.id, (counts_earlier ? std::max(subject.delivery_count, 1U) : 1) + tries);
 }
 
-bool waiting_room::put_behind_key(const batch_place& place, const message& subject, std::uint32_t tries) {
-    const std::uint64_t key = route_.order_by(subject);
+bool waiting_room::put_behind_key(const batch_place& place, const message& subject, std::uint64_t key, std::uint32_t tries) {
     shelf* const target = shelf_blocking(place, subject, key);
     if (target == nullptr) return false;
     waiting_message waiting{.key = key, .due_at = always_due, .resume = extract_notes(place, subject, tries)};

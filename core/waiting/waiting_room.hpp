@@ -32,7 +32,7 @@ public:
     [[nodiscard]] bool may_block() const noexcept;
     // These two take over the settlement of the message. The first does so only if its key waits. `tries` are the deliveries that
     // its flight has made before.
-    [[nodiscard]] bool put_behind_key(const batch_place& place, const message& subject, std::uint32_t tries);
+    [[nodiscard]] bool put_behind_key(const batch_place& place, const message& subject, std::uint64_t key, std::uint32_t tries);
     void postpone(const batch_place& place, const message& subject, std::uint32_t tries, failure_note why, std::uint64_t due_at);
     [[nodiscard]] std::optional<due_batch> take_due();
 
