@@ -45,7 +45,7 @@ mqb_add_adapter(zeromq zeromq)
 mqb_add_python_test(guarantees.mqtt_kill guarantees/suite.py mqtt -k *test_Session_*put_crash* PLUGINS mqtt TIMEOUT 300) # for ./dev test
 mqb_add_python_test(guarantees.small_budget guarantees/suite.py file -k crash PLUGINS file ENVIRONMENT MQB_SMALL_BUDGET=1)
 mqb_add_python_test(guarantees.coverage guarantees/coverage_test.py PLUGINS ${MQB_EVERY_PLUGIN})
-mqb_add_python_test(guarantees.failing_step guarantees/failing_step_test.py PLUGINS http sqlx)
+mqb_add_python_test(guarantees.failing_step guarantees/failing_step_test.py PLUGINS command http sqlx)
 mqb_add_python_test(guarantees.random_routes guarantees/random_routes_test.py PLUGINS command http sqlx)
 foreach(source IN ITEMS amqp mqtt nats)
     mqb_add_python_test(guarantees.retry_later_${source} guarantees/retry_later_test.py ${source} PLUGINS ${source} command COST 20)
