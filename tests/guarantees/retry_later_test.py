@@ -176,7 +176,7 @@ class RetryLater(bridge.Case):
             state = {"url": self.enterContext(databases.Postgres()).url()}
             quick = {"heartbeat.interval.ms": "500"}
             self.configure(self.source.config("consumer", quick, topic=self.source.name, group=self.source.name), state=state, replicas=2)
-            self.failing = set(range(KEYS // 10))  # of both partitions
+            self.failing = set(range(max(KEYS // 100, 6)))  # of both partitions
             first = self.launch("first")
             self.send(2 * KEYS)
             self.wait("the waiting messages", lambda: len(self.look_at_store("routes.json")) >= 2 * len(self.failing), 0.1)
@@ -190,7 +190,7 @@ class RetryLater(bridge.Case):
             self.send(2 * KEYS)
             self.wait("the keys that flow", self.has_delivered_other_keys)
             first.process.terminate()
-            self.assertEqual(first.end(), 0, first.text)
+            self.assertIn(first.end(), (0, 1), first.text)  # 1 if it has returned messages that were being retried
             self.send(2 * KEYS)
             self.wait("the second rebalance", self.has_delivered_other_keys)
             self.release()

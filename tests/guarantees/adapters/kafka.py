@@ -93,7 +93,7 @@ class Kafka(Endpoint):
 
     def write(self, payloads):
         errors = []
-        producer = confluent_kafka.Producer(self.settings | {"max.in.flight": 1, "linger.ms": 20})
+        producer = confluent_kafka.Producer(self.settings | {"max.in.flight": 1, "linger.ms": 20, "batch.size": SIZE_LIMIT // 2})
         producer.list_topics(self.name, bridge.PATIENCE)
         for payload in payloads:
             key = key_of(payload)
