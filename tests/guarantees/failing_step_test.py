@@ -60,7 +60,7 @@ class FailingStep(web.Case):
 
     def test_a_message_that_fails_alone_in_its_batch_is_not_taken_for_an_outage(self) -> None:
         self.fill([{"n": number} for number in range(6)])
-        running = self.drain(SOURCE, FILE, steps=[self.lookup(1_000_000, 500)], max_deliveries=2, batch_size=1)
+        running = self.drain(SOURCE, FILE, steps=[self.lookup(1_000_000, 503)], max_deliveries=2, batch_size=1)
         self.assertEqual((self.delivered(), len(self.dead_letters(running))), ([0, 2, 3, 4, 5], 1))
         self.assertEqual([seen.target for seen in self.server.requests if seen.target != "/1"], ["/0", "/2", "/3", "/4", "/5"])
 
