@@ -1168,7 +1168,9 @@ export interface _InputZeromq {
   "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
   "bind"?: boolean | Variable | null;
   "topic"?: string | ReadonlyArray<string>;
-  "format"?: "raw_framed" | "raw" | "json" | "multipart" | "plain" | Variable;
+  "format"?: "raw_framed" | "raw" | "json" | "multipart" | "plain" | Variable | null;
+  "payload_frame"?: number | bigint | Variable | null;
+  "strict_frames"?: boolean | Variable;
   "ack"?: boolean | Variable;
   "routing_id"?: string;
   "high_water_mark"?: number | bigint | Variable;
@@ -2346,7 +2348,7 @@ export interface _OutputZeromq {
   "socket_type"?: "push" | "pull" | "pub" | "sub" | "req" | "rep" | "dealer" | "router" | Variable;
   "bind"?: boolean | Variable | null;
   "topic"?: string | ReadonlyArray<string>;
-  "format"?: "raw_framed" | "raw" | "json" | "multipart" | "plain" | Variable;
+  "format"?: "raw_framed" | "raw" | "json" | "multipart" | "plain" | Variable | null;
   "ack"?: boolean | Variable;
   "routing_id"?: string;
   "high_water_mark"?: number | bigint | Variable;
@@ -2720,6 +2722,7 @@ export interface _InputMiddlewareLookupEntries {
   "into"?: string;
   "payload"?: string;
   "metadata"?: Record<string, string>;
+  "response_metadata_prefix"?: string;
   "cache_ttl"?: string | 0 | Variable;
 }
 
@@ -2728,6 +2731,7 @@ export interface _InputMiddlewareLookup {
   "into"?: string;
   "payload"?: string;
   "metadata"?: Record<string, string>;
+  "response_metadata_prefix"?: string;
   "cache_ttl"?: string | 0 | Variable;
   "entries"?: ReadonlyArray<_InputMiddlewareLookupEntries>;
   "concurrency"?: number | bigint | Variable;
@@ -2802,7 +2806,7 @@ export interface _InputMiddlewareRandomPanic {
 export interface _OutputMiddlewareRetry {
   "max_attempts"?: number | bigint | Variable;
   "initial_interval"?: string | 0 | Variable;
-  "max_interval"?: string | 0 | Variable;
+  "max_interval"?: string | 0 | Variable | null;
   "multiplier"?: number | Variable;
   "jitter"?: number | Variable;
   "max_elapsed"?: string | 0 | Variable;
