@@ -250,18 +250,18 @@ void position_store::save(progress_table& table) {
     table.forget_changes();
 }
 
-// A sidecar that a power cut sets back costs only repeats, but a missing one would void the journal.
-// It is overwritten where possible, because ext4 flushes a file that is renamed over another one.
+// It is overwritten where possible. A new one is flushed at once, because a missing one would void the journal.
 void position_store::write_sidecar(std::uint64_t position) {
     const std::string text = position_text(position);
     const bool is_first = !mirror_;
-    const sdk::unique_fd file(is_first ? -1 : ::open(sidecar_.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
-    if (file && base::write_all(file.get(), text) == 0) return;
-    if (const int error = replace_small_file(sidecar_, text, is_first); error != 0) {
+    unsynced_sidecar_ = sdk::unique_fd(is_first ? -1 : ::open(sidecar_.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+    if (unsynced_sidecar_ && base::write_all(unsynced_sidecar_.get(), text) == 0) return;
+    unsynced_sidecar_ = {};
+    if (const int error = replace_small_file(sidecar_, text, true); error != 0) {
         if (is_first) descriptor_ = {};
         throw unwritten(sidecar_, error);
     }
-    if (is_first) base::sync_directory_of(sidecar_);
+    base::sync_directory_of(sidecar_);
 }
 
 void position_store::rewrite(progress_table& table, const sidecar_mirror& mirror) {
@@ -293,11 +293,14 @@ void position_store::append(const std::string& lines, std::size_t count) {
     is_synced_ = false;
 }
 
-// A failed flush has dropped its data, so the next save rewrites the journal.
+// An outdated sidecar would set the journal's position back. A failed flush has dropped its data, so the next save rewrites both.
 void position_store::sync() {
-    if (std::exchange(is_synced_, true) || !descriptor_ || ::fdatasync(descriptor_.get()) == 0) return;
+    const sdk::unique_fd sidecar = std::exchange(unsynced_sidecar_, {});
+    const bool is_journal_synced = std::exchange(is_synced_, true) || !descriptor_ || ::fdatasync(descriptor_.get()) == 0;
+    if (is_journal_synced && (!sidecar || ::fdatasync(sidecar.get()) == 0)) return;
     const int error = errno;
     descriptor_ = {};
+    mirror_.reset();
     throw unwritten(location(), error);
 }
 
@@ -312,6 +315,7 @@ void position_store::remove() {
     for (const std::string& path : {sidecar_, journal_})
         if (!path.empty() && ::unlink(path.c_str()) != 0 && errno != ENOENT) throw unwritten(path, errno);
     descriptor_ = {};
+    unsynced_sidecar_ = {};
     mirror_.reset();
 }
 

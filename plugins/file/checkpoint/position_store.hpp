@@ -34,10 +34,10 @@ public:
     // `list` is called only for a form of 0.5.0 that has no names.
     [[nodiscard]] stored_positions load(file_probe& probe, const std::function<file_listing()>& list) const;
     // The first call rewrites the files, which also shows that they can be written.
-    // What it appends to the journal outlasts a kill at once, and a power failure after sync().
+    // What it writes outlasts a kill at once, and a power failure after sync().
     void save(progress_table& table);
     void sync();
-    [[nodiscard]] bool is_synced() const noexcept { return is_synced_; }
+    [[nodiscard]] bool is_synced() const noexcept { return is_synced_ && !unsynced_sidecar_; }
     // The next run starts this file at its beginning, unless it is saved again.
     void forget(progress_table& table, std::uint64_t number);
     void remove();
@@ -57,6 +57,7 @@ private:
     const std::string journal_, sidecar_;
     held_file lock_;
     sdk::unique_fd descriptor_;  // of the journal, once it has been rewritten
+    sdk::unique_fd unsynced_sidecar_;
     std::uint64_t size_ = 0, lines_ = 0;
     bool is_synced_ = true;
     std::optional<sidecar_mirror> mirror_;  // as in the sidecar

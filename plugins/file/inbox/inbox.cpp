@@ -39,14 +39,28 @@ void inbox::finish(std::uint64_t number) {
         new_path = report_and_remove(*entry, directory);
     } catch (const sdk::failure& failed) {
         if (failed.answer != sdk::status::bad_config || !input_.plan.is_pattern) throw;
-        constexpr std::int64_t retry_pause = 60 * one_second;
-        entry->next_removal_at = static_cast<std::int64_t>(host_.now()) + retry_pause;
-        input_.skipped.report(sdk::join(subject_of(entry->path), " is delivered, but stays in the inbox: ", failed.what()), entry->id.born);
+        postpone_removal(*entry, failed.what());
     }
     if (!new_path) return table.touch(*entry);
     remove_marker(*entry);
     if (writers != writer_state::absent && !settings_.done_marker) return keep_following(*entry, *new_path, std::move(file));
     table.erase(number);
+}
+
+// Nothing is lost, so it is no gap.
+void inbox::postpone_removal(tracked_file& entry, std::string_view reason) {
+    constexpr std::int64_t retry_pause = 60 * one_second;
+    const bool has_failed_before = entry.next_removal_at != 0;
+    entry.next_removal_at = static_cast<std::int64_t>(host_.now()) + retry_pause;
+    if (has_failed_before) return;
+    std::string text = sdk::join(subject_of(entry.path), " is delivered, but stays in the inbox: ", reason);
+    host_.warning(text);
+    if (failed_removals_++ == 0) first_failure_ = std::move(text);
+}
+
+void inbox::require_all_removed() const {
+    if (failed_removals_ == 1) throw sdk::bad_config(first_failure_);
+    if (failed_removals_ > 1) throw sdk::bad_config(failed_removals_, " files could not be removed; the first: ", first_failure_);
 }
 
 // A removal that is tried again does not repeat the report.

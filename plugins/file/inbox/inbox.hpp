@@ -37,9 +37,12 @@ public:
     void report_late_writes() { late_writes_.report(); }
     // At the end: what was added to a deleted file and is not settled goes with its descriptor.
     void report_unread_writes();
+    // Fails a drain that has left a delivered file in the inbox.
+    void require_all_removed() const;
 
 private:
     std::optional<std::string> report_and_remove(tracked_file& entry, const std::optional<std::string>& directory);
+    void postpone_removal(tracked_file& entry, std::string_view reason);
     void remove_marker(const tracked_file& entry);
     void keep_following(tracked_file& entry, const std::string& new_path, std::shared_ptr<open_file> file);
 
@@ -50,6 +53,8 @@ private:
     file_remover remover_;
     late_writes late_writes_;
     std::map<std::string, std::uint64_t> numbers_by_path_;  // made when a marker first needs it
+    std::uint64_t failed_removals_ = 0;                     // of different files
+    std::string first_failure_;
 };
 
 }  // namespace mqb::file

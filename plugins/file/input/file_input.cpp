@@ -66,7 +66,9 @@ std::optional<sdk::status> file_input::receive(sdk::receive_call& call) {
         note_waiting(call);
         return std::nullopt;
     }
-    skipped_.require_none_at_end(call.drains() && batches_.has_outstanding());
+    const bool is_provisional = call.drains() && batches_.has_outstanding();
+    skipped_.require_none_at_end(is_provisional);
+    if (files_ != nullptr && !is_provisional) files_->require_all_removed();
     return sdk::status::end;
 }
 

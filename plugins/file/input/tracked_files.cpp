@@ -142,6 +142,10 @@ void tracked_files::report_unread_writes() {
     if (inbox_) inbox_->report_unread_writes();
 }
 
+void tracked_files::require_all_removed() const {
+    if (inbox_) inbox_->require_all_removed();
+}
+
 void tracked_files::report_late_writes() {
     if (inbox_) inbox_->report_late_writes();
 }

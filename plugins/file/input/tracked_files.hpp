@@ -50,6 +50,7 @@ public:
     void report_late_writes();
     // At the end of the run.
     void report_unread_writes();
+    void require_all_removed() const;
 
 private:
     static constexpr std::int64_t min_listing_pause = one_second / 10;

@@ -9,6 +9,7 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "file_look.hpp"
 #include "progress/rotation_names.hpp"
 #include "volume.hpp"
 
@@ -69,7 +70,10 @@ void writer_evidence::take_events() {
             std::memcpy(&event, bytes.data() + offset, sizeof event);
             const char* const name = event.len > 0 ? bytes.data() + offset + sizeof event : "";
             offset += sizeof event + event.len;
-            if ((event.mask & IN_Q_OVERFLOW) != 0 || files_.size() > max_files) files_.clear();
+            if ((event.mask & IN_Q_OVERFLOW) != 0 || files_.size() > max_files) {
+                files_.clear();
+                missed_until_ = std::chrono::system_clock::now();
+            }
             for (auto [next, last] = directories_.equal_range(event.wd); next != last; ++next) {
                 if ((event.mask & IN_IGNORED) != 0) watches_.erase(next->second);
                 if (event.len > 0 && (event.mask & IN_ISDIR) == 0) note(event, next->second + name);
@@ -80,6 +84,7 @@ void writer_evidence::take_events() {
         // A closing counts only if no later event is left unread.
         if (reads < max_reads) continue;
         std::erase_if(files_, [](const auto& file) { return file.second.last == activity::closed; });
+        missed_until_ = std::chrono::system_clock::now();
         return;
     }
 }
@@ -105,14 +110,26 @@ void writer_evidence::note(const inotify_event& event, const std::string& path) 
     if (file.last == activity::none && file.open_count == 0) files_.erase(path);
 }
 
+// The closing may have been missed too, so this holds only for a while.
+bool writer_evidence::may_have_missed_change(int descriptor, const std::string& directory) const {
+    using clock = std::chrono::system_clock;
+    constexpr std::chrono::hours max_wait{1};
+    const auto watched = watches_.find(directory);
+    if (watched == watches_.end() || watched->second < 0 || clock::now() - missed_until_ >= max_wait) return false;
+    const clock::time_point changed{std::chrono::nanoseconds(look_at_open(descriptor).value_or(file_look{}).changed)};
+    return changed <= missed_until_ && clock::now() - changed < max_wait;
+}
+
 writer_state writer_evidence::writers_of(int descriptor, const std::string& path) {
     const writer_state certain = ask_kernel_for_writers(descriptor);
     if (certain != writer_state::unknown || path.empty()) return certain;
     const std::scoped_lock lock(mutex_);
-    add_watch(std::string(directory_of(path)));
+    const std::string directory(directory_of(path));
+    add_watch(directory);
     take_events();
     const auto known = files_.find(path);
-    return known == files_.end() ? writer_state::unknown : known->second.state();
+    if (known != files_.end() && known->second.last != activity::none) return known->second.state();
+    return may_have_missed_change(descriptor, directory) ? writer_state::unclosed : writer_state::unknown;
 }
 
 }  // namespace mqb::file

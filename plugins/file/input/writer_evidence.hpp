@@ -4,6 +4,7 @@
 // the closing of its files as inotify events, but only from the moment at which it watches the directory.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -39,13 +40,15 @@ private:
     void add_watch(const std::string& directory);
     void take_events();
     void note(const inotify_event& event, const std::string& path);
+    [[nodiscard]] bool may_have_missed_change(int descriptor, const std::string& directory) const;
 
     std::mutex mutex_;
     sdk::unique_fd events_;
     std::map<std::string, int> watches_;  // by directory; -1 if it cannot be watched
     std::multimap<int, std::string> directories_;
     std::map<std::string, writer_events> files_;
-    std::map<std::uint32_t, writer_events> renamed_;  // by the cookie of the event
+    std::map<std::uint32_t, writer_events> renamed_;      // by the cookie of the event
+    std::chrono::system_clock::time_point missed_until_;  // events before it may be forgotten or unread
 };
 
 }  // namespace mqb::file

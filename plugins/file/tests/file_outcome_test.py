@@ -92,6 +92,22 @@ class Outcomes(Files):
 
 
 class Repeats(Files):
+    def test_a_compressed_earlier_target_of_a_link_is_no_gap(self) -> None:
+        """As the kubelet rotates: it compresses the earlier rotation, with a new time, and then renames the log."""
+        self.put("pod/0.log", b"0\n")
+        (self.folder / "c.log").symlink_to("pod/0.log")
+        log = self.drain_again({"path": "c.log"})
+        for number in range(1, 4):
+            for earlier in list(self.folder.glob("pod/0.log.*[0-9]")):
+                self.put(f"pod/{earlier.name}.gz", gzip.compress(earlier.read_bytes()))
+                earlier.unlink()
+            (self.folder / "pod/0.log").rename(self.folder / f"pod/0.log.20270108-12000{number}")
+            self.put("pod/0.log", b"%d\n" % number)
+            log += self.drain_again({"path": "c.log"})
+        self.assertEqual(self.lines("out.jsonl"), ["0", "1", "2", "3"])
+        self.assertNotIn("source_gaps", log)
+        self.assertNotIn("was not read", log)
+
     def test_compressed_files_are_delivered_once(self) -> None:
         self.put("in/a.csv.gz", gzip.compress(b"n\n1\n2\n"))
         for path in ("in/*.csv.gz", "in/a.csv.gz"):

@@ -3,6 +3,8 @@
 import gzip
 import json
 import os
+import pathlib
+import signal
 import time
 from typing import Any
 
@@ -100,8 +102,30 @@ class Unfinished(OtherUser):
                     running = self.run_routes("--drain", r=route)
                     self.assertEqual(running.end(), 1, running.text)
                     self.assertIn(f"cannot delete or move 'in/{name}/a/x.csv': Permission denied", running.text)
+                    self.assertNotIn("source_gaps", self.counts(running))
                 self.assertEqual(self.amounts(f"{name}.jsonl"), ["a", "b"])
                 self.assertEqual(list((self.inbox / name).glob("*/*")), [self.inbox / name / "a/x.csv"])
+
+    def test_an_open_log_keeps_its_unfinished_line_although_events_were_lost(self) -> None:
+        max_events = int(pathlib.Path("/proc/sys/fs/inotify/max_queued_events").read_text())
+        log, *neighbours = (self.enterContext(open(self.inbox / name, "wb", buffering=0)) for name in ("a.log", "x", "y"))
+        log.write(b"1000\n")
+        running = self.run_routes(r={"input": file("in/*.log", stable_for="20ms"), "output": file("out")})
+        self.until(lambda: self.lines() == ["1000"])
+        running.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, running.process.pid, os.WSTOPPED | os.WNOWAIT)
+        for number in range(max_events + 1):  # the kernel merges equal events that follow each other
+            neighbours[number % 2].write(b".")
+        log.write(b"12")
+        running.process.send_signal(signal.SIGCONT)
+        # The first file shows that events are read again, and the second has waited for the quiet time after that.
+        for name, text in (("b.log", "next\n"), ("c.log", "later")):
+            self.write(f"in/{name}", text)
+            self.until(lambda text=text: text.strip() in self.lines())
+        log.write(b"50\n")
+        self.until(lambda: self.lines()[-1].endswith("50"))
+        self.stop(running)
+        self.assertEqual(self.lines(), ["1000", "next", "later", "1250"])
 
     def test_touching_an_archived_file_repeats_nothing(self) -> None:
         route = {"input": {"file": {"path": "in/*.csv", "move_to": "done"}}, "output": OUT}

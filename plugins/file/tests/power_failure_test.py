@@ -103,6 +103,17 @@ class PowerFailure(routes.Case):
     def test_a_file_for_each_message(self):
         self.assert_loses_nothing(path="disk/${payload:k}/${payload:n}", format="whole")
 
+    def test_a_flushed_position_is_not_set_back(self):
+        source = {"file": {"path": "disk/in.jsonl", "group": "g", "position_in_state_dir": False}}
+        run = self.prepare_drain(source, {"file": {"path": "out.jsonl"}})
+        (self.folder / "in.jsonl").rename(self.folder / "disk/in.jsonl")
+        self.assertTrue(self.run_until_sync(0, *run))
+        for path in (self.folder / "disk/in.jsonl.g.offset", self.folder / "disk/in.jsonl.g.offset.fingerprint"):
+            self.restore(path, path.stat().st_ino, is_directory=False)
+        again = self.bridge(*run)
+        self.assertEqual((again.returncode, len(self.lines("out.jsonl"))), (0, COUNT), again.stderr)
+        self.assertNotIn("damaged", again.stderr)
+
     def test_the_checkpoint_of_a_sequence_is_the_only_position(self):
         checkpoint = {"group": "g", "checkpoint_store": "file://FOLDER/checkpoint"}
         sequence = {"sequence": {"endpoints": [REREADING, {"file": {"path": "empty.jsonl", "resume": False}}]} | checkpoint}
