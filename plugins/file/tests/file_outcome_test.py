@@ -48,7 +48,7 @@ class Outcomes(Files):
         self.assertIn(" inbox/zenith/bad.csv:5: ", self.bridge("dlq", "list").stdout)
 
     def test_the_lines_of_a_followed_file_are_counted_across_runs(self) -> None:
-        source, steps = {"path": "a.csv", "source_metadata": True}, [{"filter": "number(qty) + 1 > 0"}]
+        source, steps = {"path": "a.csv"}, [{"filter": "number(qty) + 1 > 0"}]
         for more in ('qty,note\n1,"two\nlines"\nbad,x\n\n', "2,x\nworse,x", "\n\nworst,x\n"):
             with open(self.folder / "a.csv", "a") as writer:
                 writer.write(more)
