@@ -187,8 +187,9 @@ void store_client::on_failed(operation what, const std::string& reason) {
 void store_client::on_tick() {
     has_add_failed_ = has_other_failed_ = false;
     is_poll_due_ = true;
-    if (is_shared() && std::exchange(is_claim_stale_, true)) release_claimed();  // another host can send them
-    wants_messages_ = false;                                                     // the route asks again unless it is paused
+    const bool is_paused = context_.status.current_state() == route_state::paused;
+    if (is_shared() && std::exchange(is_claim_stale_, true) && is_paused) release_claimed();  // another host can send them
+    wants_messages_ = false;                                                                  // the route asks again unless it is paused
     start_next();
     if (!claimed_.empty() && !tick_.is_pending() && !context_.shutdown.is_stopping()) tick_.start_after(to_ns(store_poll_interval));
 }
