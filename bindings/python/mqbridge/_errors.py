@@ -35,7 +35,7 @@ def is_fault_of_network_or_disk(error: OSError) -> bool:
     status = getattr(getattr(error, "response", None), "status_code", getattr(error, "code", None))
     if isinstance(status, int):
         return status in OUTAGE_STATUSES
-    if isinstance(error, ValueError):
+    if isinstance(error, ValueError) and type(error).__name__ != "SSLCertVerificationError":
         return False
     return error.errno in OUTAGE_CODES or any(base.__name__ in NETWORK_ERRORS for base in type(error).__mro__)
 
