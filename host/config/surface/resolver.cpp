@@ -29,6 +29,19 @@ bool has_source_key(std::string_view text) {
     return false;
 }
 
+// `$meta` without a key would copy what `source_metadata` adds into the message.
+bool mentions_all_metadata(const node_ptr& value) {
+    constexpr std::string_view name = "$meta";
+    if (!value) return false;
+    const std::string_view text = value->text;
+    for (std::size_t at = text.find(name); at != std::string_view::npos; at = text.find(name, at + 1)) {
+        const std::string_view rest = text.substr(at + name.size());
+        if (!rest.starts_with('.') && !rest.starts_with("['") && !rest.starts_with("[\"")) return true;
+    }
+    return std::ranges::any_of(value->items, mentions_all_metadata) ||
+           std::ranges::any_of(value->entries, mentions_all_metadata, &entry::value);
+}
+
 bool mentions_source(const node_ptr& value) {
     if (!value) return false;
     return has_source_key(value->text) || std::ranges::any_of(value->items, mentions_source) ||
@@ -133,6 +146,7 @@ void resolver::survey(endpoint_shape endpoint, core::side which, std::set<std::s
     expand_stream(component, which, reported_later);
     for (const typed_config& step : endpoint.middlewares) survey_step(step, which);
     facts_.reads_source = facts_.reads_source || mentions_source(component.config);
+    if (mentions_all_metadata(component.config)) facts_.input.insert("reads_all_metadata");
     const auto factory = types_.endpoints.find(component.type);
     const auto options = read_schema(factory ? factory->schema() : "");
     if (!options) return;
@@ -163,6 +177,7 @@ void resolver::survey_step(typed_config step, core::side which) {
     facts_.steps.insert(step.type);
     facts_.is_repeatable = facts_.is_repeatable && is_repeatable(step, which, types_.middlewares);
     facts_.reads_source = facts_.reads_source || mentions_source(step.config) || mentions_source(step.keys.when);
+    if (mentions_all_metadata(step.config) || mentions_all_metadata(step.keys.when)) facts_.input.insert("reads_all_metadata");
     const auto factory = types_.middlewares.find(step.type);
     const auto options = read_schema(factory ? factory->schema() : "");
     if (!options || !has_rules(**options)) return;
