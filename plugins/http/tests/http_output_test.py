@@ -205,7 +205,8 @@ class Failures(Case):
         }
         stub = self.stub(lambda h: steps[h.seen.body].pop(0)(h))
         running = self.send(
-            "12345", with_steps(http(stub, "/secret-path", reject_statuses=[302, 404]), {"retry": {"max_attempts": 6, "initial_interval": "10ms"}})
+            "12345",
+            with_steps(http(stub, "/secret-path", reject_statuses=[302, 404]), {"retry": {"max_attempts": 6, "initial_interval": "10ms"}}),
         )
         self.assertEqual(sorted(stub.bodies()), list("111112345"))
         first = [one.at for one in stub.requests if one.body == b"1"]
