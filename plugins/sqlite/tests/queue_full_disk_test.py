@@ -85,7 +85,8 @@ class FullDisk(SmallDisk):
     def fill_and_damage(self, count, size):
         """Takes more than half of the disk, and returns the messages that are still intact."""
         sent = [f"<{number:06}>".ljust(size, ".") for number in range(count)]
-        self.send(sent, self.writer(), batch_size=500_000 // size)
+        source = {"file": self.append(sent, "sent")["file"] | {"source_metadata": False}}  # a buffer would store it too
+        self.drain(source, self.writer(), batch_size=500_000 // size)
         self.assertGreater(self.database.stat().st_size, DISK // 2)
         overwrite(self.database, offset_of(self.database, sent.pop(10)[:8]), b"<broken>")
         return sent
