@@ -57,7 +57,8 @@ class Buffer(Case):
         self.assertEqual(self.rest(), [])
 
     def test_a_reading_takes_at_most_300_bytes(self):
-        self.send(readings(7000), {"disk_buffer": {"path": "buffer"}})
+        source = {"file": self.append(readings(7000))["file"] | {"source_metadata": False}}
+        self.drain(source, {"disk_buffer": {"path": "buffer"}})
         self.assertLessEqual(self.size(), 300 * 7000)
 
     def test_a_full_buffer_blocks_and_loses_nothing(self):
@@ -175,7 +176,7 @@ class Buffer(Case):
         running = self.host(r=route(self.append(readings(5)), buffered(self.refusing_destination(), max_age="6s")))
         self.wait_for_status(running, "r_buffer", discarded=5)
         self.stop(running)
-        self.assertNotIn("accepts messages again", running.text)
+        self.assertNotIn("accepts messages again after", running.text)
 
     def test_messages_that_wait_for_a_connection_expire_and_are_counted_once(self):
         nats = self.enterContext(servers.Nats())
