@@ -96,7 +96,7 @@ pull:
         self.assertEqual(self.counts(ledgers["pull"]), {"replied": 2, "dead_lettered": 1})
         letters = self.dlq("list")
         self.assertEqual(len(letters), 1)
-        self.assertRegex(letters[0]["error"], r"^output\.reader: file source 'stock\.jsonl': record 2, .* has 100 bytes, more than max_message_bytes \(50\)")
+        self.assertRegex(letters[0]["error"], r"^output\.reader: file source 'stock\.jsonl': line 2, record 2, .* has 100 bytes, more than max_message_bytes \(50\)")
         self.assertIn("short", [row["payload"] for row in self.rows()])
         self.assertIn("last", [row["payload"] for row in self.rows()])
 

@@ -181,11 +181,11 @@ class Xml(conversion.Case):
         (self.folder / "new").rename(self.folder / "orders/a.xml")
         self.until(lambda: self.lines()[1:] == [ORDER_JSON])
 
-    def test_a_followed_file_without_a_delimiter_is_reported(self):
+    def test_a_followed_file_without_a_delimiter_is_delivered_when_it_has_no_writer(self):
         self.write("a.xml", ORDER)
         self.write("b.xml", ORDER)
-        running = self.host(r=route(self.step(file("*.xml", delimiter="0x00"), to="json"), file("out")))
-        running.wait_for(r"[ab]\.xml': the last record has no delimiter")
+        self.host(r=route(self.step(file("*.xml", delimiter="0x00"), to="json"), file("out")))
+        self.until(lambda: self.lines() == [ORDER_JSON] * 2)
 
     def test_a_character_is_not_replaced_by_a_similar_one(self):
         for encoding in ("euc-jp", "Shift_JIS", "cp932"):
