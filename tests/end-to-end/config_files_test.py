@@ -131,10 +131,10 @@ class Files(bridge.Case):
                     self.assertLess(used.ru_utime + used.ru_stime, most_time)
         self.assertEqual(self.check("huge.yaml").stderr, "huge.yaml: is larger than 16 MiB\n")
 
-    def test_two_hundred_routes_are_checked_in_a_moment(self):
+    def cpu_time_of_check(self, count):
         routes = "".join(
             f"route_{i}:\n  batch_size: 100\n  description: \"number {i}\"\n  input: {{file: {{path: in-{i}.jsonl, format: lines}}}}\n"
-            f"  output: {{memory: {{topic: t{i}}}}}\n" for i in range(200))
+            f"  output: {{memory: {{topic: t{i}}}}}\n" for i in range(count))
         self.write_routes(routes, "many.yaml")
         best = 1e9
         for _ in range(3):
@@ -143,10 +143,11 @@ class Files(bridge.Case):
             after = resource.getrusage(resource.RUSAGE_CHILDREN)
             best = min(best, after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
             self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertEqual(len(done.stdout.splitlines()), 201)
-        print(f"check of 200 routes: {best * 1000:.0f} ms of CPU time")
-        if "MQB_SANITIZED" not in os.environ and os.environ.get("MQB_TEST_BUILD_TYPE") != "Debug":
-            self.assertLess(best, 0.5)
+            self.assertEqual(len(done.stdout.splitlines()), count + 1)
+        return best
+
+    def test_the_time_of_a_check_grows_linearly_with_the_routes(self):
+        self.assertLess(self.cpu_time_of_check(200) / self.cpu_time_of_check(20), 15)
 
 
 if __name__ == "__main__":
