@@ -206,7 +206,8 @@ class Kills(Directories):
     def test_gzipped_csv_files_pass_through_kills(self) -> None:
         kills, files_per_turn, rows = (10, 1000, 20) if LONG else (3, 100, 20)
         generator = random.Random(97)
-        self.write("routes.json", json.dumps({"routes": {"r": route(inbox("in/*.csv.gz", format="csv", move_to="done"), OUT)}}))
+        target = file("out", fsync="off")  # after a slow flush the input reads ahead, and a kill then repeats several files
+        self.write("routes.json", json.dumps({"routes": {"r": route(inbox("in/*.csv.gz", format="csv", move_to="done"), target)}}))
         (self.folder / "done").mkdir()
         for turn in range(kills):
             for number in range(turn * files_per_turn, (turn + 1) * files_per_turn):

@@ -33,6 +33,10 @@ class Unfinished(OtherUser):
         self.write(f"in/{name}", text)
         os.utime(self.inbox / name, (time.time() - 61,) * 2)
 
+    def suspend(self, running: bridge.Running) -> None:
+        running.process.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, running.process.pid, os.WSTOPPED | os.WNOWAIT)
+
     def test_an_inbox_waits_for_the_end_of_an_upload(self) -> None:
         packed = gzip.compress(ROWS.encode())
         uploads = {"a.csv": (ROWS.encode(), INSIDE_A_ROW), "b.csv": (ROWS.encode(), 0), "c.csv.gz": (packed, len(packed) // 2)}
@@ -56,11 +60,13 @@ class Unfinished(OtherUser):
     def test_a_closing_does_not_end_an_upload_that_another_opening_continues(self) -> None:
         running = self.run_routes(r={"input": {"file": {"path": "in/", "delete": True}}, "output": OUT})
         self.assertTrue(running.wait_for("waits for new files"), running.text)
+        self.suspend(running)  # the kernel would merge the event of the host's opening with that of a writer's
         self.write("in/reopened.csv", "n,amount\n1,12")
         with open(self.inbox / "reopened.csv", "a") as returned, open(self.inbox / "touched.csv", "w") as first:
             print("n,amount\n2,13", end="", file=first, flush=True)
             open(self.inbox / "touched.csv", "a").close()
             self.write("in/later.csv", "n,amount\n0,later\n")
+            running.process.send_signal(signal.SIGCONT)
             self.until(lambda: not (self.inbox / "later.csv").exists())
             returned.write("50\n")
             first.write("50\n")
@@ -112,8 +118,7 @@ class Unfinished(OtherUser):
         log.write(b"1000\n")
         running = self.run_routes(r={"input": file("in/*.log", stable_for="20ms"), "output": file("out")})
         self.until(lambda: self.lines() == ["1000"])
-        running.process.send_signal(signal.SIGSTOP)
-        os.waitid(os.P_PID, running.process.pid, os.WSTOPPED | os.WNOWAIT)
+        self.suspend(running)
         for number in range(max_events + 1):  # the kernel merges equal events that follow each other
             neighbours[number % 2].write(b".")
         log.write(b"12")

@@ -38,10 +38,15 @@ class KillFile(bridge.Case):
         seed = int(os.environ.get("MQB_SEED", 0)) or random.SystemRandom().randrange(1, 1 << 32)
         print(f"MQB_SEED={seed}")
         self.random = random.Random(seed)
-        with open(self.folder / "in.txt", "wb") as file:
-            file.writelines(map(line, range(LINES)))
-        self.size = os.path.getsize(self.folder / "in.txt")
+        self.count = 0
+        self.append(LINES)
         self.write("routes.yaml", ROUTE % (BATCH, WINDOW, self.OUTPUT))
+
+    def append(self, count):
+        with open(self.folder / "in.txt", "ab") as file:
+            file.writelines(map(line, range(self.count, self.count + count)))
+        self.count += count
+        self.size = os.path.getsize(self.folder / "in.txt")
 
     def written(self):
         try:
@@ -53,21 +58,21 @@ class KillFile(bridge.Case):
         return saved_offset(self.folder)
 
     def interrupt(self, number, most):
-        """Starts the program and sends the signal when it has written a random share more; its exit code, None if it ended first."""
+        """Starts the program and sends the signal when it has written a random share more.
+
+        Returns its exit code, or None if it has completed first. The input then grows, so that the next run can be interrupted."""
+        wanted = self.written() + 1 + self.random.randrange(most)
         running = self.start("run", "routes.yaml")
-        wanted = self.written() + self.random.randrange(most)
         until = time.monotonic() + bridge.PATIENCE
         while self.written() < wanted and running.process.poll() is None:
             self.assertLess(time.monotonic(), until, running.text)
             time.sleep(0.0002)
-        ended = running.process.poll() is not None
-        if not ended:
-            running.process.send_signal(number)
+        running.process.send_signal(number)
         code = running.end()
-        ended = ended or (code == 0 and number == signal.SIGKILL)  # since the look
-        if ended:
-            self.assertEqual(code, 0, running.text)
-        return running, None if ended else code
+        if code == 0 and running.ledgers()["flow"]["state"] == "completed":
+            self.append(LINES // 4)
+            return running, None
+        return running, code
 
     def finish(self):
         running = self.start("run", "routes.yaml")
@@ -95,13 +100,12 @@ class KillFile(bridge.Case):
             running, code = self.interrupt(signal.SIGKILL, 2 * (self.size - self.position()) // (KILLS - kills + 1) or 1)
             cut += len(re.findall(r"were cut from its end", running.text))
             if code is None:
-                break
-            self.assertEqual(code, -signal.SIGKILL)
+                continue
+            self.assertEqual(code, -signal.SIGKILL, running.text)
             kills += 1
         self.finish()
-        self.assertGreaterEqual(kills, KILLS // 2)
 
-        seen, repeats, expected = bytearray(LINES), [], 0
+        seen, repeats, expected = bytearray(self.count), [], 0
         for number in self.numbers():
             if number != expected:
                 # Only ever back, to what had not been acknowledged.
@@ -110,30 +114,29 @@ class KillFile(bridge.Case):
             seen[number] = 1
             expected = number + 1
         self.assertEqual(seen.count(0), 0)
-        self.assertEqual(expected, LINES)
+        self.assertEqual(expected, self.count)
         self.assertLessEqual(len(repeats), kills)
         self.assertLessEqual(max(repeats, default=0), BATCH * (WINDOW + 2))
-        print(f"{kills} kills, {LINES} lines: 0 missing, 0 torn, {sum(repeats)} repeated, at most {max(repeats, default=0)} by one kill, "
-              f"{cut} half lines cut")
+        print(f"{kills} kills, {self.count} lines: 0 missing, 0 torn, {sum(repeats)} repeated, "
+              f"at most {max(repeats, default=0)} by one kill, {cut} half lines cut")
 
     def test_nothing_is_missing_or_repeated_after_sigterm(self):
         terms = 0
         while terms < TERMS:
             running, code = self.interrupt(signal.SIGTERM, 2 * (self.size - self.position()) // (TERMS - terms + 1) or 1)
             if code is None:
-                break
+                continue
             ledger = running.ledgers()["flow"]
             self.assert_exact(ledger)
             self.assertEqual((code, ledger["state"], ledger["in_flight"]), (1 if ledger["returned"] else 0, "stopped", 0), running.text)
             terms += 1
         self.finish()
-        self.assertGreaterEqual(terms, TERMS // 2)
         expected = 0
         for number in self.numbers():
             self.assertEqual(number, expected)
             expected += 1
-        self.assertEqual(expected, LINES)
-        print(f"{terms} times SIGTERM, {LINES} lines: 0 missing, 0 repeated")
+        self.assertEqual(expected, self.count)
+        print(f"{terms} times SIGTERM, {self.count} lines: 0 missing, 0 repeated")
 
 
 if __name__ == "__main__":

@@ -187,8 +187,8 @@ class Logrotate(Case):
         writer.join()
         running.process.kill()
         running.end()
-        drained = self.bridge("run", "--drain", "routes.json")
-        self.assertEqual(drained.returncode, 0, drained.stderr)
+        drained = self.start("run", "--drain", "routes.json")
+        self.assert_ended(drained)
         for name, (mode, _) in readers.items():
             with self.subTest(name):
                 stored, delivered = self.stored_lines(mode), self.lines(f"{name}.txt")
@@ -196,6 +196,10 @@ class Logrotate(Case):
                 print(f"{name}: {kills + 1} kills, {self.count} lines written, {len(stored)} stored, {repeats} repeated")
                 self.assertEqual(sorted(stored - set(delivered)), [])
                 self.assertLessEqual(repeats, (kills + 1) * 10 * BATCH)
+                # A killed run can have seen lines that `copytruncate` has dropped, which leaves that gap to the drain.
+                ledger = drained.ledgers()[name]
+                self.assert_delivered(ledger, ledger["received"])
+                self.assertTrue(len(stored) < self.count or "source_gaps" not in ledger.get("counts", {}), drained.text)
                 if "copytruncate" not in MODES[mode]:
                     self.assertEqual((len(stored), len(set(delivered))), (self.count, self.count))
 
