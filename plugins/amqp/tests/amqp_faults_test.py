@@ -132,9 +132,14 @@ class Rabbit(broker_faults.Case):
         """RabbitMQ 4.3 sends basic.cancel and requeues the messages. Here that frame takes the place of a delivery."""
         method = struct.pack(">HHB1sB", 60, 30, 1, b"2", 1)
         cancels = [struct.pack(">BHI", 1, 1, len(method)) + method + b"\xce"]
+
+        def replace_delivery(data):
+            """One piece can also have the frames before the delivery."""
+            start = data.find(struct.pack(">HH", 60, 60)) - 7
+            return data[:start] + cancels.pop() if cancels and start >= 0 else data
+
         link = self.enterContext(proxy.Proxy())
-        link.target = self.server.port
-        link.rewrite = lambda data: cancels.pop() if cancels and data[7:11] == struct.pack(">HH", 60, 60) else data
+        link.target, link.rewrite = self.server.port, replace_delivery
         self.channel.queue_declare(self.name, durable=True, arguments={"x-queue-type": "quorum"})
         running = self.until_state(self.resume(self.server.input(self.name, url=self.server.url(port=link.port))))
         self.until(lambda: self.channel.queue_declare(self.name, passive=True).method.consumer_count == 1)
