@@ -47,7 +47,7 @@ class Memory(shape_broker.Case):
         running.end()
         return peak, read
 
-    def hold(self, line, count, output, batch_size=512):
+    def hold(self, line, count, output, batch_size=512, source="{path: in.txt}"):
         """MiB that the route takes, and how much it has read, when nothing that it sends is ever answered."""
         self.write("empty", "")
         with open(self.folder / "in.txt", "wb") as file:
@@ -58,7 +58,7 @@ class Memory(shape_broker.Case):
 held:
   max_in_flight_bytes: {LIMIT_MIB} MiB
   batch_size: {batch_size}
-  input: {{file: {{path: in.txt}}}}
+  input: {{file: {source}}}
   output: {output}
 """)
         held, read = (both - alone) / 1024, all_read - own
@@ -91,7 +91,8 @@ held:
         self.start_broker()
         self.broker.tell("chance out send mute 1")
         batch = 60_000
-        _, read = self.hold(b"x" * 20 + b"\n", 1_000_000, f"{{shape: {{socket: {self.broker.path}, queue: out, shape: pipelined}}}}", batch)
+        output = f"{{shape: {{socket: {self.broker.path}, queue: out, shape: pipelined}}}}"
+        _, read = self.hold(b"x" * 20 + b"\n", 1_000_000, output, batch, source="{path: in.txt, source_metadata: false}")
         self.assertLess(read // 21 * (20 + 128), (LIMIT_MIB << 20) + batch * (20 + 128))
         self.assertGreater(read // 21 * (20 + 128), (LIMIT_MIB << 20) // 2)
 
