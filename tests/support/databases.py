@@ -230,7 +230,16 @@ class Minio(Aws):
         """Their content by key."""
         s3 = self.client("s3")
         listed = s3.list_objects_v2(Bucket="bucket", Prefix=prefix + "/").get("Contents", [])
-        return {one["Key"][len(prefix) + 1 :]: s3.get_object(Bucket="bucket", Key=one["Key"])["Body"].read() for one in listed}
+        contents = {one["Key"][len(prefix) + 1 :]: self.get_listed(one["Key"]) for one in listed}
+        return {key: content for key, content in contents.items() if content is not None}
+
+    def get_listed(self, key):
+        """None if the object is not there: MinIO can list an upload whose client has just been killed, and then undo it."""
+        s3 = self.client("s3")
+        try:
+            return s3.get_object(Bucket="bucket", Key=key)["Body"].read()
+        except s3.exceptions.NoSuchKey:
+            return None
 
 
 class Moto(Aws):

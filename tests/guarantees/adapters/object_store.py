@@ -58,8 +58,8 @@ class Bucket(Endpoint):
 
     def read(self):
         for key in self.list_keys():
-            if key not in self.objects:
-                self.objects[key] = self.server.client("s3").get_object(Bucket="bucket", Key=key)["Body"].read()
+            if key not in self.objects and (content := self.server.get_listed(key)) is not None:
+                self.objects[key] = content
         return [line for key in sorted(self.objects) for line in self.objects[key].splitlines()]
 
     def recreate(self):
