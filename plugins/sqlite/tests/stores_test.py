@@ -108,18 +108,18 @@ class Bounds(routes.Case):
         self.assertEqual((self.lines(), running.ledgers()["r"]["counts"]), (list("abcdea"), {"store.forgotten": 4}))
         self.assertEqual(running.text.count("raise max_keys"), 1)
 
-    def test_the_host_stays_within_the_bound_and_28_MiB(self):
+    def test_the_host_stays_within_the_bound_and_12_MiB_besides_its_code(self):
         count = 600_000
-        larger_code = 8 if os.environ.get("MQB_TEST_BUILD_TYPE") == "Debug" else 0  # MiB, without optimisation
         self.append(keyed(count, count))
         for step in (once("memory://?max_bytes=8MiB&on_full=evict"), once("keys?cache_bytes=8MiB"), counted("sums?cache_bytes=4MiB", max_bytes="4MiB"),
                            counted(None, consistency="single_writer", max_bytes="8MiB", on_full="evict")):
             with self.subTest(step):
                 running = self.host(r=route(through(file("in"), step), None))
                 self.until(lambda: self.status(running).get("delivered") == count)
-                peak = int(re.search(r"VmHWM:\s*(\d+)", pathlib.Path(f"/proc/{running.process.pid}/status").read_text())[1])
+                status = pathlib.Path(f"/proc/{running.process.pid}/status").read_text()
+                peak, code = (int(re.search(rf"{key}:\s*(\d+)", status)[1]) for key in ("VmHWM", "RssFile"))
                 self.stop(running)
-                self.assertLessEqual(peak, (8 + 28 + larger_code) * 1024, "KiB")
+                self.assertLessEqual(peak - code, (8 + 12) * 1024, "KiB")
 
     def test_no_output_writes_into_a_store(self):
         done = self.check(through(file("in"), once("sqlite://out")), file("./out"))
