@@ -164,6 +164,16 @@ struct route_definition {
 // What endpoints and middlewares count under names of their own.
 using named_counts = std::map<std::string, std::uint64_t, std::less<>>;
 
+// The messages that wait for a retry in the route's memory, unacknowledged.
+struct memory_waits {
+    std::uint64_t count = 0;
+    std::uint64_t behind = 0;  // of these, the messages that wait for an earlier one of their key
+    // Of the message that is due first:
+    std::uint64_t due_at = 0;  // ns since 1970; 0 if all are being sent
+    std::uint32_t attempts = 0;
+    std::string error = {};  // without quotations of the payload
+};
+
 // What a route looks like from outside at one moment.
 struct route_snapshot {
     route_state state = route_state::starting;
@@ -186,6 +196,7 @@ struct route_snapshot {
     std::vector<point_summary> points = {};  // empty unless its observer has points
     cause_code code = cause_code::other;     // of the failure or the pause
     std::optional<route_stall> stall = {};
+    memory_waits in_memory = {};
 };
 
 // What a route is promised by its two chains, once they are made.

@@ -69,7 +69,8 @@ public:
     // All or nothing, and durable when it returns ok. A full store returns `retry`.
     virtual status add(add_waiting_call& request) = 0;
     // Claims the queues whose heads are due, the earliest first. Each head is followed at once by the messages behind it, up to the
-    // first that is not due or does not fit. No other take returns a message of a claimed queue.
+    // first that is not due or does not fit. No other take returns a message of a claimed queue. A text beside `ok` is
+    // a warning.
     virtual status take_due(take_due_call& request) = 0;
     // Ends claims. All messages that were taken from one queue come in one call, in any mix of kinds. An absent id is no error.
     // It works in a full store.

@@ -94,7 +94,8 @@ void flight_sender::leave_behind_keys(flight& next) {
     flight::remainder left;
     for (std::uint32_t position = 0; position < messages.count; ++position) {
         const std::uint32_t index = next.batch_index(position);
-        if (room_->put_behind_key({next.batch, index}, messages.copy(position), queue_.key_of(next, index), next.tries_of(position)))
+        const std::uint64_t key = context_.definition.order_by ? queue_.key_of(next, index) : 0;
+        if (room_->put_behind_key({next.batch, index}, messages.copy(position), key, next.tries_of(position)))
             next.departed.push_back(index);
         else
             left.add(index, next.tries_of(position));

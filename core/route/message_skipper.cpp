@@ -2,6 +2,7 @@
 
 #include "core/text/lenient_json.hpp"
 #include "core/text/quotations.hpp"
+#include "core/waiting/waiting_room.hpp"
 
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text.hpp>
@@ -42,22 +43,42 @@ status refuse_skip(control_call& request, const std::string& reason) {
 }  // namespace
 
 message_skipper::message_skipper(route_context& context, route_health& health, route_tasks& tasks, stall_watch& stalls,
-                                 route_reader& reader, flight_sender& sender, const input_chain& input)
-    : context_(context), health_(health), tasks_(tasks), stalls_(stalls), reader_(reader), sender_(sender), input_(input),
+                                 route_reader& reader, flight_sender& sender, const input_chain& input, waiting_room* room)
+    : context_(context), health_(health), tasks_(tasks), stalls_(stalls), reader_(reader), sender_(sender), input_(input), room_(room),
       deadline_(*context.clock, [this] {
           if (!deadline_.was_cancelled) give_up("the route could not take the message out within 20 seconds");
       }) {
     context.requests.set_skip_handler([this](control_call& request) { return start(request); });
 }
 
+std::optional<front_message> message_skipper::front_in_memory() const {
+    const auto front = room_ != nullptr ? room_->in_memory().front() : std::nullopt;
+    if (!front || front->note->attempts == 0) return std::nullopt;
+    const failure_note& note = *front->note;
+    const setback failure{wait_reason::message, note.endpoint, mark_quotations(note.error, front->subject.payload.text()), note.attempts};
+    return front_message{.held_in = front_message::place::ledger, .subject = front->subject, .failure = failure};
+}
+
+route_stall message_skipper::describe_wait(const front_message& front) const {
+    route_stall wait{.waits_for = wait_reason::message, .error = front.failure.error, .message_id = id_text(front.subject)};
+    const std::string refusal = stalls_.skip_refusal(front);
+    wait.message_size = front.subject.payload.size;
+    wait.can_skip = refusal.empty();
+    wait.remedy = "it waits in memory for its next attempt" +
+                  (wait.can_skip ? "; to give it up, repeat the command with its id" : ", and cannot be skipped, because " + refusal);
+    return wait;
+}
+
 status message_skipper::start(control_call& request) {
     if (deadline_.is_pending()) return status::retry;
-    const std::optional<front_message> front = stalls_.stalled_front();
+    std::optional<front_message> front = stalls_.stalled_front();
+    is_in_room_ = !front;
+    if (is_in_room_) front = front_in_memory();
     if (!front && !health_.outage_cause().empty())
         return refuse_skip(request, "no message is known to block the route, which is not connected: " + health_.outage_cause());
     if (!front) return refuse_skip(request, "no message blocks the route; one counts as blocking after it has failed for 10 seconds");
     const std::string id = lenient::text(lenient::parse(request.request), "id");
-    request.answer = skip_response(stalls_.describe(*front), front->subject, !id.empty());
+    request.answer = skip_response(is_in_room_ ? describe_wait(*front) : stalls_.describe(*front), front->subject, !id.empty());
     if (id.empty()) return status::ok;
     if (!names_message(id, front->subject))
         return refuse_skip(request, "nothing was skipped, because the message in front has another id: " + id_text(front->subject));
@@ -72,7 +93,7 @@ status message_skipper::start(control_call& request) {
     phase_ = phase::recalling;
     deadline_.start_after(to_ns(skip_time_limit));
     // In a shared transaction, a failed send has aborted everything, so the ledger waits for the message's next delivery.
-    flight* const sent = context_.definition.requires_exactly_once ? nullptr : stalls_.finder().flight_of(front->subject);
+    flight* const sent = is_in_room_ || context_.definition.requires_exactly_once ? nullptr : stalls_.finder().flight_of(front->subject);
     is_in_flight_ = sent != nullptr;
     book_ = is_in_flight_ ? &sender_.ledger_of(*sent) : input_.book.get();
     batch_index_.reset();
@@ -105,6 +126,10 @@ bool message_skipper::is_recalled() {
 
 void message_skipper::order_dead_letter() {
     ledger& book = *book_;
+    if (is_in_room_) {
+        const std::optional<front_message> front = front_in_memory();
+        if (!front || front->subject.id != target_.subject.id) return give_up("it is no longer the message in front");
+    }
     phase_ = phase::storing;
     if (target_.held_in == front_message::place::step) {
         book.take_back([this] {
@@ -115,12 +140,14 @@ void message_skipper::order_dead_letter() {
     }
     health_.forget_trouble();
     book.skip(target_.subject, target_.failure);
+    if (is_in_room_) room_->in_memory().give_up_front();
     sender_.release(batch_index_);
     // The output is keeping it. Its return aborts the transaction, which brings the next delivery.
     if (context_.definition.requires_exactly_once && target_.held_in == front_message::place::pending_send) sender_.cancel_sends();
 }
 
 void message_skipper::on_skipped(std::string_view problem) {
+    if (phase_ == phase::idle && context_.shutdown.empties_source()) return;  // the stop has given up a waiting message
     if (problem.empty()) {
         context_.log.write_uncollapsed(log_level::warning, context_.definition.name, {},
                                        "skipped the message " + id_text(target_.subject) + " on request");

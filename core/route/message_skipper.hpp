@@ -13,6 +13,8 @@ namespace mqb::core {
 //   announcing   The outputs hear of the skip, so that a mirror puts the table in doubt.
 //   storing      The ledger stores the dead letter, and only then acknowledges the message.
 //
+// If no message stalls the route, the front is the one that is due first among those that wait in memory for a retry.
+//
 // Invariants:
 //   - Only the message whose id the request names is skipped, and only if it is in front and has not been delivered.
 //   - The other messages of its send use no attempt, and keep their order.
@@ -20,7 +22,7 @@ namespace mqb::core {
 class message_skipper {
 public:
     message_skipper(route_context& context, route_health& health, route_tasks& tasks, stall_watch& stalls, route_reader& reader,
-                    flight_sender& sender, const input_chain& input);
+                    flight_sender& sender, const input_chain& input, waiting_room* room = nullptr);
 
     // Call it after every event of the route.
     void update() {
@@ -35,6 +37,8 @@ private:
     enum class phase : std::uint8_t { idle, recalling, announcing, storing };
 
     [[nodiscard]] status start(control_call& request);
+    [[nodiscard]] std::optional<front_message> front_in_memory() const;
+    [[nodiscard]] route_stall describe_wait(const front_message& front) const;
     void advance();
     [[nodiscard]] bool is_recalled();
     void order_dead_letter();
@@ -48,12 +52,14 @@ private:
     route_reader& reader_;
     flight_sender& sender_;
     const input_chain& input_;
+    waiting_room* const room_;          // may be null
     ledger* book_ = input_.book.get();  // that has the message
     phase phase_ = phase::idle;
     control_call* request_ = nullptr;
     front_message target_;  // without its buffers
     std::string metadata_;  // of the target
     bool is_in_flight_ = false;
+    bool is_in_room_ = false;
     std::optional<std::uint32_t> batch_index_;  // of the target in the held flight
     callback_timer deadline_;
 };

@@ -12,7 +12,7 @@ route_endpoints::route_endpoints(route_context& context, route_health& health) :
 
 void route_endpoints::on_link_state(std::string_view endpoint, link_state state, std::string_view cause) {
     health_.note_link_state(endpoint, state, cause);
-    if (room != nullptr && endpoint.starts_with(context_.definition.input.path)) room->note_input_reconnect();
+    if (room != nullptr && endpoint.starts_with(context_.definition.input.path)) room->note_input_link(state);
 }
 
 void route_endpoints::on_state(bool connected, std::string_view cause) {

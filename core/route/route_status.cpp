@@ -60,9 +60,10 @@ void route_status::set_trouble(std::string cause) {
     trouble_ = hide_quotations(cause);
 }
 
-void route_status::set_waiting(std::string summary) {
+void route_status::set_waiting(memory_waits waits, std::string obstacle) {
     const std::scoped_lock lock{mutex_};
-    waiting_ = std::move(summary);
+    waits_ = std::move(waits);
+    waiting_obstacle_ = std::move(obstacle);
 }
 
 void route_status::set_stall(std::optional<route_stall> stall) {
@@ -120,7 +121,7 @@ const std::string& route_status::foremost_cause() const {
     if (is_final(state_)) return cause_;
     if (!blocked_.empty()) return blocked_;
     if (!cause_.empty()) return cause_;
-    return trouble_.empty() ? waiting_ : trouble_;
+    return trouble_.empty() ? waiting_obstacle_ : trouble_;
 }
 
 // An outage is also a stall if no message is waiting, as before the first connection.
@@ -156,6 +157,7 @@ route_snapshot route_status::snapshot(const ledger_counters& counters, const cou
     view.code = code_;
     view.stall = current_stall();
     view.created = created_;
+    if (!is_final(state_)) view.in_memory = waits_;
     return view;
 }
 

@@ -32,7 +32,8 @@ public:
     // For both, an empty cause ends the condition.
     void set_blocked(std::string cause);
     void set_trouble(std::string cause);
-    void set_waiting(std::string summary);
+    // `obstacle` says that they keep the input from being read, or is empty.
+    void set_waiting(memory_waits waits, std::string obstacle);
     void set_stall(std::optional<route_stall> stall);
     void set_next_try(std::uint64_t steady_ns);
     void set_quiet(bool is_quiet);
@@ -59,7 +60,8 @@ private:
     cause_code code_ = cause_code::other;  // of `cause_`
     std::string blocked_;
     std::string trouble_;  // why messages come back from the output, until some are through
-    std::string waiting_;  // what waits in memory for a retry
+    memory_waits waits_;
+    std::string waiting_obstacle_;
     std::optional<route_stall> stall_;
     std::uint64_t next_try_ns_ = 0;  // as in connection
     bool has_failure_ = false;

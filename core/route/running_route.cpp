@@ -43,12 +43,12 @@ struct running_route::message_path {
     message_path(route_context& context, route_health& health, route_tasks& tasks, route_endpoints& endpoints, const send_plan& chosen,
                  const failure_policy& policy)
         : plan(chosen), input(*endpoints.input), book(*input.book),
-          room(context.notes ? std::make_unique<waiting_room>(context, endpoints.source(), book, policy) : nullptr),
+          room(context.notes ? std::make_unique<waiting_room>(context, endpoints.source(), book, policy, input.leaf) : nullptr),
           settled_at(room ? *room : endpoints.source()), queue(context.definition, plan, settled_at, endpoints.entries),
           flushes(context, context.definition.output.path), reader(context, health, tasks, queue, input, endpoints.source(), room.get()),
           sender(context, health, plan, queue, flushes, input, settled_at, endpoints.gate ? &*endpoints.gate : nullptr, room.get()),
           stalls(context, health, plan, queue, reader, input, tasks.positions().destinations()),
-          skipper(context, health, tasks, stalls, reader, sender, input) {
+          skipper(context, health, tasks, stalls, reader, sender, input, room.get()) {
         for (publisher* entry : endpoints.entries) flushes.add_target(*entry);
         endpoints.room = room.get();
     }
@@ -227,6 +227,8 @@ void running_route::serve_requests() {
     if (requests.wants_stop() && !context_->shutdown.is_stopping() && !begin_emptying()) begin_hurrying();
     requests.serve(path_->book);
     if (path_->room) follow_waiting_store();
+    const bool would_lose_waiting = context_->shutdown.empties_source() && path_->room && path_->room->in_memory().count() != 0;
+    if (would_lose_waiting && path_->stalls.skip_refusal({}).empty()) path_->room->give_up_late();
     const bool wants_pause = requests.wants_pause();
     if (wants_pause == health_->is_paused() || context_->shutdown.is_stopping()) return;
     if (wants_pause) {

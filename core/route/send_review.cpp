@@ -1,5 +1,6 @@
 #include "core/route/send_review.hpp"
 
+#include "core/outcome_attempts.hpp"
 #include "core/waiting/waiting_room.hpp"
 
 #include <algorithm>
@@ -189,7 +190,7 @@ failure_note send_review::note_of(const flight& sent, std::uint32_t position) co
     failure_note note;
     note.endpoint = route_.output.path;
     note.error = sent.send.texts.best(position);
-    note.attempts = result.sent() == send_result::unsent ? 0 : sent.tries_of(position) + 1;
+    note.attempts = result.sent() == send_result::unsent ? 0 : sent.tries_of(position) + std::max(flagged_attempts(result.flags), 1U);
     note.first_at = note.last_at = context_.clock->now_wall();
     if (sent.tries_of(position) > 0 && sent.first_failed_at != 0) note.first_at = sent.first_failed_at;
     note.may_have_arrived = result.sent() == send_result::uncertain || (result.flags & was_uncertain) != 0;

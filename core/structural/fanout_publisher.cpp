@@ -1,6 +1,7 @@
 #include "core/structural/fanout_publisher.hpp"
 
 #include "core/ledger/branch_receipts.hpp"
+#include "core/outcome_attempts.hpp"
 
 #include <algorithm>
 #include <string>
@@ -173,6 +174,7 @@ void fanout_publisher::merge(const part& p, message_notes& into) {
             all.taken.branches |= std::uint64_t{1} << p.number;
             continue;
         }
+        flag_attempts(all.flags, flagged_attempts(o.flags));
         if (weight(o.sent()) > weight(all.worst)) all.worst = o.sent();
         if (o.sent() == send_result::refused) continue;
         if (o.sent() == send_result::uncertain) all.flags |= was_uncertain;

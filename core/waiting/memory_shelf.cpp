@@ -1,11 +1,14 @@
 #include "core/waiting/memory_shelf.hpp"
 
+#include <functional>
 #include <ranges>
 
 namespace mqb::core {
 
-std::uint64_t memory_shelf::next_due_at() const {
-    return schedule_.empty() ? 0 : queues_.at(schedule_.begin()->second).entries.front().due_at;
+std::optional<memory_shelf::waiting_front> memory_shelf::front() const {
+    if (schedule_.empty()) return std::nullopt;
+    const entry& head = queues_.at(schedule_.begin()->second).entries.front();
+    return waiting_front{head.subject, &head.note, head.due_at};
 }
 
 bool memory_shelf::has_returned(std::uint64_t lane) const {
@@ -21,26 +24,30 @@ bool memory_shelf::blocks(const batch_place& place, const message& subject, std:
     return queues_.at(lent.key).is_blocked;
 }
 
+// If this host gets the lane again, the steps find their notes, and the backoff goes on.
 bool memory_shelf::return_if_ending(const entry& waiting) {
     const auto found = ending_lanes_.find(waiting.subject.lane);
     if (found == ending_lanes_.end()) return false;
     found->second = true;
+    std::ignore = context_.notes->restore(waiting.subject.id, waiting.resume, 0);
     source_.settle(waiting.origin, {.what = disposition::nack, .reason = {put_off.data(), put_off.size()}});
     return true;
 }
 
 void memory_shelf::put(const batch_place& place, const message& subject, waiting_message waiting) {
     const std::uint64_t delay_ns = waiting.due_at - std::min(waiting.due_at, clock_.now_wall());
-    entry added{place, subject, waiting.due_at, later(clock_.now_steady(), delay_ns), std::move(waiting.resume)};
+    entry added{place, subject, waiting.due_at, later(clock_.now_steady(), delay_ns), std::move(waiting.resume), std::move(waiting.note)};
     if (const auto found = lent_.find(place.batch); found != lent_.end()) {
         loan& lent = found->second->loans[place.index];
         added.origin = lent.position->origin;
         added.subject = lent.position->subject;
+        added.indexed = lent.position->indexed;
         *lent.position = std::move(added);
         queues_.at(lent.key).is_blocked = true;
         end_loan(lent);
     } else {
         source_.hold(place);
+        marks_first_deliveries_ = marks_first_deliveries_ || subject.delivery_count == 1;
         if (!return_if_ending(added)) {
             const std::uint64_t key = waiting.key ? *waiting.key : next_unkeyed_++;
             const auto [position, is_new] = queues_.try_emplace(key);
@@ -52,6 +59,66 @@ void memory_shelf::put(const batch_place& place, const message& subject, waiting
     source_.flush();
 }
 
+void memory_shelf::remove(queue& from, std::list<entry>::iterator position) {
+    if (position->indexed) originals_.erase(*position->indexed);
+    from.entries.erase(position);
+    --count_;
+}
+
+void memory_shelf::give_up(key_schedule::iterator position, std::string_view reason) {
+    const std::uint64_t key = schedule_.extract(position).mapped();
+    queue& waiting = queues_.at(key);
+    entry& head = waiting.entries.front();
+    head.note.why = death::skipped;
+    head.note.error.insert(0, reason);
+    source_.settle(head.origin, {.what = disposition::reject, .reason = {head.note.error.data(), head.note.error.size()}});
+    book_.note(head.subject, std::move(head.note));
+    remove(waiting, waiting.entries.begin());
+    schedule(key);
+    source_.flush();
+}
+
+void memory_shelf::give_up_front() {
+    if (!schedule_.empty()) give_up(schedule_.begin(), {});
+}
+
+void memory_shelf::give_up_after(std::uint64_t deadline_ns, std::string_view reason) {
+    const std::uint64_t latest = std::max(deadline_ns, clock_.now_steady());
+    for (auto late = schedule_.upper_bound(latest); late != schedule_.end(); late = schedule_.upper_bound(latest)) give_up(late, reason);
+}
+
+std::uint64_t memory_shelf::fingerprint(const message& subject, std::uint64_t key) const {
+    return std::hash<std::string_view>{}(subject.payload.text()) ^ (context_.definition.order_by ? key : 0);
+}
+
+void memory_shelf::expect_copies() {
+    for (auto& [key, waiting] : queues_)
+        for (entry& one : waiting.entries)
+            if (!one.indexed) one.indexed = originals_.emplace(fingerprint(one.subject, key), original{key, &one});
+}
+
+// Many sources give a message no lasting id. Mistaking another redelivered message for the copy loses nothing, because the source
+// then delivers the original again.
+bool memory_shelf::adopt_copy(const batch_place& place, const message& subject, std::uint64_t key) {
+    if (originals_.empty() || ending_lanes_.contains(subject.lane)) return false;
+    const bool is_redelivered = subject.delivery_count > 1 || (subject.delivery_count == 0 && marks_first_deliveries_);
+    const auto is_original = [&](const original_index::value_type& candidate) {
+        const auto& [own_key, waiting] = candidate.second;
+        if (!is_redelivered && waiting->subject.id != subject.id) return false;
+        if (queues_.at(own_key).lent != 0 || (context_.definition.order_by && own_key != key)) return false;
+        return waiting->subject.payload.text() == subject.payload.text();
+    };
+    const auto [first, last] = originals_.equal_range(fingerprint(subject, key));
+    const auto found = std::ranges::find_if(first, last, is_original);
+    if (found == last) return false;
+    entry& waiting = *originals_.extract(found).mapped().waiting;
+    waiting.indexed.reset();
+    waiting.subject = subject;
+    source_.hold(place);
+    source_.drop(std::exchange(waiting.origin, place));
+    return true;
+}
+
 void memory_shelf::end_loan(loan& ended) {
     ended.is_open = false;
     if (--queues_.at(ended.key).lent == 0) schedule(ended.key);
@@ -60,7 +127,10 @@ void memory_shelf::end_loan(loan& ended) {
 void memory_shelf::schedule(std::uint64_t key) {
     queue& waiting = queues_.at(key);
     waiting.is_blocked = false;
-    if (!ending_lanes_.empty()) count_ -= waiting.entries.remove_if([this](const entry& one) { return return_if_ending(one); });
+    for (auto next = waiting.entries.begin(); !ending_lanes_.empty() && next != waiting.entries.end();) {
+        const auto position = next++;
+        if (return_if_ending(*position)) remove(waiting, position);
+    }
     if (waiting.entries.empty()) {
         queues_.erase(key);
         return;
@@ -115,8 +185,7 @@ void memory_shelf::settle(settle_call& request) {
     for (std::uint32_t position = 0; position < request.entries.count; ++position) {
         loan& lent = batch.loans[request.entries[position].index];
         source_.settle(lent.position->origin, request.entries[position]);
-        queues_.at(lent.key).entries.erase(lent.position);
-        --count_;
+        remove(queues_.at(lent.key), lent.position);
         end_loan(lent);
         request.outcomes[position].set(settle_result::ok);
     }
@@ -148,6 +217,7 @@ void memory_shelf::give_back() {
     wake_up_.cancel();
     if (!lent_.empty()) return;  // a send has outlasted the shutdown timeout
     schedule_.clear();
+    originals_.clear();
     count_ = 0;
     const auto left = std::exchange(queues_, {});
     for (const queue& waiting : left | std::views::values)

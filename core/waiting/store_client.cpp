@@ -154,6 +154,7 @@ void store_client::on_added() {
 }
 
 void store_client::on_taken() {
+    if (!take_call_.texts.empty()) context_.warn({}, take_call_.texts.best(whole_call));
     claimed_ = std::exchange(take_call_.messages, {});
     is_claim_stale_ = false;
     has_none_due_ = claimed_.empty();

@@ -26,9 +26,12 @@ struct world {
     std::deque<std::string> unread;
     names acknowledged;
     bool is_source_finite = false;
+    bool is_source_in_process = false;
+    bool has_ids = true;  // if not, the source gives a first delivery the count 1, as RabbitMQ does
 
     std::map<std::string, int> failures;  // how often a message still fails, by "OUTPUT:NAME"
     bool is_down = false;
+    int returns_after_failure = 0;  // so many sends behind a failure return unsent, as from an output with its own thread
     std::map<std::string, names> attempts, delivered;           // by output
     std::map<std::string, std::vector<std::uint64_t>> seconds;  // of the attempts, by "OUTPUT:NAME"
 
@@ -36,6 +39,9 @@ struct world {
     std::int64_t last_id = 0;
     std::size_t capacity = SIZE_MAX;
     bool is_shared = false;
+    bool defers_take = false;  // the next one then completes when `complete_take` is called
+    std::function<void()> complete_take;
+    int released = 0;  // claims that have ended without a change
     std::vector<std::pair<std::string, failure_note>> dead;
 };
 
@@ -48,12 +54,14 @@ public:
     void cancel(call& /*request*/) override {}
     void lanes_done(std::uint64_t /*token*/) override { ++ended_lanes; }
     status receive(receive_call& request) override {
-        if (world_.unread.empty()) return world_.is_source_finite ? status::end : status::ok;
+        if (world_.unread.empty())
+            return world_.is_source_finite || (world_.is_source_in_process && request.drain) ? status::end : status::ok;
         batch& next = batches_.emplace_back();
         for (; !world_.unread.empty() && next.messages.size() < request.max_messages; world_.unread.pop_front()) {
             const std::string& name = next.open.emplace_back(world_.unread.front());
             message subject = next.owners.emplace_back(name).get();
-            std::ranges::copy(name, subject.id.begin());
+            if (world_.has_ids) std::ranges::copy(name, subject.id.begin());
+            if (!world_.has_ids) subject.delivery_count = redelivered_.erase(name) != 0 ? 0 : 1;
             subject.lane = lane;
             next.messages.push_back(subject);
         }
@@ -74,6 +82,18 @@ public:
             if (!name.empty()) world_.unread.push_back(name);
     }
 
+    // What is not acknowledged is delivered again.
+    void reconnect() {
+        listener->on_link_state("input.named", link_state::down, "lost");
+        for (batch& held : batches_)
+            for (std::string& name : held.open) {
+                if (name.empty()) continue;
+                redelivered_.insert(name);
+                world_.unread.push_back(std::exchange(name, {}));
+            }
+        listener->on_link_state("input.named", link_state::up, {});
+    }
+
     std::uint64_t lane = 1;
     event_sink* listener = nullptr;
     int ended_lanes = 0;
@@ -86,6 +106,7 @@ private:
     };
     world& world_;
     std::list<batch> batches_;
+    std::set<std::string> redelivered_;
 };
 
 // If it keeps order, what follows a failure in a send stays unsent.
@@ -99,6 +120,10 @@ public:
     void cancel(call& /*request*/) override {}
     status send(send_call& request) override {
         if (world_.is_down && !request.messages.empty()) return status::retry;
+        if (returns_ != 0 && !request.messages.empty()) {
+            --returns_;
+            return status::retry;
+        }
         for (std::uint32_t index = 0; index < request.messages.count; ++index) {
             const std::string name{request.messages[index].payload.text()};
             world_.attempts[name_].push_back(name);
@@ -106,6 +131,7 @@ public:
             const bool fails = world_.failures[name_ + ':' + name]-- > 0;
             request.outcomes[index].set(fails ? send_result::again : send_result::done);
             if (fails) request.texts.set(index, "not now");
+            if (fails) returns_ = world_.returns_after_failure;
             if (!fails) world_.delivered[name_].push_back(name);
             if (fails && keeps_order_) break;
         }
@@ -117,6 +143,7 @@ private:
     const std::string name_;
     const timers& clock_;
     const bool keeps_order_;
+    int returns_ = 0;
 };
 
 // The configuration is the name of an output. Names that begin with "ordered" keep order.
@@ -125,7 +152,8 @@ struct named_endpoints final : endpoint_factory {
     [[nodiscard]] std::uint32_t sides() const noexcept override { return consumer_side | publisher_side; }
     [[nodiscard]] std::string_view schema() const noexcept override { return "{}"; }
     [[nodiscard]] result<promises> promise(std::string_view config, side which) const override {
-        if (which == consumer_side) return promises{.flags = promises::acknowledges, .dispositions = bit(disposition::ack)};
+        const std::uint32_t kind = all.is_source_in_process ? promises::emptied_at_stop : 0U;
+        if (which == consumer_side) return promises{.flags = promises::acknowledges | kind, .dispositions = bit(disposition::ack)};
         return promises{.flags = config.starts_with("ordered") ? promises::ordered | promises::ordered_retry : 0U};
     }
     boost::asio::awaitable<result<std::unique_ptr<consumer>>> make_consumer(instance_context /*context*/, std::string /*config*/) override {
@@ -170,12 +198,15 @@ public:
                 request.messages.push_back(copy_of(*next));
             }
         }
-        return status::ok;
+        if (!std::exchange(world_.defers_take, false)) return status::ok;
+        world_.complete_take = [&request] { request.done(request, status::ok); };
+        return status::pending;
     }
     status finish(finish_waiting_call& request) override {
         for (const waiting_change& change : request.changes) {
             CHECK(claimed_.erase(change.id) == 1);
             const auto found = std::ranges::find(world_.stored, change.id, &waiting_message::id);
+            if (change.what == waiting_change::kind::release) ++world_.released;
             if (change.what == waiting_change::kind::remove) world_.stored.erase(found);
             if (change.what == waiting_change::kind::reschedule)
                 *found = {change.id, std::move(found->content), change.key, change.due_at, change.note, change.resume};

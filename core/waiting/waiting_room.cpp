@@ -2,18 +2,21 @@
 
 #include "core/text/quotations.hpp"
 
-#include <format>
-
 namespace mqb::core {
 
 namespace {
 
 constexpr std::uint64_t always_due = 1;  // whatever the clock does; 0 would also waive the backoffs in the notes
 
+std::string masked_error_of(const failure_note& note, const message& subject) {
+    return hide_quotations(mark_quotations(note.error, subject.payload.text()));
+}
+
 }  // namespace
 
-waiting_room::waiting_room(route_context& context, consumer& source, ledger& book, const failure_policy& policy)
-    : passing_consumer(source), context_(context), book_(book), held_(source) {
+waiting_room::waiting_room(route_context& context, consumer& source, ledger& book, const failure_policy& policy, const promises& leaf)
+    : passing_consumer(source), context_(context), book_(book),
+      source_redelivers_(leaf.has(promises::acknowledges) && !leaf.has(promises::emptied_at_stop)), held_(source) {
     if (!context.reads_waiting_store) return;
     auto store = context.environment.waiting->open_waiting(route_.name, route_.dead_letters.max_bytes, context.box, context.log);
     if (store) stored_ = std::make_unique<stored_shelf>(context, std::move(store), held_, policy);
@@ -43,7 +46,9 @@ void waiting_room::note_received(const message_list& messages) {
     if (stored_) stored_->note_lanes(messages);
 }
 
-bool waiting_room::may_block() const noexcept { return route_.order_by && (memory_.may_block() || (stored_ && stored_->may_block())); }
+bool waiting_room::may_block() const noexcept {
+    return memory_.expects_copies() || (route_.order_by && (memory_.may_block() || (stored_ && stored_->may_block())));
+}
 
 shelf* waiting_room::shelf_blocking(const batch_place& place, const message& subject, std::uint64_t key) {
     if (shelf* const owner = owner_of(place.batch)) return owner->blocks(place, subject, key) ? owner : nullptr;
@@ -57,7 +62,8 @@ std::string waiting_room::extract_notes(const batch_place& place, const message&
 }
 
 bool waiting_room::put_behind_key(const batch_place& place, const message& subject, std::uint64_t key, std::uint32_t tries) {
-    shelf* const target = shelf_blocking(place, subject, key);
+    if (!owns(place.batch) && memory_.adopt_copy(place, subject, key)) return true;
+    shelf* const target = route_.order_by ? shelf_blocking(place, subject, key) : nullptr;
     if (target == nullptr) return false;
     waiting_message waiting{.key = key, .due_at = always_due, .resume = extract_notes(place, subject, tries)};
     waiting.note.endpoint = route_.output.path;
@@ -73,22 +79,22 @@ void waiting_room::postpone(const batch_place& place, const message& subject, st
     if (target == nullptr && waiting.key) target = shelf_blocking(place, subject, *waiting.key);
     if (target == nullptr && stored_ && context_.waits_in == waiting_place::store) target = stored_.get();
     if (target == nullptr) target = &memory_;
-    last_error_ = hide_quotations(mark_quotations(waiting.note.error, subject.payload.text()));
-    log_wait(waiting, target != &memory_);
+    log_wait(waiting, subject, target != &memory_);
     if (context_.observer != nullptr) context_.observer->on_retry(1);
-    waiting.note.error = show_quotations(waiting.note.error);
+    if (target != &memory_) waiting.note.error = show_quotations(waiting.note.error);
     target->put(place, subject, std::move(waiting));
 }
 
-void waiting_room::log_wait(const waiting_message& waiting, bool is_stored) {
+void waiting_room::log_wait(const waiting_message& waiting, const message& subject, bool is_stored) {
     using namespace std::chrono_literals;
     const timers& clock = *context_.clock;
     const std::uint64_t delay_ns = waiting.due_at - std::min(waiting.due_at, clock.now_wall());
     if (delay_ns < to_ns(1s) || clock.now_steady() < next_warning_ns_) return;
     next_warning_ns_ = later(clock.now_steady(), to_ns(10s));
     const std::string seconds = std::to_string((delay_ns + to_ns(500ms)) / to_ns(1s));
+    const std::string error = masked_error_of(waiting.note, subject);
     context_.warn(route_.output.path, "a message " + std::string{is_stored ? "is stored" : "stays unacknowledged"} +
-                                          " and will be retried in " + seconds + " s" + (last_error_.empty() ? "" : ": " + last_error_));
+                                          " and will be retried in " + seconds + " s" + (error.empty() ? "" : ": " + error));
 }
 
 std::optional<due_batch> waiting_room::take_due() {
@@ -97,27 +103,43 @@ std::optional<due_batch> waiting_room::take_due() {
 }
 
 void waiting_room::report(bool is_idle) {
-    using namespace std::chrono;
-    const memory_report now{memory_.count(), memory_.next_due_at(), is_idle && memory_.count() != 0 && !book_.has_room()};
+    using namespace std::chrono_literals;
+    const std::optional<memory_shelf::waiting_front> front = memory_.front();
+    const bool blocks_input = is_idle && memory_.count() != 0 && !book_.has_room();
+    const memory_report now{memory_.count(), memory_.count_behind(), front ? front->due_at : 0, blocks_input};
     if (std::exchange(reported_, now) == now) return;
-    if (now.count == 0) return context_.status.set_waiting({});
-    std::string text = now.count == 1 ? "1 message waits in memory" : std::to_string(now.count) + " messages wait in memory";
-    const sys_seconds next_attempt{ceil<seconds>(duration<std::uint64_t, std::nano>{now.due_at})};
-    if (now.due_at > always_due) text += std::format("; next attempt at {:%FT%TZ}", next_attempt);
-    if (now.blocks_input)
-        text +=
-            "; no other message is read until then, because max_in_flight_bytes or the input's limit of unacknowledged messages is "
-            "reached (`mqbridge check` says what would let them leave)";
-    if (!last_error_.empty()) text += "; last error: " + last_error_;
-    if (now.blocks_input && context_.clock->now_steady() >= next_blocked_warning_ns_) {
-        next_blocked_warning_ns_ = later(context_.clock->now_steady(), to_ns(1min));
-        context_.warn({}, text);
+    memory_waits waits{.count = now.count, .behind = now.behind};
+    if (front) {
+        waits.due_at = front->due_at == always_due ? context_.clock->now_wall() : front->due_at;
+        waits.attempts = front->note->attempts;
+        waits.error = masked_error_of(*front->note, front->subject);
     }
-    context_.status.set_waiting(std::move(text));
+    std::string blockage = blocks_input ? describe_blockage() : std::string{};
+    if (blocks_input && context_.clock->now_steady() >= next_blocked_warning_ns_) {
+        next_blocked_warning_ns_ = later(context_.clock->now_steady(), to_ns(1min));
+        context_.warn({}, blockage);
+    }
+    context_.status.set_waiting(std::move(waits), std::move(blockage));
 }
 
-void waiting_room::note_input_reconnect() {
+std::string waiting_room::describe_blockage() const {
+    const char* const limit = book_.has_room_for_bytes() ? "the input's limit of unacknowledged messages"
+                                                         : "max_in_flight_bytes, towards which each counts with its whole batch";
+    return std::string{"nothing is read until the next attempt, because the messages that wait in memory have used up "} + limit +
+           "; `mqbridge check` says what would let them leave, and `mqbridge skip` gives one up";
+}
+
+// Half of the timeout is left for the last attempts and the dead letters.
+void waiting_room::give_up_late() {
+    if (!last_attempts_ns_) last_attempts_ns_ = later(context_.clock->now_steady(), to_ns(route_.shutdown_timeout) / 2);
+    memory_.give_up_after(*last_attempts_ns_, "the route stopped before the next attempt: ");
+}
+
+// Messages can still come to wait while the connection is down.
+void waiting_room::note_input_link(link_state state) {
     if (stored_) stored_->forget_lanes();
+    const bool was_down = std::exchange(is_input_down_, state == link_state::down);
+    if (source_redelivers_ && was_down != is_input_down_) memory_.expect_copies();
 }
 
 bool waiting_room::is_empty() const noexcept {

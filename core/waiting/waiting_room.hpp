@@ -15,8 +15,8 @@ namespace mqb::core {
 //   - The waiting messages of one key are on one shelf, in the order in which they were put there.
 class waiting_room final : public passing_consumer {
 public:
-    // `source` is the top of the input, and `book` its ledger, which has `policy`.
-    waiting_room(route_context& context, consumer& source, ledger& book, const failure_policy& policy);
+    // `source` is the top of the input, and `book` its ledger, which has `policy`. `leaf` are the promises of its endpoint.
+    waiting_room(route_context& context, consumer& source, ledger& book, const failure_policy& policy, const promises& leaf);
 
     status settle(settle_call& request) override;
     void free_batch(void* batch) override;
@@ -24,14 +24,14 @@ public:
 
     // Of a batch of the input, before it is sent.
     void note_received(const message_list& messages);
-    // The input has lost or regained its connection. Another host may have read it in between.
-    void note_input_reconnect();
+    // The input has lost or regained its connection. Another host may have read it in between, and it may deliver messages again.
+    void note_input_link(link_state state);
     // Nothing new may be sent while this is false.
     [[nodiscard]] bool knows_keys() const noexcept { return !stored_ || stored_->client().knows_keys(); }
     // Whether put_behind_key can be true.
     [[nodiscard]] bool may_block() const noexcept;
-    // These two take over the settlement of the message. The first does so only if its key waits. `tries` are the deliveries that
-    // its flight has made before.
+    // These two take over the settlement of the message. The first does so only if its key waits, or if it is the copy of a message
+    // that waits. `key` is 0 without order_by. `tries` are the deliveries that its flight has made before.
     [[nodiscard]] bool put_behind_key(const batch_place& place, const message& subject, std::uint64_t key, std::uint32_t tries);
     void postpone(const batch_place& place, const message& subject, std::uint32_t tries, failure_note why, std::uint64_t due_at);
     [[nodiscard]] std::optional<due_batch> take_due();
@@ -44,6 +44,9 @@ public:
     [[nodiscard]] std::string_view obstacle() const noexcept { return stored_ ? std::string_view{stored_->client().obstacle()} : ""; }
     // Shows in the status what waits in memory, and warns if that keeps the input from being read. `is_idle`: the route has no flight.
     void report(bool is_idle);
+    [[nodiscard]] memory_shelf& in_memory() noexcept { return memory_; }
+    // While the route empties its source, which would lose them: makes dead letters of the messages that are not due in time.
+    void give_up_late();
     // No message is left for which the route would have to go on.
     [[nodiscard]] bool is_empty() const noexcept;
 
@@ -57,6 +60,7 @@ private:
     static constexpr std::size_t max_unstored = 4096;
     struct memory_report {
         std::size_t count = 0;
+        std::size_t behind = 0;
         std::uint64_t due_at = 0;
         bool blocks_input = false;
         friend bool operator==(const memory_report&, const memory_report&) = default;
@@ -65,15 +69,18 @@ private:
     [[nodiscard]] shelf* owner_of(void* batch);
     [[nodiscard]] shelf* shelf_blocking(const batch_place& place, const message& subject, std::uint64_t key);
     [[nodiscard]] std::string extract_notes(const batch_place& place, const message& subject, std::uint32_t tries);
-    void log_wait(const waiting_message& waiting, bool is_stored);
+    void log_wait(const waiting_message& waiting, const message& subject, bool is_stored);
+    [[nodiscard]] std::string describe_blockage() const;
 
     route_context& context_;
     const route_definition& route_ = context_.definition;
     ledger& book_;
+    const bool source_redelivers_;
     held_batches held_;
-    memory_shelf memory_{context_, held_};
+    memory_shelf memory_{context_, held_, book_};
     std::unique_ptr<stored_shelf> stored_;  // null if the route has no store
-    std::string last_error_;                // without quotations of the payload
+    bool is_input_down_ = false;
+    std::optional<std::uint64_t> last_attempts_ns_;  // of a route that empties its source
     memory_report reported_;
     std::uint64_t next_warning_ns_ = 0;
     std::uint64_t next_blocked_warning_ns_ = 0;

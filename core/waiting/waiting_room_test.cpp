@@ -71,6 +71,7 @@ TEST_CASE("an exhausted message becomes a dead letter that says whether it has p
         CHECK(test.attempts["out"].size() == 3);
         REQUIRE(test.dead.size() == 1);
         CHECK(test.dead.front().second.error == "Retries exhausted after 3 attempts: retryable error: not now");
+        CHECK(test.dead.front().second.attempts == 3);
         CHECK(test.dead.front().second.is_past_input_steps == (place == waiting_place::store));
         CHECK(test.stored.empty());
         CHECK(test.acknowledged == names{"a1"});
@@ -117,17 +118,128 @@ TEST_CASE("without a lasting store a message waits unacknowledged, and holds no 
     CHECK(test.stored.empty());
 }
 
-TEST_CASE("the status says what waits in memory, and that it keeps the input from being read") {
+TEST_CASE("the status says what waits in memory") {
+    rig test{waiting_place::memory};
+    test.order_by_key();
+    test.failures["out:a1"] = 1;
+    test.unread = {"a1", "a2", "b1"};
+    test.start();
+    test.wait_s(1);
+    const route_snapshot status = test.running->snapshot();
+    CHECK(status.in_memory.count == 2);
+    CHECK(status.in_memory.behind == 1);
+    CHECK(status.in_memory.due_at == test.clock->now_wall() + 19'000'000'000);
+    CHECK(status.in_memory.attempts == 1);
+    CHECK(status.in_memory.error == "not now");
+    CHECK(status.cause.empty());
+    test.wait_s(21);
+    CHECK(test.running->snapshot().in_memory.count == 0);
+}
+
+TEST_CASE("the status says that messages in memory keep the input from being read") {
     rig test{waiting_place::memory};
     test.definition.max_in_flight_bytes = 200;
     test.failures["out:a1"] = 1;
     test.start();
     test.feed({"a1"});
-    CHECK(test.running->snapshot().cause.starts_with("1 message waits in memory; next attempt at 1970-01-01T00:00:2"));
-    CHECK(test.running->snapshot().cause.contains("no other message is read"));
-    CHECK(test.running->snapshot().cause.ends_with("; last error: not now"));
+    CHECK(test.running->snapshot().cause.starts_with("nothing is read until the next attempt"));
+    CHECK(test.running->snapshot().cause.contains("max_in_flight_bytes"));
     test.wait_s(21);
     CHECK(test.running->snapshot().cause.empty());
+}
+
+TEST_CASE("a message in memory that is redelivered after a reconnect keeps its backoff and its place, and is sent once") {
+    for (const bool has_ids : {true, false})
+        for (const bool has_keys : {true, false}) {
+            CAPTURE(has_ids);
+            CAPTURE(has_keys);
+            rig test{waiting_place::memory};
+            test.has_ids = has_ids;
+            if (has_keys) test.order_by_key();
+            test.failures["out:a1"] = 2;
+            test.start();
+            test.feed({"a1", "a2"});
+            for (int reconnects = 0; reconnects < 2; ++reconnects) {
+                test.named->source->reconnect();
+                test.wait_s(25);
+            }
+            test.wait_s(60);
+            CHECK(test.seconds["out:a1"] == times{0, 20, 60});
+            CHECK(test.delivered["out"] == (has_keys ? names{"a1", "a2"} : names{"a2", "a1"}));
+            CHECK(test.acknowledged == test.delivered["out"]);
+        }
+}
+
+TEST_CASE("a new message with the payload of one that waits in memory is not taken for its copy") {
+    rig test{waiting_place::memory};
+    test.has_ids = false;
+    test.failures["out:a1"] = 1;
+    test.start();
+    test.feed({"a1"});
+    for (const link_state state : {link_state::down, link_state::up}) test.named->source->listener->on_link_state("input.named", state, {});
+    test.feed({"a1"});
+    CHECK(test.delivered["out"] == names{"a1"});
+    test.wait_s(20);
+    CHECK(test.delivered["out"] == names{"a1", "a1"});
+}
+
+TEST_CASE("a message in memory keeps its backoff if its lane ends and comes back") {
+    rig test{waiting_place::memory};
+    test.failures["out:a1"] = 2;
+    test.start();
+    test.feed({"a1"});
+    named_source& source = *test.named->source;
+    const std::uint64_t lane = std::exchange(source.lane, 2);
+    source.listener->on_lanes_ending({&lane, 1}, UINT64_MAX, 1);
+    test.wait_s(70);
+    CHECK(test.seconds["out:a1"] == times{0, 20, 60});
+    CHECK(test.acknowledged == names{"a1"});
+}
+
+TEST_CASE("a stop makes a dead letter of a message in memory that its source would lose, and sends those behind it") {
+    rig test{waiting_place::memory};
+    test.is_source_in_process = true;
+    test.order_by_key();
+    test.failures["out:a1"] = 1;
+    test.start();
+    test.feed({"a1", "a2"});
+    test.stop();
+    REQUIRE(test.dead.size() == 1);
+    CHECK(test.dead.front().first == "a1");
+    CHECK(test.dead.front().second.error.starts_with("the route stopped before the next attempt"));
+    CHECK(test.dead.front().second.error.ends_with(": not now"));
+    CHECK(test.attempts["out"] == names{"a1", "a2"});
+    CHECK(test.unread.empty());
+}
+
+TEST_CASE("a claim in a shared store outlasts a slow output, but not a pause") {
+    rig test{waiting_place::store, "ordered"};
+    test.definition.batch_size = test.definition.send_window = 1;
+    test.is_shared = test.defers_take = test.is_down = true;
+    test.stored.push_back({++test.last_id, std::move(owned_message{"a1"}.set_id({1})), std::nullopt, 1});
+    test.start();
+    test.feed({"b1", "b2", "b3"});
+    REQUIRE(test.complete_take);
+    test.complete_take();
+    test.wait_s(3);
+    CHECK(test.released == 0);
+    test.running->pause();
+    test.wait_s(2);
+    CHECK(test.released == 1);
+    test.running->resume();
+    test.is_down = false;
+    test.wait_s(60);
+    CHECK(std::ranges::is_permutation(test.delivered["ordered"], names{"a1", "b1", "b2", "b3"}));
+}
+
+TEST_CASE("a dead letter counts the attempts of a retry step in a branch") {
+    rig test{waiting_place::store};
+    use_fanout(test, branch("good", 0, 10), branch("bad", 1, 10));
+    test.failures["bad:a1"] = 9;
+    test.start();
+    test.feed({"a1"});
+    REQUIRE(test.dead.size() == 1);
+    CHECK(test.dead.front().second.attempts == 3);
 }
 
 TEST_CASE("stored messages that die one after another do not count towards stop_after") {
@@ -170,6 +282,18 @@ TEST_CASE("later messages of a waiting key wait behind it, also after a restart,
         CHECK(of_key(test.attempts[output], 'a') == names{"a1", "a1", "a1", "a2", "a3", "a4"});
         CHECK(test.last_id == 3);
     }
+}
+
+TEST_CASE("other keys spend no backoff if the output still returns sends behind the message that has left") {
+    rig test{waiting_place::store, "ordered"};
+    test.definition.output.middlewares.front().config = R"({"initial_interval":20000,"max_interval":20000})";
+    test.order_by_key();
+    test.failures["ordered:a1"] = 1;
+    test.returns_after_failure = 2;
+    test.start();
+    test.feed({"a1", "b1"});
+    CHECK(test.delivered["ordered"] == names{"b1"});
+    CHECK(test.stored_names() == names{"a1"});
 }
 
 TEST_CASE("the new reader of a lane first loads the keys that another host has stored") {

@@ -55,7 +55,11 @@ public:
         return start(request, [this, &request] { return store(request.messages); });
     }
     core::status take_due(core::take_due_call& request) override {
-        return start(request, [this, &request] { return take(request); });
+        return start(request, [this, &request] {
+            auto taken = take(request);
+            warn_of_unreadable(request);
+            return taken;
+        });
     }
     core::status finish(core::finish_waiting_call& request) override {
         return start(request, [this, &request] { return apply(request); });
@@ -171,6 +175,13 @@ private:
         return {};
     }
 
+    void warn_of_unreadable(core::call& request) {
+        const std::set<std::int64_t>& ids = archive_.unreadable();
+        if (std::exchange(reported_unreadable_, ids.size()) == ids.size()) return;
+        const std::string others = ids.size() == 1 ? "" : "; " + std::to_string(ids.size()) + " such messages have been found";
+        request.texts.set(core::whole_call, unreadable_text(*ids.rbegin()) + others);
+    }
+
     core::result<void> apply(core::finish_waiting_call& request) {
         using kind = core::waiting_change::kind;
         std::map<std::int64_t, const core::waiting_change*> by_id;
@@ -217,6 +228,7 @@ private:
     core::mailbox& box_;
     waiting_archive archive_;
     waiting_archive::exclusions taken_;
+    std::size_t reported_unreadable_ = 0;
     std::unique_ptr<replay_claim> claim_;  // only while messages are taken
     task_thread thread_;                   // the last member, so that it ends first
 };

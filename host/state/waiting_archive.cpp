@@ -24,6 +24,12 @@ std::int64_t counter_value(const server_entry& entry) { return base::parse_integ
 
 }  // namespace
 
+std::string unreadable_text(std::int64_t id) {
+    const std::string name = waiting_name(id);
+    return "the waiting message " + name + " is damaged or was written by a newer version of mqbridge, so it and later ones of its key " +
+           "are not sent; `mqbridge dlq give-up " + name + "` makes it a dead letter";
+}
+
 core::result<server_reply> waiting_archive::read(std::vector<server_operation> operations) {
     return server_ ? server_->transact(std::move(operations)) : file_.transact(operations);
 }
@@ -59,9 +65,9 @@ core::result<std::vector<stored_waiting>> waiting_archive::load(std::span<const 
             const std::vector<server_entry>& body = reply->outcomes[stride * i + 1].entries;
             is_valid = !body.empty() && decode_letter(body.front().value, loaded.body);
         }
-        if (!is_valid)
-            return core::failure{core::status::bad_config, "the waiting message " + waiting_name(ids[i]) +
-                                                               " is damaged or was written by a newer version of mqbridge"};
+        if (is_valid) continue;
+        messages.pop_back();
+        unreadable_.insert(ids[i]);
     }
     return messages;
 }
@@ -195,14 +201,18 @@ core::result<std::uint64_t> waiting_archive::change(std::span<const std::int64_t
 
 core::result<std::vector<stored_waiting>> waiting_archive::due_fronts(const std::string& route, const due_request& request,
                                                                       const exclusions& excluded, bool& is_empty) {
-    const auto limit = static_cast<std::uint32_t>(std::min<std::size_t>(excluded.size() + request.max_messages, INT32_MAX));
-    const auto entries = scan(waiting_layout::due, letter_layout::route_prefix(route), "", limit);
-    if (!entries) return entries.error();
-    is_empty = entries->empty();
+    const auto limit =
+        static_cast<std::uint32_t>(std::min<std::size_t>(excluded.size() + unreadable_.size() + request.max_messages, INT32_MAX));
+    const std::string prefix = letter_layout::route_prefix(route);
+    const auto reply = read({{.verb = server_verb::scan, .table = waiting_layout::due, .key = prefix, .limit = limit},
+                             {.verb = server_verb::scan, .table = waiting_layout::behind, .key = prefix, .limit = 1}});
+    if (!reply) return reply.error();
+    const std::vector<server_entry>& entries = reply->outcomes.front().entries;
+    is_empty = entries.empty() && reply->outcomes.back().entries.empty();  // an unreadable message never becomes a front
     std::vector<std::int64_t> ids;
-    for (const server_entry& entry : *entries) {
+    for (const server_entry& entry : entries) {
         if (waiting_layout::last_number(entry.key, 1) > request.now || ids.size() == request.max_messages) break;
-        if (!excluded.contains(id_at_end(entry))) ids.push_back(id_at_end(entry));
+        if (!excluded.contains(id_at_end(entry)) && !unreadable_.contains(id_at_end(entry))) ids.push_back(id_at_end(entry));
     }
     auto fronts = load(ids, parts::head);
     if (!fronts || fronts->empty()) return fronts;
@@ -234,8 +244,12 @@ core::result<std::map<std::uint64_t, std::vector<stored_waiting>>> waiting_archi
     if (!lists) return lists.error();
     auto loaded = load(std::ranges::to<std::vector>(std::views::join(*lists)), parts::head);
     if (!loaded) return loaded.error();
+    const auto is_readable = [this](std::int64_t id) { return !unreadable_.contains(id); };
+    std::set<std::int64_t> reachable;
+    for (const std::vector<std::int64_t>& ids : *lists) reachable.insert(ids.begin(), std::ranges::find_if_not(ids, is_readable));
     std::map<std::uint64_t, std::vector<stored_waiting>> by_key;
-    for (stored_waiting& message : *loaded) by_key[message.head.key].push_back(std::move(message));
+    for (stored_waiting& message : *loaded)
+        if (reachable.contains(message.head.record.id)) by_key[message.head.key].push_back(std::move(message));
     return by_key;
 }
 
@@ -263,21 +277,121 @@ core::result<waiting_archive::due_messages> waiting_archive::find_due(const std:
     }
     auto messages = load(ids, parts::whole);
     if (!messages) return messages.error();
-    due.messages = std::move(*messages);
+    // A body that cannot be decoded leaves a gap in its queue. The next call stops before it.
+    if (std::ranges::none_of(ids, [this](std::int64_t id) { return unreadable_.contains(id); })) due.messages = std::move(*messages);
     return due;
 }
 
 core::result<std::vector<std::uint64_t>> waiting_archive::keys(const std::string& route) {
-    constexpr std::uint32_t keys_per_request = 16384;
     std::vector<std::uint64_t> found;
+    const auto add = [&found](const server_entry& entry) { found.push_back(waiting_layout::last_number(entry.key)); };
+    if (const auto visited = each_entry(waiting_layout::queues, letter_layout::route_prefix(route), add); !visited) return visited.error();
+    return found;
+}
+
+core::result<void> waiting_archive::each_entry(const char* table, const std::string& prefix,
+                                               const std::function<void(const server_entry&)>& visit) {
+    constexpr std::uint32_t entries_per_request = 16384;
     std::string after;
     while (true) {
-        const auto entries = scan(waiting_layout::queues, letter_layout::route_prefix(route), after, keys_per_request);
+        const auto entries = scan(table, prefix, after, entries_per_request);
         if (!entries) return entries.error();
-        for (const server_entry& entry : *entries) found.push_back(waiting_layout::last_number(entry.key));
-        if (entries->size() < keys_per_request) return found;
+        for (const server_entry& entry : *entries) visit(entry);
+        if (entries->size() < entries_per_request) return {};
         after = entries->back().key;
     }
+}
+
+// Its queue is the one that counts a message which is neither behind nor a readable front. Of several, this takes the first.
+core::result<void> waiting_archive::find_key_of_front(waiting_head& front) {
+    const std::string prefix = letter_layout::route_prefix(front.record.route);
+    std::map<std::uint64_t, std::int64_t> unexplained;  // how many messages of each queue have not been found
+    std::vector<std::int64_t> ids;
+    auto visited = each_entry(waiting_layout::queues, prefix, [&](const server_entry& entry) {
+        unexplained[waiting_layout::last_number(entry.key)] = counter_value(entry);
+    });
+    if (!visited) return visited;
+    visited = each_entry(waiting_layout::behind, prefix,
+                         [&](const server_entry& entry) { --unexplained[waiting_layout::last_number(entry.key, 1)]; });
+    if (!visited) return visited;
+    visited = each_entry(waiting_layout::due, prefix, [&ids](const server_entry& entry) { ids.push_back(id_at_end(entry)); });
+    if (!visited) return visited;
+    for (const auto page : std::views::chunk(std::span{ids}, waiting_page_size)) {
+        const auto others = load(page, parts::head);
+        if (!others) return others.error();
+        for (const stored_waiting& other : *others)
+            if (other.head.has_key) --unexplained[other.head.key];
+    }
+    const auto found = std::ranges::find_if(unexplained, [](const auto& queue) { return queue.second > 0; });
+    front.has_key = found != unexplained.end();
+    if (front.has_key) front.key = found->first;
+    return {};
+}
+
+// What the indexes say of a message. Its id is 0 if they do not have it.
+core::result<waiting_head> waiting_archive::head_from_indexes(std::int64_t id) {
+    constexpr std::size_t index_suffix_size = 17;  // the separator, a time or a key, and the id
+    waiting_head head;
+    for (const bool is_behind : {false, true}) {
+        const auto visited = each_entry(is_behind ? waiting_layout::behind : waiting_layout::due, "", [&](const server_entry& entry) {
+            if (id_at_end(entry) != id || entry.key.size() < index_suffix_size) return;
+            head.record.id = id;
+            head.record.route = entry.key.substr(0, entry.key.size() - index_suffix_size);
+            head.has_key = head.is_behind = is_behind;
+            (is_behind ? head.key : head.due_at) = waiting_layout::last_number(entry.key, 1);
+        });
+        if (!visited) return visited.error();
+    }
+    head.record.source = "{}";
+    if (head.record.id == 0 || head.is_behind) return head;
+    if (const auto found = find_key_of_front(head); !found) return found.error();
+    return head;
+}
+
+core::result<void> waiting_archive::salvage(std::int64_t id) {
+    const std::string key = waiting_layout::id_key(id);
+    const auto values = read({{server_verb::get, waiting_layout::heads, key}, {server_verb::get, waiting_layout::bodies, key}});
+    if (!values) return values.error();
+    const std::vector<server_entry>& head = values->outcomes.front().entries;
+    if (head.empty()) return {};
+    const std::vector<server_entry>& bodies = values->outcomes.back().entries;
+    const std::string body = bodies.empty() ? std::string{} : bodies.front().value;
+    stored_waiting current{.version = head.front().version};
+    if (!decode_letter(body, current.body)) {
+        current.body = {};
+        current.body.content.payload = body;
+    }
+    const std::uint64_t size = current.body.content.payload.value_or("").size();
+    if (!decode_letter(head.front().value, current.head) || current.head.record.id != id) {
+        auto indexed = head_from_indexes(id);
+        if (!indexed) return indexed.error();
+        if (indexed->record.id == 0) return {};
+        current.head = std::move(*indexed);
+        current.head.taken = size;
+    }
+    waiting_head readable = current.head;
+    readable.record.size = size;
+    readable.record.error = "its stored form could not be decoded";
+    readable.due_at = INT64_MAX;
+    waiting_transaction transaction;
+    if (readable.is_behind) {  // it was not promoted if the messages before it have left meanwhile
+        queue_map queues{{waiting_layout::queue_key(readable), {}}};
+        if (auto found = read_queues(queues); !found) return found;
+        const auto& [queue_key, queue] = *queues.begin();
+        std::vector<std::int64_t> ids;
+        const auto add = [&ids](const server_entry& entry) { ids.push_back(id_at_end(entry)); };
+        if (auto visited = each_entry(waiting_layout::behind, queue_key, add); !visited) return visited;
+        readable.is_behind = ids.empty() || ids.front() != id || std::ssize(ids) != queue.size;
+        transaction.set_queue(queue_key, queue);
+    }
+    transaction.replace(current, readable);
+    std::vector<server_operation> operations = transaction.take_operations();
+    operations.push_back({server_verb::put, waiting_layout::bodies, key, encode_letter(current.body)});
+    const auto reply = write(std::move(operations));
+    if (!reply) return reply.error();
+    if (!reply->is_committed) return waiting_contention();
+    unreadable_.erase(id);
+    return {};
 }
 
 core::result<std::vector<std::uint64_t>> waiting_archive::empty_keys(const std::string& route, std::span<const std::uint64_t> keys) {
@@ -345,8 +459,8 @@ core::result<void> waiting_archive::rebuild_indexes() {
         for (const server_entry& entry : *entries) {
             const std::int64_t id = id_at_end(entry);
             auto loaded = load({&id, 1}, parts::whole);
-            if (!loaded && loaded.error().what != core::status::bad_config) return loaded.error();
-            if (loaded && !loaded->empty()) {
+            if (!loaded) return loaded.error();
+            if (!loaded->empty()) {
                 whole.push_back(std::move(loaded->front()));
                 last_id = id;
             } else {

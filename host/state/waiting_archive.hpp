@@ -16,9 +16,14 @@ struct waiting_usage {
     std::uint64_t behind = 0;  // of these, the messages that wait for an earlier one of their key
     std::uint64_t bytes = 0;   // as counted against max_bytes
     std::optional<waiting_head> next = {};
+    std::uint64_t in_memory = 0;  // of `count`, the messages that a host has added because they wait in its memory
 };
 
+// As in "the waiting message w17 is damaged …".
+[[nodiscard]] std::string unreadable_text(std::int64_t id);
+
 // Blocks, and is not thread-safe. Any number of them, in any processes, can use one location. It reads no clock.
+// Each function passes over the messages that it cannot decode. They keep their places, so only their own keys wait for them.
 class waiting_archive {
 public:
     enum class parts { head, whole };
@@ -61,6 +66,11 @@ public:
     // Of each route that has waiting messages.
     [[nodiscard]] core::result<std::vector<waiting_usage>> usage_by_route();
 
+    // The ids of the messages that this object has passed over.
+    [[nodiscard]] const std::set<std::int64_t>& unreadable() const noexcept { return unreadable_; }
+    // Makes such a message readable and never due, so that it can be given up. An undecodable body becomes its payload.
+    [[nodiscard]] core::result<void> salvage(std::int64_t id);
+
     // After a recovery that has copied only heads, bodies and the sequence. Drops the messages that lack a part.
     [[nodiscard]] core::result<void> rebuild_indexes();
 
@@ -87,9 +97,15 @@ private:
     [[nodiscard]] core::result<std::map<std::uint64_t, std::vector<stored_waiting>>> followers(std::span<const stored_waiting> fronts,
                                                                                                std::uint32_t max_messages);
 
+    [[nodiscard]] core::result<void> each_entry(const char* table, const std::string& prefix,
+                                                const std::function<void(const server_entry&)>& visit);
+    [[nodiscard]] core::result<waiting_head> head_from_indexes(std::int64_t id);
+    [[nodiscard]] core::result<void> find_key_of_front(waiting_head& front);
+
     std::shared_ptr<state_server> server_;  // replaces the file
     file_tables file_;
     fence fence_;
+    std::set<std::int64_t> unreadable_;
 };
 
 // Empty if the store cannot be read.

@@ -36,6 +36,7 @@ std::string waiting_json(const waiting_usage& usage, const text_filter& clean, s
     const boost::json::value next_attempt = usage.next ? boost::json::value(rfc3339(next.next_attempt(now))) : boost::json::value();
     return boost::json::serialize(boost::json::object{{"count", usage.count},
                                                       {"behind", usage.behind},
+                                                      {"in_memory", usage.in_memory},
                                                       {"bytes", usage.bytes},
                                                       {"next_attempt", next_attempt},
                                                       {"attempts", next.record.attempts},

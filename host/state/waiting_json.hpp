@@ -9,7 +9,7 @@ namespace mqb::state {
 // The members of a dead letter without `class`, and with `behind` and `next_attempt`. With `content`, also those of the message.
 [[nodiscard]] std::string waiting_json(const waiting_head& head, const text_filter& clean, std::uint64_t now,
                                        const letter_content* content = nullptr);
-// {"count", "behind", "bytes"}, and of the message that is due first: "next_attempt", "attempts", "endpoint" and "error".
+// {"count", "behind", "in_memory", "bytes"}, and of the message that is due first: "next_attempt", "attempts", "endpoint" and "error".
 [[nodiscard]] std::string waiting_json(const waiting_usage& usage, const text_filter& clean, std::uint64_t now);
 
 }  // namespace mqb::state

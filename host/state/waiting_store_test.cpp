@@ -4,6 +4,7 @@
 #include "host/state/waiting_transfer.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <deque>
 #include <fstream>
 #include <random>
@@ -232,6 +233,42 @@ TEST_CASE_FIXTURE(waiting_file, "giving up a message that is being sent frees it
     CHECK(route.take(1).empty());
     CHECK(route.finish({{change_kind::reschedule, taken.at(0).id, 1, 99}}).empty());
     CHECK(payloads_of(route.take(1)) == waiting_texts{"second"});
+}
+
+TEST_CASE_FIXTURE(waiting_file, "a message that cannot be decoded holds up only its own key, until it is given up") {
+    for (const char* const table : {waiting_layout::heads, waiting_layout::bodies})
+        for (const std::int64_t damaged : {1, 2}) {
+            CAPTURE(std::string{table});
+            CAPTURE(damaged);
+            const std::filesystem::path own = folder.path() / ("letters" + std::to_string(std::strlen(table)) + std::to_string(damaged));
+            waiting_route route{own};
+            for (const char* const name : {"a1", "a2", "a3", "b1"}) REQUIRE(route.add(name, name[0], 1).empty());
+            REQUIRE(file_tables{own}.transact({{server_verb::put, table, waiting_layout::id_key(damaged), "damaged"}}).has_value());
+            const auto send_all = [&route] {
+                waiting_texts sent;
+                for (int poll = 0; poll < 6; ++poll) {
+                    const auto taken = route.take(1, poll < 3 ? 1 : 10);
+                    sent.append_range(payloads_of(taken));
+                    route.remove(taken);
+                }
+                return sent;
+            };
+            CHECK(send_all() == (damaged == 1 ? waiting_texts{"b1"} : waiting_texts{"a1", "b1"}));
+            CHECK(!route.was_empty);
+            CHECK(waiting_archive{{own}}.list({}, 0, 10).value().back().record.id == 3);
+            CHECK(rename_waiting({own}, "orders", "other").has_error());
+
+            letter_filter named;
+            named.ids = {damaged};
+            CHECK(give_up_waiting({own}, named, 5).value() == 1);
+            const std::string payload = std::string_view{table} == waiting_layout::heads ? "a" + std::to_string(damaged) : "damaged";
+            CHECK(letter_archive::open(own).value().content(1).value()->payload == payload);
+            CHECK(stored(own).at(0).route == "orders");
+            CHECK(send_all() == (damaged == 1 ? waiting_texts{"a2", "a3"} : waiting_texts{"a3"}));
+            CHECK(route.was_empty);
+            CHECK(route.keys().empty());
+            CHECK(waiting_archive{{own}}.usage_by_route().value().empty());
+        }
 }
 
 TEST_CASE_FIXTURE(waiting_file, "a recovery keeps the readable waiting messages in the order of their keys") {

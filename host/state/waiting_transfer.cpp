@@ -11,7 +11,10 @@ namespace {
 
 using waiting_sink = std::function<core::result<void>(std::vector<stored_waiting>& page)>;
 
-core::result<std::uint64_t> drain_waiting(const letter_location& location, const letter_filter& filter, const waiting_sink& write) {
+enum class if_unreadable : std::uint8_t { fail, pass_over };
+
+core::result<std::uint64_t> drain_waiting(const letter_location& location, const letter_filter& filter, if_unreadable policy,
+                                          const waiting_sink& write) {
     constexpr std::uint64_t page_bytes = 4 << 20;
     constexpr std::uint64_t page_messages = 1024;
     const std::uint64_t limit = filter.limit == 0 ? UINT64_MAX : filter.limit;
@@ -21,7 +24,6 @@ core::result<std::uint64_t> drain_waiting(const letter_location& location, const
     while (total < limit) {
         const auto heads = source.list(filter, after, static_cast<std::uint32_t>(std::min(page_messages, limit - total)));
         if (!heads) return heads.error();
-        if (heads->empty()) break;
         std::vector<std::int64_t> ids;
         std::uint64_t bytes = 0;
         for (const waiting_head& head : *heads) {
@@ -31,11 +33,15 @@ core::result<std::uint64_t> drain_waiting(const letter_location& location, const
         }
         auto page = source.load(ids, waiting_archive::parts::whole);
         if (!page) return page.error();
+        if (policy == if_unreadable::fail && !source.unreadable().empty())
+            return core::failure{core::status::bad_config, unreadable_text(*source.unreadable().begin())};
+        if (ids.empty()) break;
+        after = ids.back();
+        std::erase_if(ids, [&source](std::int64_t id) { return source.unreadable().contains(id); });
         total += page->size();
         if (const auto written = write(*page); !written) return written.error();
         const auto removed = source.change(ids, [](waiting_head&) { return waiting_archive::verdict::remove; });
         if (!removed) return removed.error();
-        after = ids.back();
     }
     return total;
 }
@@ -44,7 +50,7 @@ core::result<std::uint64_t> drain_waiting(const letter_location& location, const
 
 core::result<std::uint64_t> move_waiting(const letter_location& from, const letter_location& to) {
     waiting_archive destination{to};
-    return drain_waiting(from, {}, [&destination](std::vector<stored_waiting>& page) {
+    return drain_waiting(from, {}, if_unreadable::fail, [&destination](std::vector<stored_waiting>& page) {
         for (stored_waiting& message : page) message.head.record.id = 0;
         return destination.append(page);
     });
@@ -55,7 +61,7 @@ core::result<std::uint64_t> rename_waiting(const letter_location& location, cons
     waiting_archive destination{location};
     letter_filter filter;
     filter.route = from;
-    return drain_waiting(location, filter, [&](std::vector<stored_waiting>& page) {
+    return drain_waiting(location, filter, if_unreadable::fail, [&](std::vector<stored_waiting>& page) {
         for (stored_waiting& message : page) {
             message.head.record.id = 0;
             message.head.record.route = to;
@@ -65,7 +71,13 @@ core::result<std::uint64_t> rename_waiting(const letter_location& location, cons
 }
 
 core::result<std::uint64_t> give_up_waiting(const letter_location& location, const letter_filter& filter, std::uint64_t now) {
-    return drain_waiting(location, filter, [&](std::vector<stored_waiting>& page) {
+    waiting_archive archive{location};
+    for (const std::int64_t id : filter.ids) {
+        if (const auto loaded = archive.load({&id, 1}, waiting_archive::parts::whole); !loaded) return loaded.error();
+        if (!archive.unreadable().contains(id)) continue;
+        if (const auto salvaged = archive.salvage(id); !salvaged) return salvaged.error();
+    }
+    return drain_waiting(location, filter, if_unreadable::pass_over, [&](std::vector<stored_waiting>& page) {
         std::vector<stored_letter> letters;
         for (stored_waiting& message : page) {
             letter& record = message.head.record;

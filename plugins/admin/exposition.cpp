@@ -167,7 +167,8 @@ private:
     }
 
     void write_waiting() {
-        family("waiting_messages", "gauge", "Messages that wait in the store: for the end of their backoff, or behind their key.");
+        family("waiting_messages", "gauge",
+               "Messages that wait in the store or in memory: for the end of their backoff, or behind their key.");
         for (const route_entry& route : routes_) {
             const value* const waiting = route.status->as_object().if_contains("waiting");
             if (waiting == nullptr) continue;
@@ -176,6 +177,8 @@ private:
             sample({route.label, label("waits_for", "backoff")}, count - behind);
             sample({route.label, label("waits_for", "key")}, behind);
         }
+        each_route("waiting_in_memory_messages", "gauge", "Waiting messages that are in memory, and not acknowledged at their source.",
+                   "/waiting/in_memory");
         each_route("waiting_bytes", "gauge", "Size of the messages that wait in the store.", "/waiting/bytes");
         each_route("next_attempt_time_seconds", "gauge", "Unix time at which the first waiting message is due; absent if none waits.",
                    "/details/next_attempt_seconds");

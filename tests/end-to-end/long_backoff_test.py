@@ -124,6 +124,7 @@ class LongBackoff(routes.Case):
         self.attempt_and_kill()
         (letter,) = json.loads(self.dlq("list", "--json"))
         self.assertIn("Retries exhausted after 2 attempts", letter["error"])
+        self.assertEqual(letter["attempts"], 2)
         self.script("out")
         self.dlq("replay", "routes.json")
         self.assertEqual([payload["passes"] for payload in self.sent("out")], [1, 1, 1])

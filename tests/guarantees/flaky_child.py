@@ -41,7 +41,10 @@ class Child:
     def results(self, messages: list[dict[str, Any]]) -> list[dict[str, str] | None]:
         fcntl.flock(self.log, fcntl.LOCK_EX)
         self.log.seek(self.offset)
-        self.failures.update(attempt.number for attempt in parse(self.log.read()) if not attempt.has_succeeded)
+        logged = self.log.read()
+        if cut := len(logged) - logged.rfind(b"\n") - 1:  # a kill has ended another child within a line
+            self.log.truncate(self.offset + len(logged) - cut)
+        self.failures.update(attempt.number for attempt in parse(logged) if not attempt.has_succeeded)
         is_held = os.path.exists(f"{self.log.name}.held")
         prefix = f"{os.getpid()} {time.time():.6f}"
         results: list[dict[str, str] | None] = []
@@ -58,7 +61,7 @@ class Child:
                     break
         self.log.write("".join(lines).encode())
         self.log.flush()
-        self.offset = self.log.tell()
+        self.offset = self.log.seek(0, os.SEEK_END)
         fcntl.flock(self.log, fcntl.LOCK_UN)
         return results + [FAILURE] * (len(messages) - len(results))
 

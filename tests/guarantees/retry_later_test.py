@@ -170,6 +170,23 @@ class RetryLater(bridge.Case):
         self.assertLessEqual(seen, self.failing)
         self.assertGreaterEqual(len(seen), 0.95 * len(self.failing) if LONG else 1, "the failing messages that were seen in the store")
 
+    if ADAPTER == "amqp":
+
+        def test_a_message_that_waits_in_memory_keeps_its_backoff_across_a_reconnect(self) -> None:
+            output = flaky_child.output(self.folder / "attempts", "failures", is_in_order=False)
+            route = {"input": self.source.input(), "steps": [{"retry": {"initial_interval": "1h"}}], "output": output}
+            self.write("routes.json", promise.route_file({"r": route | {"reconnect_interval": "300ms"}}))
+            self.failing = {0}
+            self.launch()
+            self.send(1)
+            self.wait("the waiting message", lambda: self.status().get("waiting", {}).get("in_memory") == 1, 0.1)
+            self.link.reset()
+            self.wait("its redelivery", lambda: self.status().get("received", 0) > 1, 0.1)
+            self.send(1)
+            self.wait("the next message", lambda: 1 in self.delivered)
+            self.assertEqual([attempt.number for attempt in self.attempts], [0, 1])
+            self.assertEqual(self.status()["waiting"]["in_memory"], 1)
+
     if ADAPTER == "kafka":
 
         def test_a_group_of_two_hosts_keeps_the_order_across_rebalances(self) -> None:

@@ -1,6 +1,8 @@
 """What an operator sees of waiting messages and does with them, in the state directory and on a state server."""
 
+import contextlib
 import json
+import sqlite3
 
 import bridge
 import deployment
@@ -239,7 +241,41 @@ class Operation:
 
 
 class InDirectory(Operation, operations.Case):
-    pass
+    def test_operators_see_and_skip_messages_that_wait_in_memory(self):
+        del self.settings["permanent_state_dir"]
+        self.append(orders("a1", "a2", "b1"))
+        self.serve({"r": self.definition() | {"input": file("in", resume=False)}})
+        self.until(lambda: self.accepted == ["b1"] and self.route_status().get("waiting", {}).get("in_memory") == 2)
+        self.assertRegex(self.command("status"), r"r: 2 waiting in memory \(1 behind their keys\); next attempt in \d+m; attempt 1 .*409")
+        self.assertIn("***", json.loads(self.command("status", "--json"))["routes"]["r"]["waiting"]["error"])
+        self.assertRegex(self.command("dlq", "waiting"), "^r: 2 waiting messages in the host's memory")
+        metrics = self.metrics()
+        self.assertEqual([metrics[f'mqbridge_waiting_messages{{route="r",waits_for="{cause}"}}'] for cause in ("backoff", "key")], [1, 1])
+        self.assertEqual(metrics['mqbridge_waiting_in_memory_messages{route="r"}'], 2)
+        self.assertGreater(metrics['mqbridge_next_attempt_time_seconds{route="r"}'], metrics["mqbridge_start_time_seconds"] + 600)
+
+        front = json.loads(self.command("skip", "r", "--json"))["message"]
+        self.assertIn('"a1"', front["payload"])
+        self.command("skip", "r", front["id"])
+        self.until(lambda: self.accepted == ["b1", "a2"])
+        (letter,) = json.loads(self.command("dlq", "list", "--json"))
+        self.assertEqual((letter["class"], letter["attempts"]), ("skipped", 1))
+        self.wait_for_route(in_flight=0)
+        self.assertEqual(self.route_status()["waiting"]["count"], 0)
+
+    def test_a_message_that_cannot_be_decoded_is_named_and_can_be_given_up(self):
+        self.stop(self.serve_with_two_waiting())
+        (path,) = self.folder.rglob("letters.db")
+        with contextlib.closing(sqlite3.connect(path)) as store, store:
+            store.execute("UPDATE entries SET value = x'00' WHERE name = 'waiting' AND key = ?", [(1).to_bytes(8, "big")])
+        listed = self.bridge("dlq", "waiting")
+        self.assertEqual(listed.returncode, 0)
+        self.assertIn("\nw2 ", listed.stdout)
+        self.assertIn("dlq give-up w1", listed.stderr)
+        self.serve({"r": self.definition()})
+        self.command("dlq", "give-up", "w1")
+        self.until(lambda: self.accepted == ["b1", "a2"])
+        self.assertIn('"a1"', self.command("dlq", "show", 1))
 
 
 class OnServer(Operation, deployment.Case):

@@ -5,6 +5,13 @@
 
 namespace mqb::core {
 
+namespace {
+
+constexpr std::uint64_t first_free_pause_ns = 100'000;
+constexpr std::uint64_t max_free_pause_ns = 500'000'000;
+
+}  // namespace
+
 ordered_retry_publisher::ordered_retry_publisher(publisher& inner, const retry_policy& policy, mailbox& box, timers& clock,
                                                  chain_links* links, std::unique_ptr<retry_handover> handover)
     : passing_publisher(inner), policy_(policy), box_(box), clock_(clock), links_(links), handover_(std::move(handover)) {}
@@ -55,6 +62,7 @@ bool ordered_retry_publisher::ended(one_send& s, status answer) {
     s.collect(answer);
     const bool is_clean = s.is_clean();
     if (!is_clean) hold(s);
+    if (is_clean && !s.upper->messages.empty()) free_pause_ns_ = 0;
     gather_if_idle();
     return is_clean;
 }
@@ -78,6 +86,10 @@ void ordered_retry_publisher::gather() {
     // Where nothing says what has failed, it was the first; what came behind it has not been tried.
     auto unsent = some_failed ? retry_send::unsent::wait : retry_send::unsent::count;
     std::uint64_t due = clock_.now_steady();
+    if (const auto pause_ns = !some_failed && held_.front()->came == status::retry ? take_free_pause() : std::nullopt) {
+        unsent = retry_send::unsent::wait;
+        due = later(due, *pause_ns);
+    }
     jitter_.begin_round();
     for (one_send* s : held_) {
         if (!is_back(s)) continue;
@@ -88,8 +100,16 @@ void ordered_retry_publisher::gather() {
         if (verdict.waits) due = std::max(due, verdict.last_due);
         if (verdict.waits) s->report_wait(links_, policy_, clock_.now_steady());
     }
+    if (give_back && some_failed && handover_) free_pause_ns_ = first_free_pause_ns;
     if (give_back) return give_back_held();
     pause_.start_at(due);
+}
+
+// After a handover, the route sends the other messages at once. An output with its own thread may still be returning the sends behind
+// the failed one, and take the new send for one of them. That is no failure, so it is repeated soon and uses no attempt.
+std::optional<std::uint64_t> ordered_retry_publisher::take_free_pause() {
+    if (free_pause_ns_ == 0 || free_pause_ns_ > max_free_pause_ns) return std::nullopt;
+    return std::exchange(free_pause_ns_, 2 * free_pause_ns_);
 }
 
 bool ordered_retry_publisher::is_some_cancelled() const noexcept {

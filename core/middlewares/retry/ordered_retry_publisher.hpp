@@ -10,6 +10,7 @@
 
 #include <deque>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace mqb::core {
@@ -37,6 +38,7 @@ private:
     void hold(one_send& s);
     void gather_if_idle();
     void gather();
+    [[nodiscard]] std::optional<std::uint64_t> take_free_pause();
     void go_on();
     void send_held();
     void give_back_held();
@@ -57,6 +59,7 @@ private:
     const one_send* cut_ = nullptr;                   // in flight without some of its messages, which nothing may overtake
     bool hurries_ = false;                            // no more pauses
     std::uint32_t in_flight_ = 0;                     // sends with messages
+    std::uint64_t free_pause_ns_ = 0;                 // see take_free_pause; 0: there is none
     std::uint64_t next_ = 0;
     std::deque<one_send*> held_;  // in the order in which they were started
     call_pool<one_send> sends_;

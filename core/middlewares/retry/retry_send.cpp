@@ -2,6 +2,7 @@
 
 #include "core/call_relay.hpp"
 #include "core/chain_links.hpp"
+#include "core/outcome_attempts.hpp"
 #include "core/timers.hpp"
 
 #include <algorithm>
@@ -122,6 +123,7 @@ void retry_send::collect(status answered) {
         const std::uint32_t kept = to.flags & was_uncertain;
         to = answers_[k];
         to.flags |= kept;
+        if (to.sent() == send_result::refused) flag_attempts(to.flags, states_[index_[k]].tries + 1);
     }
     collect_texts(!index_.empty());
 }
@@ -227,6 +229,7 @@ void retry_send::exhaust(std::uint32_t i) {
     o.set(send_result::again);
     o.flags |= exhausted;
     const std::uint32_t tries = states_[i].tries;
+    flag_attempts(o.flags, tries);
     std::string text = "Retries exhausted after " + std::to_string(tries) + (tries == 1 ? " attempt" : " attempts");
     const std::string_view why = upper->texts.best(i);
     if (!why.empty()) (text += ": retryable error: ") += why;

@@ -23,6 +23,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 namespace mqb::host::admin {
 
@@ -124,29 +125,67 @@ bool may_have_waiting(const deployed_route* route) {
     return route->plan.definition.has_stored_messages || (backoff && backoff->place == core::waiting_place::store);
 }
 
-void add_waiting(const std::vector<state::waiting_usage>& usages, const supervisor& routes, const scrubber& clean,
-                 std::vector<route_report>& reports) {
-    const state::text_filter filter = [&clean](std::string_view text) { return clean.clean(text); };
+void add_memory_waits(const core::memory_waits& waits, const std::string& endpoint, state::waiting_usage& usage) {
+    usage.count += waits.count;
+    usage.behind += waits.behind;
+    usage.in_memory = waits.count;
+    if (waits.due_at == 0 || (usage.next && usage.next->due_at <= waits.due_at)) return;
+    state::waiting_head& next = usage.next.emplace();
+    next.due_at = waits.due_at;
+    next.record.attempts = waits.attempts;
+    next.record.endpoint = endpoint;
+    next.masked_error = waits.error;
+}
+
+// What waits in the store and in memory, for each route that can have waiting messages. `stored` is empty if the store was not read.
+std::vector<state::waiting_usage> waiting_by_route(const std::optional<std::vector<state::waiting_usage>>& stored, const supervisor& routes,
+                                                   const std::vector<route_report>& reports) {
+    std::map<std::string_view, const core::memory_waits*> in_memory;
+    for (const route_report& report : reports)
+        if (report.snapshot.in_memory.count != 0) in_memory[report.name] = &report.snapshot.in_memory;
+    std::vector<state::waiting_usage> all;
     for (const deployed_route* route : routes.deployed()) {
-        const auto usage = std::ranges::find(usages, route->name(), &state::waiting_usage::route);
-        if (usage == usages.end() && !may_have_waiting(route)) continue;
-        const auto report = std::ranges::find(reports, route->name(), &route_report::name);
-        if (report == reports.end()) continue;
-        report->waiting = state::waiting_json(usage == usages.end() ? state::waiting_usage{} : *usage, filter, core::wall_time_ns());
+        state::waiting_usage usage{route->name()};
+        if (stored) {
+            const auto found = std::ranges::find(*stored, route->name(), &state::waiting_usage::route);
+            if (found != stored->end()) usage = *found;
+        }
+        if (const auto waits = in_memory.find(route->name()); waits != in_memory.end())
+            add_memory_waits(*waits->second, route->plan.definition.output.path, usage);
+        const std::optional<config::long_backoff_plan>& backoff = route->plan.long_backoff;
+        const bool waits_in_memory = backoff && backoff->place == core::waiting_place::memory;
+        if (usage.count != 0 || waits_in_memory || (stored && may_have_waiting(route))) all.push_back(std::move(usage));
+    }
+    return all;
+}
+
+void add_waiting(const std::vector<state::waiting_usage>& usages, const scrubber& clean, std::vector<route_report>& reports) {
+    const state::text_filter filter = [&clean](std::string_view text) { return clean.clean(text); };
+    for (const state::waiting_usage& usage : usages) {
+        const auto report = std::ranges::find(reports, usage.route, &route_report::name);
+        if (report != reports.end()) report->waiting = state::waiting_json(usage, filter, core::wall_time_ns());
     }
 }
 
-// After add_details.
-void add_waiting_details(const std::vector<state::waiting_usage>& usages, json::object& status) {
-    json::array orphans;
+// Null if the host lacks the route. This and the next two come after add_details.
+json::value* details_of_route(const std::string& name, json::object& status) {
+    json::value* const route = status.at("routes").as_object().if_contains(name);
+    return route != nullptr ? route->as_object().if_contains("details") : nullptr;
+}
+
+void add_next_attempts(const std::vector<state::waiting_usage>& usages, json::object& status) {
     for (const state::waiting_usage& usage : usages) {
-        json::value* const route = status.at("routes").as_object().if_contains(usage.route);
-        json::value* const details = route != nullptr ? route->as_object().if_contains("details") : nullptr;
-        if (details == nullptr)
-            orphans.push_back(json::object{{"route", usage.route}, {"count", usage.count}});
-        else if (usage.next)
+        json::value* const details = details_of_route(usage.route, status);
+        if (details != nullptr && usage.next)
             details->as_object()["next_attempt_seconds"] = usage.next->next_attempt(core::wall_time_ns()) / 1'000'000'000;
     }
+}
+
+void add_orphaned_waiting(const std::vector<state::waiting_usage>& stored, json::object& status) {
+    json::array orphans;
+    for (const state::waiting_usage& usage : stored)
+        if (details_of_route(usage.route, status) == nullptr)
+            orphans.push_back(json::object{{"route", usage.route}, {"count", usage.count}});
     status.at("host").at("details").as_object()["orphaned_waiting"] = std::move(orphans);
 }
 
@@ -262,7 +301,7 @@ std::string replay_request(std::string_view route, const replay_options& options
 std::string host_requests::status() const {
     std::vector<route_report> routes = all_.all_reports();
     for (route_report& route : routes) route.warnings = log_.recent_warnings(route.name);
-    if (const auto& usages = letters_.waiting()) add_waiting(*usages, all_, clean_, routes);
+    add_waiting(waiting_by_route(letters_.waiting(), all_, routes), clean_, routes);
     const std::string text = with_plugins(status_json(host_, routes, clean_), reloads_.plugins(), clean_);
     return with_refused_files(text, reloads_.refused_files(), clean_);
 }
@@ -287,7 +326,8 @@ void host_requests::send_details(const answer& give, bool has_step_metrics) {
             add_details(all.as_object(), all_, reloads_, retention_, usage ? &*usage : nullptr);
             all.at("host").at("details").as_object()["start_seconds"] =
                 std::chrono::duration<double>(host_.since.time_since_epoch()).count();
-            if (const auto& usages = letters_.waiting()) add_waiting_details(*usages, all.as_object());
+            add_next_attempts(waiting_by_route(letters_.waiting(), all_, all_.reports()), all.as_object());
+            if (const auto& usages = letters_.waiting()) add_orphaned_waiting(*usages, all.as_object());
             history_.note_fresh_lags();
             history_.add_rates(all.as_object());
             if (has_step_metrics) all.as_object()["step_metrics"] = step_metrics_json(all_, clean_);

@@ -41,8 +41,9 @@ MQB_WIRE_MEMBERS(core::limiting_part, kind, path, type, percent)
 MQB_WIRE_MEMBERS(core::point_counts, received, passed, skipped, dropped, failed)
 MQB_WIRE_MEMBERS(core::point_summary, path, name, type, counts)
 MQB_WIRE_MEMBERS(core::route_stall, waits_for, since, error, message_id, message_size, remedy, can_skip)
+MQB_WIRE_MEMBERS(core::memory_waits, count, behind, due_at, attempts, error)
 MQB_WIRE_MEMBERS(core::route_snapshot, state, since, cause, totals, in_flight_bytes, seconds, is_quiet, abandoned, next_try, lag, counts,
-                 has_connected, needs_operator, awaits_dead_letters, created, limits, is_idle, points, code, stall)
+                 has_connected, needs_operator, awaits_dead_letters, created, limits, is_idle, points, code, stall, in_memory)
 MQB_WIRE_MEMBERS(config::isolation, max_memory_bytes, hang_timeout, stall_timeout, order_by, input_resumes, shared_files, plugin_dirs,
                  plugin_files, secrets)
 MQB_WIRE_MEMBERS(core::metric_definition, name, type, help, labels, bounds, max_series)

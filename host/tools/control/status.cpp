@@ -103,6 +103,9 @@ std::string waiting_line(const std::string& name, const json::object& route) {
     if (found == nullptr || !found->is_object() || text_at(found->get_object(), "count") == "0") return {};
     const json::object& waiting = found->get_object();
     std::string line = fmt::format("{}: {} waiting", name, text_at(waiting, "count"));
+    const std::string in_memory = text_at(waiting, "in_memory");
+    if (in_memory != "0" && in_memory != "-")
+        line += in_memory == text_at(waiting, "count") ? " in memory" : ", " + in_memory + " in memory";
     if (text_at(waiting, "behind") != "0") line += fmt::format(" ({} behind their keys)", text_at(waiting, "behind"));
     const std::uint64_t now = core::wall_time_ns();
     if (const auto next = read_moment(text_at(waiting, "next_attempt"), now))

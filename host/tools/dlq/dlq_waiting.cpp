@@ -1,7 +1,12 @@
 #include "host/tools/dlq/dlq_waiting.hpp"
 
+#include "core/text/lenient_json.hpp"
 #include "core/wall_time.hpp"
+#include "host/server/admin/client.hpp"
 #include "host/server/admin/credential_mask.hpp"
+#include "host/server/admin/host_requests.hpp"
+#include "host/server/plans/state_option.hpp"
+#include "host/state/state_directory.hpp"
 #include "host/state/waiting_json.hpp"
 #include "host/state/waiting_transfer.hpp"
 #include "host/tools/dlq/dlq_selection.hpp"
@@ -74,6 +79,7 @@ core::result<void> each_waiting_page(const waiting_selection& selection,
         left -= page->size();
         after = page->back().record.id;
     }
+    for (const std::int64_t id : archive.unreadable()) std::cerr << "warning: " << state::unreadable_text(id) << '\n';
     return {};
 }
 
@@ -97,6 +103,29 @@ void print_waiting_rows(const waiting_page& page, bool has_titles, const state::
 }
 
 std::string waiting_count_text(std::uint64_t count) { return fmt::format("{} waiting message{}", count, count == 1 ? "" : "s"); }
+
+// Only a host knows what waits in its memory. Returns a line for each route of the local one that has such messages.
+std::string waits_in_memory(const dlq_waiting_options& options) {
+    namespace lenient = core::lenient;
+    const auto path = find_state_directory(options.place.state_dir, options.place.state_dir_of_file);
+    if (!path || !options.ids.empty()) return {};
+    const auto directory = state::state_directory::visit(*path);
+    if (!directory) return {};
+    const auto answer = admin::ask(directory->socket_file(), admin::status_request(), std::chrono::seconds{3});
+    if (!answer || !*answer) return {};
+    const boost::json::value status = lenient::parse(**answer);
+    std::string lines;
+    for (const auto& route : lenient::members(status, "routes")) {
+        const std::string name = route.key_c_str();
+        const std::uint64_t count = lenient::number(lenient::member(route.value(), "waiting"), "in_memory");
+        if (count == 0 || (!options.filter.route.empty() && options.filter.route != name)) continue;
+        lines += fmt::format(
+            "{0}: {1} in the host's memory, unacknowledged and not listed here; see `mqbridge status` and "
+            "`mqbridge skip {0}`\n",
+            harmless(name), waiting_count_text(count));
+    }
+    return lines;
+}
 
 // An id that is not there is most likely a message that has been sent meanwhile.
 int finish_waiting_change(const dlq_waiting_options& options, std::uint64_t count) {
@@ -125,10 +154,12 @@ int dlq_waiting(const dlq_waiting_options& options) {
         return {};
     });
     if (!listed) return report_waiting_failure(listed.error(), options.place);
+    const std::string in_memory = waits_in_memory(options);
     if (options.json)
-        std::cout << (is_first ? "[]\n" : "\n]\n");
-    else if (is_first)
-        std::cout << "no messages wait in the store; those that wait in place count as in_flight in `mqbridge status`\n";
+        std::cout << (is_first ? "[]\n" : "\n]\n") << std::flush;
+    else if (is_first && in_memory.empty())
+        std::cout << "no messages wait in the store; `mqbridge status` shows those that wait in a host's memory\n";
+    (options.json ? std::cerr : std::cout) << in_memory;
     return std::cout.flush() ? exit_done : exit_failed;
 }
 
@@ -164,6 +195,14 @@ int dlq_give_up(const dlq_waiting_options& options) {
     core::result<std::uint64_t> count = std::uint64_t{0};
     if (selection.location) count = state::give_up_waiting(*selection.location, selection.filter, core::wall_time_ns());
     if (!count) return report_waiting_failure(count.error(), options.place);
+    if (options.ids.empty() && selection.filter.limit == 0) {
+        const auto warn_of_rest = [](state::waiting_archive& archive, const waiting_page& page) -> core::result<void> {
+            for (const state::waiting_head& head : page)
+                if (const auto rest = archive.load({&head.record.id, 1}, state::waiting_archive::parts::whole); !rest) return rest.error();
+            return {};
+        };
+        std::ignore = each_waiting_page(selection, warn_of_rest);  // which names those that cannot be decoded
+    }
     if (options.json)
         std::cout << fmt::format("{{\"given_up\":{}}}\n", *count);
     else
@@ -175,7 +214,11 @@ int dlq_show_waiting(const dlq_show_options& options) {
     const auto location = waiting_location(options.place);
     if (!location) return report_waiting_failure(location.error(), options.place);
     core::result<std::vector<state::stored_waiting>> found = std::vector<state::stored_waiting>{};
-    if (*location) found = state::waiting_archive{**location}.load({&options.id, 1}, state::waiting_archive::parts::whole);
+    if (*location) {
+        state::waiting_archive archive{**location};
+        found = archive.load({&options.id, 1}, state::waiting_archive::parts::whole);
+        if (!archive.unreadable().empty()) found = core::failure{core::status::retry, state::unreadable_text(options.id)};
+    }
     if (!found) return report_waiting_failure(found.error(), options.place);
     const std::string name = state::waiting_name(options.id);
     if (found->empty()) return report_waiting_failure({core::status::retry, "there is no waiting message " + name}, options.place);

@@ -110,6 +110,7 @@ function tableLines(tables) {
 function waitingText(waiting) {
   if (!waiting?.count) return "";
   const parts = [`${whole(waiting.count)} waiting${waiting.behind ? ` (${whole(waiting.behind)} behind their keys)` : ""}`];
+  if (waiting.in_memory) parts.push(`${whole(waiting.in_memory)} in memory, unacknowledged`);
   if (waiting.next_attempt) parts.push(`next attempt at ${new Date(waiting.next_attempt).toLocaleString()}`);
   if (waiting.error) parts.push(`attempt ${waiting.attempts} failed: ${waiting.error}`);
   return parts.join(" · ");

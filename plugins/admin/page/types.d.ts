@@ -24,6 +24,7 @@ interface Stall {
 interface Waiting {
   count: number;
   behind: number;
+  in_memory: number;
   next_attempt: string | null;
   attempts: number;
   error: string | null;
