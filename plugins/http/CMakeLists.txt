@@ -24,6 +24,6 @@ target_include_directories(plugin_http PRIVATE .)
 if(COMMAND mqb_add_test)
     mqb_add_test(http_unit SINGLE_THREADED LABEL unit LIBS mqb::sdk
         SOURCES ../../sdk/lib/http_pages/item_splitter.cpp ../../sdk/lib/http_pages/item_splitter_test.cpp
-            ../../sdk/lib/http_sink/request_window_test.cpp)
+            ../../sdk/lib/http_sink/blame_pace_test.cpp ../../sdk/lib/http_sink/request_window_test.cpp)
     mqb_add_test(http_client_test LABEL unit LIBS mqb::http_client SOURCES ../../sdk/lib/http_client/client_test.cpp)
 endif()

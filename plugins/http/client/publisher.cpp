@@ -27,7 +27,7 @@ public:
 
 private:
     using step = http_sink::step;
-    enum class search_stage : std::uint8_t { unstarted, asks_witness, has_witness, lacks_witness };
+    enum class search_stage : std::uint8_t { unstarted, asks_witness, has_asked };
 
     bool needs_response() const noexcept {
         if (!wants_replies()) return false;
@@ -109,15 +109,13 @@ private:
     }
 
     // As a lookup does, for which a missing resource is an everyday answer.
-    bool asks_own_question() const noexcept {
-        return wants_replies() && !trusted_headers_ && (selects_target() || request.method != "GET");
-    }
+    bool asks_own_question() const noexcept { return wants_replies() && !trusted_headers_ && selects_target(); }
 
     // Any other message may ask the same question.
     bool is_repeatable() const noexcept { return request.method == "GET" && !request.is_stream && !selects_credentials(); }
 
     // A 404 can come from a proxy that has lost its backend. A GET may be repeated, so a URL that has worked can show at once that it
-    // has not: also in an ordered route, and for the last message. Without such a URL, the answer is believed.
+    // has not: also in an ordered route, and for the last message.
     // Returns nothing if the usual rules decide.
     std::optional<step> search_missing_resource() {
         const config& settings = sink_.session_.settings();
@@ -129,17 +127,18 @@ private:
                 if (response.is_success() && is_repeatable()) sink_.found_url_ = request.url;
                 if (!is_missing || settings.is_retryable(status) || std::ranges::contains(settings.reject_statuses, status))
                     return std::nullopt;
-                if (!is_repeatable() || sink_.found_url_.empty() || sink_.found_url_ == request.url)
-                    return step::reject(describe_failure(*this));
+                if (!is_repeatable() || sink_.found_url_.empty() || sink_.found_url_ == request.url) return std::nullopt;
                 own_url_ = std::exchange(request.url, sink_.found_url_);
                 search_ = search_stage::asks_witness;
                 return step::send();
             case search_stage::asks_witness:
                 request.url = own_url_;
-                search_ = response.is_success() ? search_stage::has_witness : search_stage::lacks_witness;
+                suggests_outage = !response.is_success();
+                search_ = search_stage::has_asked;
                 return step::send();
-            case search_stage::has_witness: return is_missing ? std::optional{step::reject(describe_failure(*this))} : std::nullopt;
-            case search_stage::lacks_witness: break;
+            case search_stage::has_asked:
+                if (is_missing && !suggests_outage) return step::reject(describe_failure(*this));
+                break;
         }
         return std::nullopt;
     }

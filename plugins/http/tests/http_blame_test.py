@@ -2,6 +2,7 @@
 
 import collections
 import json
+import re
 import threading
 
 import bridge
@@ -106,6 +107,58 @@ class Blame(web.Case):
                 self.assertEqual([one.target for one in stub.requests if one.target != "/1"], ["/0", "/2", "/3"])
                 self.assertEqual(running.ledgers()["r"]["dead_lettered"], 1)
 
+    def without_witness(self, stub, status, count):
+        """Routes in which no message can pass a failing one. The path of each request begins with the route's name."""
+        get = {"lookup": {"from": {"http": {"url": stub.url + "/get/${payload:n}"}}, "into": "found"}}
+        post = {"lookup": {"from": {"http": {"url": stub.url + "/post"}}, "into": "found", "payload": "${payload:n}"}}
+        shapes = {
+            "ordered": ({"http": {"url": stub.url + "/ordered/${payload:n}"}}, {"require": ["ordered"]}),
+            "joined": ({"http": {"url": stub.url + "/joined", "batch_format": "lines"}}, {"order_by": "${payload:n}"}),
+            "get": (file("get.out"), {"steps": [get], "require": ["ordered"]}),
+            "post": (web.with_steps(file("post.out"), post), {}),
+        }
+        limit = {"max_deliveries": 1} if status == 500 else {}
+        return {
+            name: route(self.append(documents(range(count)), f"{name}{next(self.hosts)}"), target, **limit, **options)
+            for name, (target, options) in shapes.items()
+        }
+
+    def assert_outage_blames_few(self, status):
+        is_over = threading.Event()
+        stub = self.stub(lambda call: call.reply(200 if is_over.is_set() else status, b"1"))
+        definitions = self.without_witness(stub, status, 40)
+        running = self.host("--drain", **definitions)
+
+        def routes_that_wait():
+            counts = collections.Counter((one.target, one.body) for one in stub.requests)
+            return {target.split("/")[1] for (target, _body), count in counts.items() if count > 2}
+
+        # A joined request is halved instead of repeated.
+        self.until(lambda: routes_that_wait() >= set(definitions) - {"joined"} or running.process.poll() is not None)
+        is_over.set()
+        running.end()
+        for name in definitions:
+            ledger = running.ledgers()[name]
+            self.assertEqual(ledger["delivered"] + ledger["dead_lettered"], 40, name)
+            self.assertLess(ledger["dead_lettered"], 35, name)  # 20 failures can be on their way when the outage ends
+
+    def test_an_outage_does_not_dead_letter_the_backlog_where_no_message_can_pass(self):
+        for status in (404, 500):
+            with self.subTest(status=status):
+                self.assert_outage_blames_few(status)
+
+    def test_a_run_of_bad_messages_blocks_no_route(self):
+        for status in (404, 500):
+
+            def refuse_first_five(call, status=status):
+                named = re.findall(r"\d+", call.path + call.seen.body.decode())
+                call.reply(status if min(map(int, named)) < 5 else 200, b"1")
+
+            running = self.host("--drain", **self.without_witness(self.stub(refuse_first_five), status, 7))
+            running.end()
+            outcomes = [(ledger["dead_lettered"], ledger["delivered"]) for ledger in running.ledgers().values()]
+            self.assertEqual(outcomes, [(5, 2)] * 4, running.text)
+
     def test_an_output_repeats_no_earlier_get_after_a_404(self):
         stub = self.stub(lambda call: call.reply(404 if call.path == "/1" else 200))
         self.send(documents(range(3)), {"http": {"url": stub.url + "/${payload:n}", "method": "GET", "concurrency": 1}})
@@ -125,17 +178,23 @@ class Blame(web.Case):
                     self.assertEqual((ledger["delivered"], ledger["dead_lettered"]), (2, 1))
 
     def test_the_stall_report_names_a_message_that_no_success_follows(self):
-        stub = self.stub(lambda call: call.reply(503 if call.path == "/bad" else 404))
+        resources = {"/old": 200}  # it is deleted by its first request
+        stub = self.stub(lambda call: call.reply(503 if call.path == "/bad" else resources.pop(call.path, 404), b"1"))
         bad = documents(["bad"])
+        ordered = {"require": ["ordered"], "batch_size": 1, "max_deliveries": 1}
         running = self.host(
             "--drain",
             output=route(self.append(bad, "first"), {"http": {"url": stub.url}}, max_deliveries=1),
             step=route(self.append(bad, "second"), file("out"), steps=[lookup(stub)], max_deliveries=1),
+            many=route(self.append(bad * 12, "third"), {"http": {"url": stub.url}}, max_deliveries=1),
+            late=route(self.append(bad, "fourth"), web.with_steps(file("late"), lookup(stub)), **ordered),
+            deleted=route(self.append(documents(["old", "new"]), "fifth"), web.with_steps(file("deleted"), lookup(stub)), **ordered),
         )
-        for name, status in (("output", 404), ("step", 503)):
+        for name, status in (("output", 404), ("step", 503), ("many", 404), ("late", 503), ("deleted", 404)):
             self.until(lambda name=name: (self.status(running, name).get("stall") or {}).get("can_skip"))
             stall = self.status(running, name)["stall"]
-            self.assertEqual((stall["waits_for"], stall["message_size"]), (name, len(bad[0])))
+            self.assertIn(stall["waits_for"], [name] if name in ("output", "step") else ["output", "step"])
+            self.assertEqual(stall["message_size"], len(bad[0]))
             self.assertIn(f"reject_statuses: [{status}]", stall["error"])
             self.assertIn(f"mqbridge skip {name} {stall['message_id']}", stall["remedy"])
 

@@ -96,6 +96,8 @@ public:
     // response first.
     void reply(std::uint32_t index, std::string_view payload, const sdk::metadata_block* metadata = nullptr) const;
 
+    bool suggests_outage = false;  // the sink has found that a request which has worked now fails too
+
     std::string body;  // empty at first
     // The body exceeds max_request_bytes.
     bool is_overfull() const noexcept;

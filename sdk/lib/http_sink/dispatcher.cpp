@@ -279,6 +279,7 @@ void dispatcher::adapt_window(const batch& finished) {
 void dispatcher::on_result(batch& current) {
     pause_end_.reset();
     last_status_ = current.response.status;
+    if (current.response.is_success()) pace_.note_success();
     is_unreachable_ = current.response.failure == http_client::fault::not_connected;
     is_overloaded_ = suggests_overload(last_status_) && !history_.is_at_fault(id_of(current, 0));
     adapt_window(current);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "codec/compressor.hpp"
+#include "http_sink/blame_pace.hpp"
 #include "http_sink/circuit_breaker.hpp"
 #include "http_sink/destination_history.hpp"
 #include "http_sink/publisher.hpp"
@@ -167,6 +168,7 @@ private:
     const detail::batch_factory make_batch_;
     circuit_breaker breaker_;
     failure_history history_;
+    blame_pace pace_;
     destination_history destinations_;
     throttled_urls throttled_;
     std::optional<http_client::clock::time_point> pause_end_;  // of the wait for a silent URL; any result ends it

@@ -155,12 +155,13 @@ void dispatcher::decide_doubtful(batch& failed) {
     const sdk::message_id first = first_id_of(failed);
     if (has_callers_ && (!denies_output || breaker_.is_singled_out(first))) return decide_rejected(failed);
     const bool may_find_witness = !requires_order_ && !policy_.keeps_order && !holds_later_messages(failed);
-    // A sink that waits for a response reports a missing resource only if a URL that has worked is missing too.
-    const bool is_proven_outage = failed.wants_replies() && failed.selects_target() && (status == 404 || status == 410);
-    if (!is_denial && !is_proven_outage && !may_find_witness) return decide_rejected(failed);
+    if (!is_denial && !may_find_witness) {
+        if (failed.size() > 1 && !failed.selects_target()) return split(failed, describe_failure(failed));
+        if (pace_.blames(first, failed.suggests_outage)) return reject(failed, describe_failure(failed));
+    }
     note_failed_messages(failed);
-    const bool is_denied_again = is_denial && !denies_output && history_.failures_of(first) > 1 && !breaker_.is_tripped();
-    if (is_denied_again && !may_find_witness) return reject(failed, describe_failure(failed));
+    const bool is_denied_again = is_denial && !denies_output && history_.failures_of(first) > 1;
+    if (is_denied_again && !may_find_witness && pace_.blames(first, breaker_.is_tripped())) return reject(failed, describe_failure(failed));
     if (failed.size() == 1) history_.isolate(first);
     // The second verdict leaves time to notice a server that fails at random.
     if (history_.is_at_fault(first) && history_.note_verdict(first)) return split(failed, describe_failure(failed));
@@ -168,7 +169,7 @@ void dispatcher::decide_doubtful(batch& failed) {
     if (is_denial || !failed.wants_replies()) note_failure(failed, denies_output && !has_callers_);
     const std::string reason = describe_with_remedy(failed);
     report_disconnected(status, reason);
-    if (!is_proven_outage && (has_callers_ || !is_outage(failed)))
+    if (!failed.suggests_outage && (has_callers_ || !is_outage(failed)))
         return conclude(failed, retry_outcome(reason, failed.response.retry_after));
     first_undecided_send(failed).unsent_reason = reason;
     conclude(failed, {.delay = history_.backoff_of(first)});
@@ -187,9 +188,10 @@ void dispatcher::decide_unavailable(const batch& failed) {
     if (status == 429 || awaits_isolation(failed)) return return_unsent(failed, describe_failure(failed));
     const sdk::message_id first = first_id_of(failed);
     const bool may_find_witness = !requires_order_ && !holds_later_messages(failed) && (!policy_.keeps_order || policy_.sends_probes);
-    if (is_outage(failed) && may_find_witness && !has_callers_ && !names_message(status)) {
-        if (!history_.fails_among_successes(first)) {
-            note_failure(failed, false);
+    if (is_outage(failed) && !has_callers_ && !names_message(status)) {
+        const bool is_blamed = may_find_witness ? history_.fails_among_successes(first) : pace_.blames(first, /*suggests_outage=*/false);
+        if (!is_blamed) {
+            if (!failed.wants_replies()) note_failure(failed, false);  // as in decide_doubtful
             return return_unsent(failed, describe_with_remedy(failed), history_.backoff_of(first));
         }
         history_.note_verdict(first);
