@@ -225,10 +225,13 @@ TEST_CASE("a drain fails at its last messages if they use no attempts, but waits
     route.max_deliveries = 3;
     stall_rig rig{route};
     rig.leaf.to_culprit = output_reaction::leave_unsent;
-    bool has_backlog = false;
-    SUBCASE("the last message") {}
-    SUBCASE("a backlog") { has_backlog = true; }
-    CHECK(rig.stall_at(has_backlog ? "xabcdefghi" : "ax", 299).waits_for == wait_reason::output);
+    bool has_backlog = true;
+    SUBCASE("the last message") { rig.source.script = {"ax", "!end"}, has_backlog = false; }
+    SUBCASE("a backlog in the route") { rig.source.script = {"xabcdefghi", "!end"}; }
+    SUBCASE("a backlog in the source") { rig.source.script = {"x"}; }
+    rig.run_seconds(299);
+    REQUIRE(rig.snapshot().stall);
+    CHECK(rig.snapshot().stall->waits_for == wait_reason::output);
     CHECK_FALSE(rig.context.shutdown.has_failed());
     rig.run_seconds(60);
     CHECK(rig.context.shutdown.has_failed() == !has_backlog);

@@ -48,6 +48,8 @@ bool awaits_witness(const front_message& front) {
     return (cause == wait_reason::output || cause == wait_reason::step) && !front.lacks_dead_letters;
 }
 
+bool is_zero(const std::optional<source_lag>& lag) { return lag && lag->messages.value_or(0) == 0 && lag->bytes.value_or(0) == 0; }
+
 std::string stall_summary(const route_stall& stall) {
     return "the message " + stall.message_id + " (" + std::to_string(stall.message_size) + " bytes)" +
            (stall.error.empty() ? "" : ": " + stall.error) + "; " + stall.remedy;
@@ -234,7 +236,10 @@ bool stall_watch::is_given_up_in_time(const front_message& front) const {
 void stall_watch::limit_drain(const front_message& front, observation& seen) {
     const bool has_failed_again = std::exchange(seen.failures, front.failure.failures) != front.failure.failures;
     const bool is_at_fault = front.failure.cause == wait_reason::message;
-    const bool may_be_at_fault = awaits_witness(front) && context_.counters.in_flight.get() <= max_last_messages;
+    const bool has_few_messages = route_.drain && awaits_witness(front) && context_.counters.in_flight.get() <= max_last_messages;
+    if (has_few_messages && !ledger_.leaf_is_at_end()) context_.requests.refresh_lag();
+    // A route whose sends are all taken stops reading, so only the lag can show that its input has no more.
+    const bool may_be_at_fault = has_few_messages && (ledger_.leaf_is_at_end() || is_zero(context_.requests.lag()));
     if (!route_.drain || !(is_at_fault || may_be_at_fault)) return seen.own_since_ns.reset();
     const std::uint64_t now = clock_.now_steady();
     seen.own_since_ns = seen.own_since_ns.value_or(now);
