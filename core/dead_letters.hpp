@@ -45,6 +45,10 @@ struct dead_letter {
     death why = death::refused;
     const failure_note* note = nullptr;
     const message* what = nullptr;
+    // `what` with the mqb.src.* metadata that its input has given on request. A replay must not see that metadata. May be null.
+    const message* located = nullptr;
+
+    [[nodiscard]] const message& with_origin() const noexcept { return located != nullptr ? *located : *what; }
 };
 
 [[nodiscard]] std::string_view to_text(death why) noexcept;

@@ -1,11 +1,13 @@
 #include "core/ledger/dead_letter_metadata.hpp"
 
 #include "core/released_texts.hpp"
+#include "core/text/lenient_json.hpp"
 
 #include <algorithm>
 #include <array>
 #include <deque>
 #include <string>
+#include <vector>
 
 namespace mqb::core {
 
@@ -44,6 +46,18 @@ counted_block dead_letter_metadata(const buffer& metadata, const letter_cause& c
     const std::string located = with_origin(metadata);
     counted_block block = edited({reinterpret_cast<const std::uint8_t*>(located.data()), located.size(), nullptr}, edits);
     return block.get().is_null() ? edited(metadata, edits) : std::move(block);
+}
+
+counted_block with_source_entries(const buffer& metadata, std::string_view origin) {
+    const boost::json::value fields = lenient::parse(origin);
+    if (!fields.is_object()) return {};
+    std::deque<std::string> keys;
+    std::vector<text_edit> edits;
+    for (const boost::json::key_value_pair& field : fields.get_object()) {
+        const std::string& key = keys.emplace_back(route_source_prefix).append(field.key());
+        if (field.value().is_string() && !has_key(metadata, key)) edits.push_back({key, std::string_view{field.value().get_string()}});
+    }
+    return edits.empty() ? counted_block{} : edited(metadata, edits);
 }
 
 }  // namespace mqb::core

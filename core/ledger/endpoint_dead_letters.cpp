@@ -38,7 +38,7 @@ status endpoint_dead_letters::start() {
         const std::string error = std::string{to_text(l.why)} + ": " + l.note->error;
         const std::string route{l.route};
         message& m = letters_.emplace_back(*l.what);
-        counted_block& block = blocks_.emplace_back(dead_letter_metadata(l.what->metadata, {error, route, l.note->last_at}));
+        counted_block& block = blocks_.emplace_back(dead_letter_metadata(l.with_origin().metadata, {error, route, l.note->last_at}));
         if (!block.get().is_null()) m.metadata = block.get();
     }
     outcomes_.assign(letters_.size(), outcome{});

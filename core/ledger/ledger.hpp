@@ -165,6 +165,7 @@ private:
     void stop_for(ledger_batch& b, std::uint32_t index);
     void bury_collected();
     void add_letter(bury_op& op, const entry_place& place, death why);
+    [[nodiscard]] const message* locate(bury_op& op, const entry_place& place, const message& letter);
     void buried(bury_op& op, status answer);
     void book_burial(ledger_batch& b, std::uint32_t index, status answer, bool discards);
 
@@ -257,6 +258,8 @@ private:
     std::unique_ptr<bury_op> dying_;  // what the settle that is being accepted has to bury
     std::vector<std::unique_ptr<bury_op>> burials_;
     std::uint64_t burying_ = 0;
+    control_call origin_call_;
+    bool asks_origin_ = true;             // until the leaf fails to respond at once
     dead_row_ends released_rows_;         // of all messages before the first held batch
     std::uint64_t longest_dead_row_ = 0;  // since the last stop
     bool has_due_ = false;

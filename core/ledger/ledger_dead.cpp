@@ -1,6 +1,7 @@
 // ledger_dead: what becomes of a message that can never be delivered.
 #include "core/broken_record.hpp"
 #include "core/ledger/branch_receipts.hpp"
+#include "core/ledger/dead_letter_metadata.hpp"
 #include "core/ledger/ledger_ops.hpp"
 #include "core/text/quotations.hpp"
 
@@ -129,7 +130,26 @@ void ledger::add_letter(bury_op& op, const entry_place& place, death why) {
     failure_note& note = op.notes.emplace_back(b->redelivery_of(index).note);
     note.error = show_quotations(note.error);
     note.is_past_input_steps = policy_.is_past_input_steps;
-    op.all.push_back({policy_.route, why, &note, what});
+    op.all.push_back({policy_.route, why, &note, what, locate(op, place, *what)});
+}
+
+// Null if the leaf adds nothing. A dead letter never waits for the response.
+const message* ledger::locate(bury_op& op, const entry_place& place, const message& letter) {
+    if (!asks_origin_) return nullptr;
+    const auto batch = reinterpret_cast<std::uintptr_t>(place.batch->leaf);
+    origin_call_.id = "origin";
+    origin_call_.request = R"({"batch":)" + std::to_string(batch) + R"(,"index":)" + std::to_string(place.index) + '}';
+    origin_call_.answer.clear();
+    origin_call_.texts.clear();
+    origin_call_.done = [](call&, status) noexcept {};
+    const status answer = leaf_->control(origin_call_);
+    asks_origin_ = answer != status::pending;
+    if (answer != status::ok) return nullptr;
+    counted_block metadata = with_source_entries(letter.metadata, origin_call_.answer);
+    if (metadata.get().is_null()) return nullptr;
+    message& located = op.records.emplace_back(letter);
+    located.metadata = op.blocks.emplace_back(std::move(metadata)).get();
+    return &located;
 }
 
 void ledger::buried(bury_op& op, status answer) {

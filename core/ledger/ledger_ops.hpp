@@ -47,8 +47,8 @@ struct ledger::bury_op : bury_call {
     std::vector<death> why;
     std::vector<dead_letter> all;
     std::deque<failure_note> notes;    // without the marks of quotations
-    std::deque<counted_block> blocks;  // metadata of broken records without the reason, which the note has
-    std::deque<message> records;       // those records with that metadata
+    std::deque<counted_block> blocks;  // metadata of broken records without the reason, which the note has, or with an origin
+    std::deque<message> records;       // the messages with that metadata
     bool is_running = false;
 };
 

@@ -268,7 +268,7 @@ letter letter_writer::record_of(const core::dead_letter& one, const std::string&
     record.first_at = note.first_at;
     record.last_at = note.last_at;
     record.may_have_arrived = note.may_have_arrived;
-    record.source = source_json(*one.what, note, limits_.needs_handler && limits_.needs_handler(route));
+    record.source = source_json(one.with_origin(), note, limits_.needs_handler && limits_.needs_handler(route));
     record.size = one.what->payload.size;
     return record;
 }

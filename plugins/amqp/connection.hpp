@@ -38,7 +38,8 @@ struct incoming {
     std::size_t returned_from = 0;  // as hash_of_destination
     broker::arrival head;
     std::string body;
-    std::uint32_t consumer = 0;  // the number in the consumer tag of a delivery
+    std::uint32_t consumer = 0;                   // the number in the consumer tag of a delivery
+    std::string exchange = {}, routing_key = {};  // of a delivery
 
     std::size_t size() const noexcept { return body.size() + head.metadata().raw().size; }
 };

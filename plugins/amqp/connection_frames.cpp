@@ -77,6 +77,8 @@ bool connection::take_method(const amqp_method_t& method) {
             const auto& of = as<amqp_basic_deliver_t>(method);
             begin(incoming::kind::delivery, of.delivery_tag, false);
             next_.is_redelivered = of.redelivered;
+            next_.exchange = view_of(of.exchange);
+            next_.routing_key = view_of(of.routing_key);
             if (const std::string_view tag = view_of(of.consumer_tag); tag.starts_with(consumer_tag_prefix))
                 next_.consumer = broker::number_in<std::uint32_t>(tag.substr(consumer_tag_prefix.size())).value_or(0);
             if (config_.source_metadata)

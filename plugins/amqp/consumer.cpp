@@ -21,7 +21,23 @@ sdk::promises consumer::promise(const config& with) {
     return with.broadcasts() ? all : all.acknowledges(sdk::settles::message).keeps_position();
 }
 
+namespace {
+
+support::origin_log::fields describe_origin(const support::origin_log::origin& from) {
+    return {{"amqp_routing_key", std::string{from.topic}},
+            {"amqp_exchange", std::string{from.scope}},
+            {"amqp_delivery_tag", std::to_string(from.position)}};
+}
+
+}  // namespace
+
+void consumer::free_batch(void* raw) {
+    origins_.forget(raw);
+    broker::consumer<std::uint64_t>::free_batch(raw);
+}
+
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == support::origin_log::control_name) return origins_.control(call, describe_origin);
     if (call.name() != sdk::checkpoint_control::name) return broker::consumer<std::uint64_t>::control(call);
     return checkpoints_.start(call, [this](const sdk::checkpoint_request& request) { return stream_.position().handle(request); });
 }
@@ -265,10 +281,12 @@ void consumer::take(sdk::batch& to, std::vector<std::uint64_t>& tags, const sdk:
     for (; !backlog_.empty() && to.takes(call, backlog_.front().body.size()); backlog_.pop_front()) {
         incoming& one = backlog_.front();
         backlog_bytes_ -= one.size();
+        origins_.add(to, {.topic = one.routing_key, .scope = one.exchange, .position = one.tag});
         support::add_arrival(to, one.head, one.body, one.body, one.body.capacity()).delivery_count(delivery_count(one));
         tags.push_back(one.tag);
         unsettled_.insert(unsettled_.end(), one.tag);
     }
+    origins_.keep(to);
     if (!tags.empty()) quiet_.restart();
 }
 

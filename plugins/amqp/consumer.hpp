@@ -7,6 +7,7 @@
 #include "stream_reader.hpp"
 #include "subscription.hpp"
 #include "support/connect_check.hpp"
+#include "support/origin_log.hpp"
 #include "topology.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -22,6 +23,7 @@ public:
           delivers_pending_first_(made.requires_order() && promise(with).has(MQB_ORDERS_ON_REQUEST)),
           is_connect_check_(support::is_connect_check(made)) {}
     sdk::status control(sdk::control_call& call);
+    void free_batch(void* raw);
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
 
@@ -96,6 +98,7 @@ private:
     std::vector<std::uint64_t> rejected_;      // and not written
     std::vector<std::uint64_t> returned_;      // they are requeued when messages are asked for again, or by closing the channel
     broker::pace quiet_;
+    support::origin_log origins_;
     sdk::checkpoint_control checkpoints_;
 };
 

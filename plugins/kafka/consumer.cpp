@@ -116,6 +116,7 @@ std::vector<std::string> consumer::topics_to_read() {
 }
 
 void consumer::free_batch(void* raw) {
+    origins_.forget(raw);
     broker::log_consumer<receipt>::free_batch(raw);
     if (transaction_) post([this] { transaction_->batch_freed(); });
 }
@@ -179,6 +180,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         receipts.push_back({of->lane, next.offset, position});
         if (transaction_) transaction_->record_given(*arrival_.id);
     }
+    origins_.keep(to);
     if (const std::size_t left = rd_kafka_queue_length(records_.get()); 4 * left < 3 * queued_) client_->wake_fetchers(), queued_ = left;
     if (!transaction_) return;
     if (to.size() != 0) transaction_->batch_given();
@@ -244,6 +246,7 @@ sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, 
     if (replaced_ && !of.replacement_id->empty()) arrival_.text("mqb.src.kafka_topic_id", *of.replacement_id);
     if (names_source_ && !mirror_) arrival_.text(broker::keys::origin, of.topic);
     if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
+    origins_.add(to, {.topic = of.topic, .position = offset, .detail = static_cast<std::uint64_t>(of.number)});
     const sdk::added_message message = arrival_.add_to(to, payload).lane(of.lane);
     if (of.settled == of.given) of.settled = from.offset;
     of.given = from.offset + 1;
@@ -358,7 +361,18 @@ std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::comm
 }
 
 // A route that still waits for its output has no partitions, so it reports the lag of the whole group.
+namespace {
+
+support::origin_log::fields describe_origin(const support::origin_log::origin& from) {
+    return {{"kafka_topic", std::string{from.topic}},
+            {"kafka_partition", std::to_string(from.detail)},
+            {"kafka_offset", std::to_string(from.position)}};
+}
+
+}  // namespace
+
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == support::origin_log::control_name) return origins_.control(call, describe_origin);
     const bool is_early_lag = call.name() == "lag" && call.request().find("\"early\"") != std::string_view::npos;
     if (!is_early_lag) return broker::log_consumer<receipt>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {

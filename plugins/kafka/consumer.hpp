@@ -14,6 +14,7 @@
 #include "replaced_topics.hpp"
 #include "rewind_plan.hpp"
 #include "source_retention.hpp"
+#include "support/origin_log.hpp"
 #include "topic_selection.hpp"
 #include "transaction_cycle.hpp"
 
@@ -133,6 +134,7 @@ private:
     bool has_reply_error_ = false;
     bool has_seen_spring_headers_ = false;
     broker::arrival arrival_;
+    support::origin_log origins_;
     broker::omissions left_out_{host()};
     record_writer writer_{host(), config_};
     std::size_t queued_ = 0;  // the most records that waited since the fetchers were woken

@@ -28,7 +28,19 @@ sdk::promises consumer::promise(const config& with) {
     return is_kept ? all.keeps_position() : all.clear(MQB_ACKNOWLEDGES);
 }
 
+namespace {
+
+support::origin_log::fields describe_origin(const support::origin_log::origin& from) { return {{"mqtt_topic", std::string{from.topic}}}; }
+
+}  // namespace
+
+void consumer::free_batch(void* raw) {
+    origins_.forget(raw);
+    broker::consumer<receipt>::free_batch(raw);
+}
+
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == support::origin_log::control_name) return origins_.control(call, describe_origin);
     if (call.name() == sdk::checkpoint_control::name && promise(config_).has(MQB_KEEPS_POSITION)) return record_.control(call);
     return broker::consumer<receipt>::control(call);
 }
@@ -169,6 +181,7 @@ void consumer::check_window() {
 }
 
 void consumer::add(const incoming& message, std::string_view payload, sdk::batch& to) {
+    origins_.add(to, {.topic = message.topic});
     message.head.add_to(to, payload);
     if (config_.overlap_requests) overlap_.add_message(message.head.metadata().get(broker::keys::reply_to).has_value());
     if (message.needs_acknowledgement) check_window();
@@ -194,6 +207,7 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
     if (is_caught_up_) finish_retained();
     expects_receive_ = to.size() <= max_inline_messages;
     receipts.resize(to.size());
+    origins_.keep(to);
     unsettled_ += to.size();
     unacknowledged_ += to.size();
     const std::uint32_t skipped = std::exchange(session_->skipped_retained, 0U);

@@ -6,6 +6,7 @@
 #include "retained_watch.hpp"
 #include "session.hpp"
 #include "support/connect_check.hpp"
+#include "support/origin_log.hpp"
 #include "window_check.hpp"
 
 #include <mqb/sdk/broker/consumer.hpp>
@@ -30,6 +31,7 @@ public:
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
+    void free_batch(void* raw);
 
 private:
     void open() override;
@@ -89,6 +91,7 @@ private:
     bool is_caught_up_ = false;     // the last take found nothing
     bool expects_receive_ = false;  // keeps the socket watched after a take, so that the next receive need not wake the thread
     broker::pace quiet_;
+    support::origin_log origins_;
     broker::source_record record_;
     filter_record filter_record_;
     std::vector<std::string> removed_filters_;  // until the broker has confirmed their removal

@@ -16,6 +16,7 @@ struct incoming {
     broker::arrival head;
     std::string payload;
     bool needs_acknowledgement = false, is_retained = false, is_outside_filters = false;
+    std::string topic = {};
 };
 
 struct property_list {

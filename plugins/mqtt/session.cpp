@@ -355,6 +355,7 @@ void session::take_message(const mosquitto_message& message, const mosquitto_pro
     one.is_outside_filters = !filters_.matches(message.topic);
     if (one.is_outside_filters) check_ownership(message.topic);
     one.is_retained = message.retain;
+    one.topic = message.topic;
     if (message.retain) one.head.flag(retain_key, true);
     if (config_.source_metadata) one.head.any("mqb.src.mqtt_topic", message.topic).number("mqb.src.mqtt_qos", message.qos);
     if (config_.source_metadata) one.head.any(broker::keys::origin, message.topic);

@@ -34,7 +34,23 @@ sdk::promises consumer::promise(const config& with) {
                : all.acknowledges(sdk::settles::message);
 }
 
+namespace {
+
+support::origin_log::fields describe_origin(const support::origin_log::origin& from) {
+    support::origin_log::fields fields{{"nats_subject", std::string{from.topic}}};
+    if (from.position != 0) fields.emplace_back("nats_stream_sequence", std::to_string(from.position));
+    return fields;
+}
+
+}  // namespace
+
+void consumer::free_batch(void* raw) {
+    reader_->origins().forget(raw);
+    broker::log_consumer<receipt>::free_batch(raw);
+}
+
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == support::origin_log::control_name) return reader_->origins().control(call, describe_origin);
     if (call.name() == sdk::checkpoint_control::name && durable_ != nullptr) return durable_->control_checkpoint(call);
     return broker::log_consumer<receipt>::control(call);
 }

@@ -14,6 +14,7 @@ public:
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
+    void free_batch(void* raw);
 
 private:
     void open() override;
@@ -21,7 +22,10 @@ private:
     void serve() override { reader_->serve(); }
     broker::clock::time_point next_idle_turn() noexcept override { return reader_->next_idle_turn(); }
     pollfd watched() override { return reader_->watched(); }
-    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override { reader_->take(to, receipts, call); }
+    void take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) override {
+        reader_->take(to, receipts, call);
+        reader_->origins().keep(to);
+    }
     bool is_drained() override { return reader_->is_drained(); }
     bool record(const receipt& of, const sdk::settle_entry& entry) override;
     void reply(const receipt& /*of*/, sdk::message_view request, sdk::message_view response) override { reader_->reply(request, response); }

@@ -450,7 +450,7 @@ void jetstream_reader::add_message(sdk::batch& to, message received) {
         arrival_.time("mqb.src.nats_timestamp", stored_at);
     }
     if (!arrival_.metadata().get(broker::keys::timestamp)) arrival_.time(broker::keys::timestamp, stored_at);
-    const sdk::added_message added = add_arrival(to, received).delivery_count(delivered.count);
+    const sdk::added_message added = add_arrival(to, received, delivered.sequence).delivery_count(delivered.count);
     if (stamper_) stamper_->stamp(delivered, added);
 }
 

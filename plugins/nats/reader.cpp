@@ -39,7 +39,8 @@ void reader::add_origin(const message& received) {
     arrival_.any(broker::keys::origin, natsMsg_GetSubject(received.get()));
 }
 
-sdk::added_message reader::add_arrival(sdk::batch& to, message& received) const {
+sdk::added_message reader::add_arrival(sdk::batch& to, message& received, std::uint64_t sequence) {
+    origins_.add(to, {.topic = natsMsg_GetSubject(received.get()), .position = sequence});
     return support::add_arrival(to, arrival_, payload_of(received), received, static_cast<std::size_t>(size_of(received)));
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "message.hpp"
+#include "support/origin_log.hpp"
 
 #include <list>
 
@@ -40,6 +41,7 @@ public:
     virtual std::optional<std::uint64_t> lag() { return {}; }
     virtual void try_permissions() {}
     void unsubscribe();
+    support::origin_log& origins() noexcept { return origins_; }
 
 protected:
     // The last requests on a connection, which may be half open or broken.
@@ -58,8 +60,8 @@ protected:
     }
     void count_markers(std::size_t count) const;
     void add_origin(const message& received);
-    // Adds arrival_ with the payload of `received`, which may be null afterwards.
-    sdk::added_message add_arrival(sdk::batch& to, message& received) const;
+    // Adds arrival_ with the payload of `received`, which may be null afterwards. Core NATS has no `sequence`.
+    sdk::added_message add_arrival(sdk::batch& to, message& received, std::uint64_t sequence = 0);
     // Counts the replies whose requester has gone.
     void collect_reply_statuses();
     // The server sends a status to any one subscription that matches, which can be a wildcard of the input.
@@ -79,6 +81,7 @@ private:
     void drop_unreceived_replies(std::size_t count) const;
 
     broker::omissions left_out_{host_};
+    support::origin_log origins_;
     const std::string status_subject_ = config_.inbox(broker::unique_name());
     subscription reply_watch_;  // of status_subject_
     broker::pace replied_;

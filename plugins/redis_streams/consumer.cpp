@@ -55,7 +55,21 @@ sdk::promises consumer::promise(const config& with) {
     return with.resume ? all.acknowledges(sdk::settles::message).keeps_position().set(MQB_GIVES_STAMPS) : all;
 }
 
+namespace {
+
+support::origin_log::fields describe_origin(const support::origin_log::origin& from) {
+    return {{"redis_stream", std::string{from.topic}}, {"redis_id", entry_id{from.position, from.detail}.text()}};
+}
+
+}  // namespace
+
+void consumer::free_batch(void* raw) {
+    origins_.forget(raw);
+    broker::log_consumer<entry_id>::free_batch(raw);
+}
+
 sdk::status consumer::control(sdk::control_call& call) {
+    if (call.name() == support::origin_log::control_name) return origins_.control(call, describe_origin);
     if (call.name() == sdk::checkpoint_control::name && config_.resume) return gaps_.control(call);
     return broker::log_consumer<entry_id>::control(call);
 }
@@ -265,6 +279,7 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
     }
     if (stamper_ && !backlog_.empty() && !held_.empty()) stamper_->begin_batch(*commands_, *held_.begin());
     for (; !backlog_.empty() && to.takes(call, backlog_.front().fields.find(config_.payload_field).text().size()); backlog_.pop()) {
+        origins_.add(to, {.topic = config_.stream, .position = backlog_.front().id.milliseconds, .detail = backlog_.front().id.sequence});
         const sdk::added_message message = add_message(backlog_.front().id, backlog_.front().fields, to);
         if (stamper_) stamper_->stamp(backlog_.front(), message);
         receipts.push_back(backlog_.front().id);
@@ -272,6 +287,7 @@ void consumer::take(sdk::batch& to, std::vector<entry_id>& receipts, const sdk::
     if (to.size() == 0) return;
     if (stamper_) stamper_->finish_batch();
     batch_entries_[&to] = receipts;
+    origins_.keep(to);
     if (!config_.resume) last_read_ = receipts.back().text();
     read_count_ = std::clamp<std::size_t>(wanted_bytes / (to.payload_bytes() / to.size() + 1), 1,
                                           std::min<std::size_t>(4 * read_count_, call.max_messages()));

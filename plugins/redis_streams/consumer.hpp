@@ -8,6 +8,7 @@
 #include "stream_marks.hpp"
 #include "support/duplicate_bound.hpp"
 #include "support/lag_probe.hpp"
+#include "support/origin_log.hpp"
 
 #include <mqb/sdk/broker/adaptive_window.hpp>
 #include <mqb/sdk/broker/guarantee.hpp>
@@ -29,6 +30,7 @@ public:
     ~consumer() override { stop(); }
     static sdk::promises promise(const config& with);
     sdk::status control(sdk::control_call& call);
+    void free_batch(void* raw);
     sdk::status settle(sdk::settle_call& call);
     void cancel(std::uint64_t id);
 
@@ -118,6 +120,7 @@ private:
     std::atomic<bool> has_settled_ = false;
     broker::pace renewed_, checked_;
     broker::arrival head_;
+    support::origin_log origins_;
     broker::omissions left_out_{host()};
     gap_monitor gaps_;
     std::optional<entry_stamper> stamper_;

@@ -35,6 +35,7 @@ mqb_add_python_test(e2e.connections brokers/connections_test.py
 mqb_add_python_test(e2e.links brokers/links_test.py
     PLUGINS dir_spool ibmmq kafka messageq mongodb nats object_store redis_streams zeromq)
 mqb_add_python_test(e2e.broker_pairs brokers/pairs_test.py PLUGINS ${brokers} SHARED amqp kafka)
+mqb_add_python_test(e2e.broker_origins brokers/origins_test.py PLUGINS amqp kafka mqtt nats redis_streams SHARED amqp kafka)
 mqb_add_python_test(e2e.manual_pages brokers/manual_pages_test.py PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(docs.examples ../site/examples.py check $<TARGET_FILE:mqbridge> PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(docs.options ../site/option_tables.py check $<TARGET_FILE:mqbridge> "${PROJECT_SOURCE_DIR}/docs" PLUGINS ${MQB_EVERY_PLUGIN})

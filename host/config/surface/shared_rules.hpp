@@ -35,7 +35,7 @@ inline constexpr std::string_view shared_rules = R"json({
      "when": "route.reads_source or 'reads_source' in route.output",
      "description": "It is on if the route reads such metadata."},
     {"side": "input", "option": "source_metadata", "value": true,
-     "when": "'dlq' in route.steps or 'sends_dead_letters' in route.input",
+     "when": "('dlq' in route.steps or 'sends_dead_letters' in route.input) and 'reads_all_metadata' not in route.input",
      "description": "It is also on if dead letters go to an endpoint."}
   ]
 })json";
