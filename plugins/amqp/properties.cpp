@@ -1,6 +1,7 @@
 #include "properties.hpp"
 
 #include "support/expired_message.hpp"
+#include "support/prefixed_headers.hpp"
 #include "support/repeated_headers.hpp"
 
 namespace mqb::amqp {
@@ -86,7 +87,7 @@ basic& property_writer::of(sdk::message_view message, const broker::addressing* 
         set_text(message_id_key, texts_.emplace_back(sdk::uuid_text(message.id().data())));
     const std::string_view sender_id = broker::plain_id_of(config_, message, config_.message_id_header);
     if (!sender_id.empty()) set_text(message_id_key, sender_id);
-    broker::each_header(
+    support::each_header_with_prefixed(
         config_, dialect, message, left_out_,
         [&](const sdk::metadata_entry& entry) {
             if (address && address->replaces(entry.key())) return true;

@@ -1,6 +1,6 @@
 #include "sidecar.hpp"
 
-#include <algorithm>
+#include "formats/repeated_keys.hpp"
 
 #include <mqb/sdk/json.hpp>
 #include <mqb/sdk/metadata_text.hpp>
@@ -25,12 +25,13 @@ std::string_view read_metadata(const sdk::json_value& from, sdk::metadata_block&
     std::size_t entries = 0;
     for (const sdk::json_member& one : from.members) {
         if (!one.value.is(sdk::json_kind::text)) return "its `metadata` is not an object of strings";
-        if (one.name.starts_with(source_prefix)) continue;
-        if (one.name.empty() || one.name.size() > UINT16_MAX || one.name.find('\0') != std::string::npos)
+        const std::string_view key = formats::restored_key(one.name);
+        if (key.starts_with(source_prefix)) continue;
+        if (key.empty() || key.size() > UINT16_MAX || key.contains('\0'))
             return "a key of its `metadata` is empty, too long or has a zero byte";
-        if (++entries > MQB_META_MAX_ENTRIES || to.buffer().size + one.name.size() + one.value.text.size() + 8 > MQB_META_MAX_SIZE)
+        if (++entries > MQB_META_MAX_ENTRIES || to.buffer().size + key.size() + one.value.text.size() + 8 > MQB_META_MAX_SIZE)
             return "its `metadata` exceeds the limit for a message";
-        to.text(one.name, one.value.text);
+        to.text(key, one.value.text);
     }
     return {};
 }
@@ -77,16 +78,13 @@ void append_sidecar(const mqb_message& message, std::string& to) {
     };
     const sdk::metadata_view block(message.metadata);
     std::string text;
-    for (auto at = block.begin(); at != block.end();) {
-        const sdk::metadata_entry entry = *at;
+    std::string numbered_key;
+    for (const sdk::metadata_entry entry : block) {
         const std::string_view key = entry.key();
-        ++at;
         if (is_private(entry) || (is_null && key == tombstone_key)) continue;
-        // An object holds a key once: the last entry counts.
-        if (std::ranges::any_of(at, block.end(), [key](const sdk::metadata_entry& later) { return later.key() == key; })) continue;
         text.clear();
         sdk::append_text_form(text, entry);
-        append(key, text);
+        append(formats::stored_key(block, entry, numbered_key), text);
     }
     if (is_null) append(tombstone_key, "true");
     to += "}}";

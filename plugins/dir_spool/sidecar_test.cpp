@@ -27,14 +27,15 @@ const std::string head = R"({"message_id":"00000000-0000-0000-0000-000000000007"
 
 }  // namespace
 
-TEST_CASE("id and metadata are written as texts, of repeated keys the last one") {
+TEST_CASE("id and metadata are written as texts, the earlier values of a key under numbered keys") {
     CHECK(written({}) == head + "{}}");
     metadata_block all;
     all.text("a", "x\"\\\n\x01").number("n", -5).flag("f", true).real("r", 0.5).null("none").raw_bytes("b", std::string_view("\xff\0", 2));
     all.time("t", {0, 500'000'000}).json("j", "{\"k\":1}").text("twice", "1").text("twice", "2");
     CHECK(written(all) == head +
                               R"({"a":"x\"\\\n\u0001","n":"-5","f":"true","r":"0.5","none":"","b":"/wA=","t":"1970-01-01T00:00:00.5Z",)" +
-                              R"("j":"{\"k\":1}","twice":"2"}})");
+                              R"("j":"{\"k\":1}","mq_bridge.repeated.0.twice":"1","twice":"2"}})");
+    CHECK(metadata_in(read_sidecar(written(all))).ends_with(";twice=1;twice=2;"));
 }
 
 TEST_CASE("source positions and private types never cross; a null payload is marked") {

@@ -1,6 +1,7 @@
 #include "jms.hpp"
 #include "message.hpp"
 #include "support/expired_message.hpp"
+#include "support/repeated_headers.hpp"
 
 #include <mqb/base/hex.hpp>
 
@@ -55,6 +56,8 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
     const bool is_publication = config_.topic && !question;
     const auto field = [&](const sdk::metadata_entry& entry) {
         if (entry.key().starts_with(dialect.prefix)) return take_own(entry), true;
+        // A message from IBM MQ can have a field and a property of one name, and both are sent.
+        if (!is_from_mq && support::is_replaced_field(message, entry, left_out_)) return true;
         if (const auto time = entry.key() == keys::expiry && !is_addressed ? broker::time_of(entry) : std::nullopt)
             check_expiry(time->ms(), message);
         // A subscriber's copy has a new MsgId and the CorrelId of its subscription, so both travel as properties.
@@ -62,7 +65,11 @@ wire_message& message_writer::of(sdk::message_view message, const MQMD* question
         return (is_addressed && broker::addressing::replaces(entry.key())) || take_canonical(entry, is_from_mq);
     };
     broker::each_header(config_, dialect, message, left_out_, field, [&](std::string_view name, const sdk::metadata_entry& entry) {
-        if (config_.properties) made_.properties.push_back(property_of(name, entry));
+        if (!config_.properties) return;
+        property added = property_of(name, entry);
+        const auto earlier = std::ranges::find(made_.properties, added.name, &property::name);
+        if (earlier != made_.properties.end()) left_out_.add(name, support::repeated_name_reason);  // MQSETMP replaces it
+        made_.properties.push_back(std::move(added));
     });
     const sdk::metadata_block id_header = broker::plain_id_header(config_, message);
     for (const sdk::metadata_entry id : id_header.view())

@@ -1,6 +1,7 @@
 #include "record.hpp"
 
 #include "mirror/origin.hpp"
+#include "support/prefixed_headers.hpp"
 #include "support/repeated_headers.hpp"
 
 #include <mqb/sdk/broker/association.hpp>
@@ -165,7 +166,7 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     };
     if (!has_only_fields) {
         ms.reset();  // another entry can mark the timestamp as a header
-        broker::each_header(naming, dialect, message, left_out_, field, header);
+        support::each_header_with_prefixed(naming, dialect, message, left_out_, field, header);
     }
     const bool is_replay = letter_time && letter_time->ms() == ms;
     const bool is_too_old = ms > 0 && !config_.mirror && expiry_.is_too_old(to, topic, *ms, is_replay);

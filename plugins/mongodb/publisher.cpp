@@ -145,6 +145,7 @@ bool publisher::publish(broker::ticket number, sdk::message_view message) {
     }
     add_to(bulks_[collection], collection, number, stored);
     bytes_ += stored.bytes().size();
+    if (!address) writer_.count_left_out(message);
     return true;
 }
 
@@ -190,6 +191,7 @@ void publisher::add_change(broker::ticket number, sdk::message_view message) try
         bytes_ += write.replacement ? write.replacement->get()->len : write.filter.get()->len;
         changes_.push_back(std::move(write));
     }
+    writer_.count_left_out(message);
 } catch (const sdk::failure& error) {
     if (error.answer != sdk::status::rejected) throw;
     write_changes();

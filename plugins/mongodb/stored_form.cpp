@@ -1,5 +1,8 @@
 #include "stored_form.hpp"
 
+#include "support/prefixed_headers.hpp"
+#include "support/repeated_headers.hpp"
+
 namespace mqb::mongodb {
 
 namespace {
@@ -21,6 +24,14 @@ bool is_wrapped(value stored) {
 
 void require_size(std::size_t bytes, std::size_t limit) {
     if (bytes > limit) throw sdk::rejected(bytes, " bytes exceed the document limit of ", largest_document);
+}
+
+bool has_no_field(const sdk::metadata_entry& /*entry*/) noexcept { return false; }
+
+// The output acts on these entries, so it does not lose them.
+bool describes_change(std::string_view key) noexcept {
+    constexpr std::string_view prefixes[] = {"cdc.", "postgres.", "mysql.", "__debezium."};
+    return std::ranges::any_of(prefixes, [key](std::string_view prefix) { return key.starts_with(prefix); });
 }
 
 // Nothing if the text is not JSON, or has a number that would be read back as {"$numberDecimal": …}.
@@ -54,6 +65,21 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
     return made;
 }
 
+void document_writer::count_left_out(sdk::message_view message) {
+    if (config_.format != form::raw && !config_.applies_changes()) {
+        const auto count_repeated = [&](std::string_view /*name*/, const sdk::metadata_entry& entry) {
+            support::is_replaced_field(message, entry, left_out_);
+        };
+        return broker::each_header(dialect, message, has_no_field, count_repeated);
+    }
+    // Most routes want only the document, so this gives no warning.
+    const auto count = [&](std::string_view name, const sdk::metadata_entry& /*entry*/) {
+        const bool is_document_key = name == keys::key && config_.applies_changes();
+        if (!is_document_key && !describes_change(name)) host_.count("headers_left_out", 1);
+    };
+    broker::each_header({.plain_headers = true}, dialect, message, left_out_, has_no_field, count);
+}
+
 void document_writer::add_id(sdk::message_view message, const std::optional<parsed_json>& parsed) {
     if (const auto number = config_.key.as_integer<std::uint32_t>()) {
         if (!host_.render({number}, message.raw(), text_)) {
@@ -71,12 +97,12 @@ void document_writer::add_id(sdk::message_view message, const std::optional<pars
 // As texts; of repeated ones the last. The answer is its `type`.
 std::optional<std::string> document_writer::add_metadata(sdk::message_view message, const broker::addressing* address) {
     headers_.clear();
-    broker::each_header(
-        dialect, message, [](const sdk::metadata_entry&) { return false; },
-        [&](std::string_view name, const sdk::metadata_entry& entry) {
-            std::erase_if(headers_, [&](const auto& earlier) { return earlier.first == name; });
-            if (name.find('\0') == name.npos && (!address || !address->replaces(name))) headers_.emplace_back(name, entry);
-        });
+    support::each_header_with_prefixed({}, dialect, message, left_out_, has_no_field,
+                                       [&](std::string_view name, const sdk::metadata_entry& entry) {
+                                           std::erase_if(headers_, [&](const auto& earlier) { return earlier.first == name; });
+                                           if (name.find('\0') == name.npos && (!address || !address->replaces(name)))
+                                               headers_.emplace_back(name, entry);
+                                       });
     std::optional<std::string> type;
     metadata_.clear();
     for (const auto& [name, entry] : headers_) {

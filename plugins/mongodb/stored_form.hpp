@@ -14,6 +14,8 @@ public:
     document_writer(sdk::host_ref host, const config& with) : host_(host), config_(with) {}
     // Valid until the next call. With an address it has an `_id` of its own. Throws rejected.
     value of(sdk::message_view message, const broker::addressing* address);
+    // Counts the headers that the document of this message lacks.
+    void count_left_out(sdk::message_view message);
 
 private:
     void add_id(sdk::message_view message, const std::optional<parsed_json>& parsed);
@@ -22,6 +24,7 @@ private:
 
     const sdk::host_ref host_;
     const config& config_;
+    broker::omissions left_out_{host_};
     element_list whole_, metadata_;
     std::vector<std::pair<std::string_view, sdk::metadata_entry>> headers_;
     std::string text_;

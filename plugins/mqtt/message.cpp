@@ -1,6 +1,7 @@
 #include "message.hpp"
 
 #include "support/expired_message.hpp"
+#include "support/prefixed_headers.hpp"
 #include "support/repeated_headers.hpp"
 
 #include <mqb/sdk/broker/endpoint.hpp>
@@ -86,8 +87,8 @@ void write_properties(sdk::message_view from, const broker::addressing* address,
         if (!address && entry.key() == keys::expiry) check_expiry(entry, from, now);
         return add_property(to, entry, from, now);
     };
-    broker::each_header(settings, of_properties, from, left_out, field,
-                        [&](std::string_view name, const sdk::metadata_entry& entry) { add(name, sdk::text_form(entry)); });
+    support::each_header_with_prefixed(settings, of_properties, from, left_out, field,
+                                       [&](std::string_view name, const sdk::metadata_entry& entry) { add(name, sdk::text_form(entry)); });
     sdk::metadata_block own;
     if (address && address->reply_to) own.text(keys::reply_to, *address->reply_to);
     if (address && address->correlation_id) own.raw_bytes(keys::correlation_id, *address->correlation_id);

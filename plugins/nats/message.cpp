@@ -1,5 +1,8 @@
 #include "message.hpp"
 
+#include "received_headers.hpp"
+#include "support/prefixed_headers.hpp"
+
 #include <mqb/sdk/broker/binary_correlation.hpp>
 
 #include <malloc.h>
@@ -20,8 +23,6 @@ constexpr std::string_view empty_header = "mq_bridge.empty";
 constexpr std::string_view server_prefix = "Nats-";
 constexpr std::string_view inert_prefix = "mq_bridge.nats.";
 constexpr const char* bucket_operation = "KV-Operation";
-
-using text_list = broker::owned<const char*, std::free>;
 
 // Empty: it can be a header.
 std::string_view why_no_header(std::string_view name, std::string_view value) {
@@ -68,27 +69,14 @@ bool is_only_marker(const message& received) noexcept { return is_removal_marker
 
 void read_message(const message& from, broker::arrival& to, broker::omissions& left_out) {
     to.clear();
-    const char **names = nullptr, **values = nullptr;
-    int name_count = 0, value_count = 0;
-    const natsStatus status = natsMsgHeader_Keys(from.get(), &names, &name_count);
-    if (status != NATS_OK && status != NATS_NOT_FOUND) left_out.add("*", reason(status));
-    const text_list all_names(names);
-    std::sort(names, names + name_count, std::less<std::string_view>{});  // the client keeps no order; this one is the same each time
-    for (int i = 0; i < name_count; ++i) {
-        if (natsMsgHeader_Values(from.get(), names[i], &values, &value_count) != NATS_OK) {
-            left_out.add(names[i], "the client cannot read it");
-            continue;
-        }
-        const text_list all_values(values);
-        for (const char* value : std::span(values, static_cast<std::size_t>(value_count))) {
-            if (std::string_view(names[i]).starts_with(server_prefix) && std::string_view(value).starts_with(chain_id_prefix)) continue;
-            if (names[i] == empty_header)
-                to.header(dialect, value, "", left_out);
-            else if (names[i] == deduplication)
-                to.any("nats.msg_id", value);
-            else
-                to.header(dialect, names[i], value, left_out);
-        }
+    for (const auto& [name, value] : received_headers(from, left_out)) {
+        if (name.starts_with(server_prefix) && value.starts_with(chain_id_prefix)) continue;
+        if (name == empty_header)
+            to.header(dialect, value, "", left_out);
+        else if (name == deduplication)
+            to.any("nats.msg_id", value);
+        else
+            to.header(dialect, name, value, left_out);
     }
     if (is_removal_marker(from) && is_in_bucket(from) && header_of(from, bucket_operation).empty()) to.text(bucket_operation, "DEL");
     broker::restore_binary_correlation(to);
@@ -115,7 +103,7 @@ message write_message(sdk::message_view from, const std::string& subject, const 
     };
     const auto request_id = request ? request->metadata().get(broker::keys::correlation_id) : std::nullopt;
     if (request_id) add_entry(broker::keys::correlation_id, *request_id);
-    broker::each_header(
+    support::each_header_with_prefixed(
         with, dialect, from, left_out, [](const sdk::metadata_entry&) { return false; },
         [&](std::string_view name, const sdk::metadata_entry& entry) {
             const bool is_replaced = (request && name == broker::keys::reply_to) || (request_id && name == broker::keys::correlation_id);

@@ -22,6 +22,11 @@ std::int64_t number_at(sdk::metadata_view metadata, std::string_view key, std::i
     return entry ? broker::number_of(*entry).value_or(otherwise) : otherwise;
 }
 
+bool describes_frames(std::string_view key) noexcept {
+    constexpr std::string_view keys[] = {parts_key, payload_part_key, binary_parts_key, routing_id_key};
+    return key.starts_with(part_prefix) || broker::is_listed_key(key, keys);
+}
+
 bool is_binary_part(sdk::metadata_view metadata, std::size_t index) {
     const auto list = metadata.get(binary_parts_key);
     const auto is_index = [index](auto number) { return broker::number_in<std::size_t>(std::string_view(number)) == index; };
@@ -168,6 +173,7 @@ void count_left_out(framing format, sdk::message_view message, broker::omissions
     const bool carries_parts = format != framing::raw && format != framing::json;
     const auto field = [&](const sdk::metadata_entry& entry) {
         if (!carries_parts && entry.key().starts_with(part_prefix)) left_out.add(entry.key(), "the formats raw and json send one frame");
+        if (!describes_frames(entry.key())) left_out.add(entry.key(), "names that begin with zeromq. are reserved for the frames");
         return false;
     };
     const auto header = [&](std::string_view name, const sdk::metadata_entry& entry) {

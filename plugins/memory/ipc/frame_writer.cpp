@@ -60,7 +60,7 @@ constexpr std::size_t longest_head = 5;
 constexpr std::size_t min_borrowed_size = 2 << 10;  // a smaller payload is cheaper to copy than to write as a piece of its own
 constexpr std::string_view tombstone = "mqb.kafka.tombstone";
 
-// A map knows a key once and its value as text: of repeated keys the last one counts. Private types and positions stay here.
+// The values as text. A repeated key is written each time, and a reader of maps keeps the last. Private types and positions stay here.
 struct text_entries {
     std::vector<std::pair<std::string_view, std::string>> all;
 
@@ -68,7 +68,7 @@ struct text_entries {
         all.clear();
         for (const sdk::metadata_entry& entry : message.metadata()) {
             if (entry.key().starts_with("mqb.src.") || entry.type() >= 128) continue;
-            put(entry.key(), entry);
+            all.emplace_back(entry.key(), sdk::text_form(entry));
         }
         if (message.is_null()) {
             std::erase_if(all, [](const auto& one) { return one.first == tombstone; });
@@ -79,15 +79,6 @@ struct text_entries {
         std::size_t total = 0;
         for (const auto& [key, value] : all) total += 2 * longest_head + key.size() + value.size();
         return total;
-    }
-
-private:
-    void put(std::string_view key, const sdk::metadata_entry& entry) {
-        // Few keys: a walk. Many: the later of two equal ones wins in every reader of maps.
-        if (all.size() < 64)
-            for (auto& [known, value] : all)
-                if (known == key) return value.clear(), sdk::append_text_form(value, entry);
-        all.emplace_back(key, sdk::text_form(entry));
     }
 };
 

@@ -80,6 +80,16 @@ class Nats(contract.Contract, routes.Case):
             self.assertEqual(self.received(self.server.input(self.name)), ["a", "b"])
         self.assertNotIn("aximum payload", self.server.log())
 
+    def test_an_empty_header_leaves_the_others_intact(self):
+        source, _ = self.prepare()
+        blocks = ["a: \r\nb: x:y \r\n", "b:x:y\r\na:\r\n", "a: \r\nc: \r\nb: x:y\r\nd: \r\n"]
+        for body in ("", "x"):  # the client library parses the headers of an empty message before the input does
+            for block in blocks:
+                self.request(f"{self.name}.all", body, block)
+        usual = {"a": "", "b": "x:y", "timestamp": None}
+        got = [row["metadata"] | {"timestamp": None} for row in self.received(source, "envelope_text")]
+        self.assertCountEqual(got, [usual, usual, usual | {"c": "", "d": ""}] * 2)
+
     def test_deduplicate_and_headers_that_cannot_cross(self):
         self.append([json.dumps({"message_id": 7, "payload": "x", "metadata": {"a": "1", "b": "two\nlines", "c d": "3"}})] * 2)
         running = self.drain(file("in", format="envelope_text"), self.server.output(self.name, deduplicate=True))

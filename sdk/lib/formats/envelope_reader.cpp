@@ -10,6 +10,7 @@
 #include "formats/json/json_string.hpp"
 #include "json/text.hpp"
 #include "plain_envelope.hpp"
+#include "repeated_keys.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -86,8 +87,10 @@ std::optional<metadata_read> read_metadata(std::string_view value, char* to) {
         const auto text = string_inside(member);
         if (!text) return false;
         char* const key_at = read.end + entry_head;
-        char* const value_at = json::put_unescaped(key_at, name);
-        const std::string_view key(key_at, static_cast<std::size_t>(value_at - key_at));
+        const std::string_view stored(key_at, json::put_unescaped(key_at, name));
+        const std::string_view key(key_at, restored_key(stored).size());
+        std::memmove(key_at, stored.data() + stored.size() - key.size(), key.size());
+        char* const value_at = key_at + key.size();
         const std::string_view meaning(value_at, static_cast<std::size_t>(json::put_unescaped(value_at, *text) - value_at));
         if (key.empty() || key.size() > UINT16_MAX || key.find('\0') != std::string_view::npos) return false;
         if (key.starts_with(source_prefix)) return true;

@@ -123,6 +123,16 @@ TEST_CASE("source positions are dropped and other keys ignored") {
     CHECK(r.metadata == "k=v;");
 }
 
+TEST_CASE("numbered keys become the earlier values of a repeated key") {
+    const auto metadata = [](const std::string& members) {
+        return read(record_format::envelope, R"({"message_id":"5","payload":"x","metadata":{)" + members + "}}").metadata;
+    };
+    CHECK(metadata(R"("mq_bridge.repeated.0.a.b":"1","c":"2","mq_bridge.repeated.1.a.b":"","a.b":"3")") == "a.b=1;c=2;a.b=;a.b=3;");
+    CHECK(metadata(R"("mq_bridge.repeated.0.mqb.src.x":"1")") == "");
+    for (const std::string end : {"", "0", "0.", ".a", "0a.b"})
+        CHECK(metadata(R"("mq_bridge.repeated.)" + end + R"(":"1")") == "mq_bridge.repeated." + end + "=1;");
+}
+
 TEST_CASE("no line needs more room than most_room says") {
     std::string line = R"({"message_id":"1","metadata":{)";
     for (int i = 0; i < 100; ++i) line += std::string(i ? "," : "") + '"' + static_cast<char>('a' + i % 26) + R"(":"")";

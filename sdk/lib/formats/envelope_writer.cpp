@@ -11,6 +11,7 @@
 #include <mqb/sdk/message_id.hpp>
 #include "formats/json/json_delimiter.hpp"
 #include "formats/json/json_string.hpp"
+#include "repeated_keys.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -105,16 +106,13 @@ void envelope_writer::append_metadata(sdk::metadata_view block, bool as_bytes, b
         return repaired;
     };
     std::string repaired_key, repaired_value;
-    for (auto at = block.begin(); at != block.end();) {
-        const sdk::metadata_entry entry = *at;
+    std::string numbered_key;
+    for (const sdk::metadata_entry entry : block) {
         const std::string_view key = entry.key();
-        ++at;
         if (is_private(entry) || key == payload_bytes_key || (no_payload && key == tombstone_key)) continue;
-        // JSON holds a key once: the last entry counts.
-        if (std::ranges::any_of(at, block.end(), [key](const sdk::metadata_entry& later) { return later.key() == key; })) continue;
         scratch_.clear();
         sdk::append_text_form(scratch_, entry);
-        append(as_utf8(key, repaired_key), as_utf8(scratch_, repaired_value));
+        append(as_utf8(stored_key(block, entry, numbered_key), repaired_key), as_utf8(scratch_, repaired_value));
     }
     if (no_payload) append(tombstone_key, "true");
     if (as_bytes) append(payload_bytes_key, "1");

@@ -64,7 +64,7 @@ TEST_CASE("what is neither JSON nor text is bytes") {
     CHECK(written(record_format::envelope, std::string_view("\xff\0", 2)) == R"("payload_base64":"/wA="})");
 }
 
-TEST_CASE("metadata are written as text, the last of repeated keys, without what is private") {
+TEST_CASE("metadata are written as text, the earlier values of a key under numbered keys, without what is private") {
     metadata_block m;
     m.text("k", "old")
         .text("mqb.src.path", "x")
@@ -72,7 +72,8 @@ TEST_CASE("metadata are written as text, the last of repeated keys, without what
         .put(MQB_META_NULL, "none", "")
         .text("k", "v\"")
         .put(MQB_META_BOOL, "b", "\1");
-    CHECK(written(record_format::envelope, "x", m) == R"("payload":"x","metadata":{"none":"","k":"v\"","b":"true"}})");
+    CHECK(written(record_format::envelope, "x", m) ==
+          R"("payload":"x","metadata":{"mq_bridge.repeated.0.k":"old","none":"","k":"v\"","b":"true"}})");
     CHECK(written(record_format::envelope_json, "hi", metadata_block{}.text("k", "v")) ==
           R"("payload":[104,105],"metadata":{"k":"v","mq_bridge.payload_bytes":"1"}})");
     CHECK(written(record_format::envelope, "x", metadata_block{}.text("bad\xff", "\xfe")) ==

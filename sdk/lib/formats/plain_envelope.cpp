@@ -2,6 +2,7 @@
 
 #include "formats/json/json_string.hpp"
 #include "record_format.hpp"
+#include "repeated_keys.hpp"
 
 #include <mqb/base/utf8.hpp>
 
@@ -81,6 +82,7 @@ char* read_metadata(strict_text& text, char* to) noexcept {
         if (end == nullptr) return nullptr;
         const std::string_view name(key, static_cast<std::size_t>(value - key));
         if (name.empty() || name.size() > UINT16_MAX || name.starts_with(source_prefix) || name == payload_bytes_key) return nullptr;
+        if (name.starts_with(repeated_key_prefix)) return nullptr;
         if (++entries > MQB_META_MAX_ENTRIES) return nullptr;
         put_entry_head(to, name.size(), static_cast<std::size_t>(end - value));
         to = end;
