@@ -6,7 +6,8 @@ set(MQB_TEST_ENVIRONMENT "MQB_BINARY=$<TARGET_FILE:mqbridge>" "MQB_TEST_PLUGINS=
     "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support" PYTHONDONTWRITEBYTECODE=1)
 
 foreach(name IN ITEMS sdk c-plugin format-plugin plugin-upgrades boundary shapes scripted handlers bad-plugins old-plugins end-to-end compatibility chaos fuzz mqi pams
-        brokers replies guarantees exactly-once operations bindings stateful old-data oracle expressions agreement conversions tooling)
+        brokers replies fidelity guarantees exactly-once operations bindings stateful old-data oracle expressions agreement conversions
+        tooling)
     mqb_add_room(tests/${name})
 endforeach()
 
