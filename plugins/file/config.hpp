@@ -235,7 +235,8 @@ struct config : format_options {
                 .consumer_only()
                 .uri_query()
                 .doc("Adds the metadata `mqb.src.file_path` and `mqb.src.file_record` to each message, and for text also "
-                     "`mqb.src.file_line`."),
+                     "`mqb.src.file_line`. It is off by default only for standard input, a plain copy to a file and a route that reads "
+                     "all of `$meta`."),
             sdk::option("detect_replacement", &config::detect_replacement)
                 .by_default(false)
                 .consumer_only()

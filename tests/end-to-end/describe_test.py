@@ -43,7 +43,7 @@ class Describe(QuietCase):
     def test_describe_states_each_default_as_a_value(self):
         text = self.succeed("describe", "file", "--input", "--all")
         self.assertRegex(self.succeed("describe", "file", "--output", "--all"), r"\n  csv.escape_formulas +boolean +true\b")
-        self.assertRegex(text, r"\n  source_metadata +boolean +true\* .* It is on if the route reads such metadata\.")
+        self.assertRegex(text, r"\n  source_metadata +boolean +true\* .* It is off by default only for standard input, ")
 
     def test_describe_does_not_show_an_exception_as_the_default(self):
         self.assertRegex(self.succeed("describe", "dlq", "--all"), r"\n  keep_order +boolean +false\* ")
