@@ -193,6 +193,8 @@ failure_note send_review::note_of(const flight& sent, std::uint32_t position) co
     note.attempts = result.sent() == send_result::unsent ? 0 : sent.tries_of(position) + std::max(flagged_attempts(result.flags), 1U);
     note.first_at = note.last_at = context_.clock->now_wall();
     if (sent.tries_of(position) > 0 && sent.first_failed_at != 0) note.first_at = sent.first_failed_at;
+    const std::uint64_t before_wait = room_ != nullptr ? room_->first_failed_at({sent.batch, sent.batch_index(position)}) : 0;
+    if (before_wait != 0) note.first_at = before_wait;
     note.may_have_arrived = result.sent() == send_result::uncertain || (result.flags & was_uncertain) != 0;
     note.cause = cause_of(result, answer_);
     return note;

@@ -180,6 +180,11 @@ void memory_shelf::lend(std::uint64_t key, lent_batch& into, std::uint64_t& byte
              bytes < route.batch_bytes);
 }
 
+std::uint64_t memory_shelf::first_failed_at(const batch_place& place) const {
+    const failure_note& note = lent_.at(place.batch)->loans[place.index].position->note;
+    return note.attempts != 0 ? note.first_at : 0;
+}
+
 void memory_shelf::settle(settle_call& request) {
     lent_batch& batch = *lent_.at(request.batch);
     for (std::uint32_t position = 0; position < request.entries.count; ++position) {

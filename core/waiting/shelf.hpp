@@ -26,6 +26,8 @@ public:
 
     // For due batches. A settlement completes at once.
     [[nodiscard]] virtual bool owns(void* batch) const = 0;
+    // When the message first failed, in ns since 1970; 0 if it has only waited behind its key.
+    [[nodiscard]] virtual std::uint64_t first_failed_at(const batch_place& place) const = 0;
     virtual void settle(settle_call& request) = 0;
     virtual void free_batch(void* batch) = 0;
 };

@@ -39,8 +39,10 @@ std::vector<waiting_message> store_client::take_claimed() {
     return std::exchange(claimed_, {});
 }
 
+// Other hosts may keep adding to a shared store.
 bool store_client::is_exhausted() const noexcept {
-    return running_ == operation::none && !is_writing() && claimed_.empty() && (is_store_empty_ || (has_none_due_ && context_.drains()));
+    const bool leaves_some = context_.shutdown.empties_source() || (context_.definition.drain && is_shared());
+    return running_ == operation::none && !is_writing() && claimed_.empty() && (is_store_empty_ || (has_none_due_ && leaves_some));
 }
 
 template <class Call>
@@ -159,6 +161,9 @@ void store_client::on_taken() {
     is_claim_stale_ = false;
     has_none_due_ = claimed_.empty();
     is_store_empty_ = take_call_.is_empty;
+    if (context_.definition.drain && has_none_due_ && !is_store_empty_ && !std::exchange(has_warned_of_drain_, true))
+        context_.warn({}, std::string{"stored messages are not due yet, and the drain "} + (is_shared() ? "does not wait" : "waits") +
+                              " for them; see `mqbridge dlq waiting`, `dlq send-now` and `dlq give-up`");
     if (is_store_empty_ && has_keys()) replace_keys({});
     is_poll_due_ = !claimed_.empty();
     if (is_winding_down_) release_claimed();

@@ -37,7 +37,7 @@ public:
     // Why messages cannot be stored; empty if they can.
     [[nodiscard]] const std::string& obstacle() const noexcept { return obstacle_; }
     [[nodiscard]] bool is_writing() const noexcept { return !origins_.empty() || !changes_.empty() || !finishing_.empty(); }
-    // Nothing is stored, or in a drain nothing is due.
+    // Nothing is stored, or nothing is due and the route does not wait for that.
     [[nodiscard]] bool is_exhausted() const noexcept;
 
     // The route has no flights any more. What is left is written, until a call fails.
@@ -101,6 +101,7 @@ private:
     bool has_none_due_ = false;
     bool has_add_failed_ = false;  // both since the last tick
     bool has_other_failed_ = false;
+    bool has_warned_of_drain_ = false;
     bool is_winding_down_ = false;
     bool has_given_up_ = false;
     posted_callback next_call_{context_.box, [this] { start_next(); }};

@@ -129,6 +129,12 @@ bool stored_shelf::blocks(const batch_place& place, const message& /*subject*/, 
     return owns(place.batch) ? claim_at(place).queue().is_blocked : client_.has_key(key);
 }
 
+std::uint64_t stored_shelf::first_failed_at(const batch_place& place) const {
+    const claimed_place claim = claim_at(place);
+    const failure_note& note = claim.batch->stored[claim.index].note;
+    return note.attempts != 0 ? note.first_at : 0;
+}
+
 void stored_shelf::put(const batch_place& place, const message& subject, waiting_message waiting) {
     waiting.note.is_past_input_steps = !context_.definition.input.middlewares.empty();
     if (context_.links.receipts) waiting.note.receipts = context_.links.receipts->saved(subject.id);

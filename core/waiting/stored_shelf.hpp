@@ -19,6 +19,7 @@ public:
     void put(const batch_place& place, const message& subject, waiting_message waiting) override;
     [[nodiscard]] std::optional<due_batch> take_due() override;
     [[nodiscard]] bool owns(void* batch) const override { return lent_.contains(batch); }
+    [[nodiscard]] std::uint64_t first_failed_at(const batch_place& place) const override;
     void settle(settle_call& request) override { std::ignore = book_->settle(request); }
     void free_batch(void* batch) override;
 

@@ -31,6 +31,7 @@ struct world {
 
     std::map<std::string, int> failures;  // how often a message still fails, by "OUTPUT:NAME"
     bool is_down = false;
+    bool names_messages_when_down = false;
     int returns_after_failure = 0;  // so many sends behind a failure return unsent, as from an output with its own thread
     std::map<std::string, names> attempts, delivered;           // by output
     std::map<std::string, std::vector<std::uint64_t>> seconds;  // of the attempts, by "OUTPUT:NAME"
@@ -119,7 +120,10 @@ public:
     void listen(event_sink* /*sink*/) override {}
     void cancel(call& /*request*/) override {}
     status send(send_call& request) override {
-        if (world_.is_down && !request.messages.empty()) return status::retry;
+        if (world_.is_down && !request.messages.empty()) {
+            if (world_.names_messages_when_down) request.outcomes[0].set(send_result::again);
+            return status::retry;
+        }
         if (returns_ != 0 && !request.messages.empty()) {
             --returns_;
             return status::retry;

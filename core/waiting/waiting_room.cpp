@@ -40,6 +40,11 @@ void waiting_room::free_batch(void* batch) {
     owner->free_batch(batch);
 }
 
+std::uint64_t waiting_room::first_failed_at(const batch_place& place) {
+    const shelf* const owner = owner_of(place.batch);
+    return owner != nullptr ? owner->first_failed_at(place) : 0;
+}
+
 void waiting_room::lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t /*deadline_ns*/) { memory_.end_lanes(lanes); }
 
 void waiting_room::note_received(const message_list& messages) {

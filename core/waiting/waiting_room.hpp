@@ -37,6 +37,8 @@ public:
     [[nodiscard]] std::optional<due_batch> take_due();
 
     [[nodiscard]] bool owns(void* batch) const { return memory_.owns(batch) || (stored_ && stored_->owns(batch)); }
+    // Of a message that has come back from a wait, in ns since 1970; otherwise 0.
+    [[nodiscard]] std::uint64_t first_failed_at(const batch_place& place);
     [[nodiscard]] ledger& ledger_of(void* batch) const { return stored_ && stored_->owns(batch) ? stored_->book() : book_; }
     // Messages fail faster than they are stored, so the input must not be read.
     [[nodiscard]] bool is_backlogged() const noexcept { return stored_ && stored_->client().unstored() >= max_unstored; }

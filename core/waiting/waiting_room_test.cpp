@@ -72,6 +72,7 @@ TEST_CASE("an exhausted message becomes a dead letter that says whether it has p
         REQUIRE(test.dead.size() == 1);
         CHECK(test.dead.front().second.error == "Retries exhausted after 3 attempts: retryable error: not now");
         CHECK(test.dead.front().second.attempts == 3);
+        CHECK(test.dead.front().second.last_at - test.dead.front().second.first_at >= 60'000'000'000);
         CHECK(test.dead.front().second.is_past_input_steps == (place == waiting_place::store));
         CHECK(test.stored.empty());
         CHECK(test.acknowledged == names{"a1"});
@@ -264,6 +265,37 @@ TEST_CASE("an outage stores nothing") {
     test.is_down = false;
     test.wait_s(10);
     CHECK(test.delivered["out"] == names{"a1", "b1"});
+}
+
+TEST_CASE("a send that fails as a whole uses no attempt and no long backoff") {
+    for (const char* output : {"out", "ordered"})
+        for (const bool names_messages : {true, false}) {
+            rig test{waiting_place::store, output};
+            if (!names_messages) test.definition.output.middlewares.front().config = R"({"initial_interval":90000,"max_interval":90000})";
+            test.is_down = true;
+            test.names_messages_when_down = names_messages;
+            test.start();
+            test.feed({"a1", "b1"});
+            test.wait_s(70);
+            test.is_down = false;
+            test.wait_s(11);
+            CHECK(std::ranges::is_permutation(test.delivered[output], names{"a1", "b1"}));
+            CHECK(test.dead.empty());
+        }
+}
+
+TEST_CASE("a drain waits for the messages that an earlier run has stored") {
+    rig test{waiting_place::store};
+    test.failures["out:a1"] = 1;
+    test.start();
+    test.feed({"a1"});
+    test.is_source_finite = test.definition.drain = test.definition.has_stored_messages = true;
+    test.restart();
+    test.wait_s(10);
+    CHECK(test.running->state() == route_state::draining);
+    test.wait_s(12);
+    CHECK(test.running->state() == route_state::completed);
+    CHECK(test.delivered["out"] == names{"a1"});
 }
 
 TEST_CASE("later messages of a waiting key wait behind it, also after a restart, while other keys flow") {

@@ -3,6 +3,8 @@
 #include "core/call_relay.hpp"
 #include "core/chain_links.hpp"
 #include "core/outcome_attempts.hpp"
+#include "core/route.hpp"
+#include "core/route/retry_order.hpp"
 #include "core/timers.hpp"
 
 #include <algorithm>
@@ -196,14 +198,17 @@ retry_send::verdict retry_send::judge(const retry_policy& policy, std::uint64_t 
 
 void retry_send::report_wait(chain_links* links, const retry_policy& policy, std::uint64_t now) const {
     const auto [index, cause] = front_of(upper->outcomes, came);
-    if (links == nullptr || states_[index].tries == 0) return;
-    const setback failure{.cause = cause, .error = std::string{upper->texts.best(index)}, .is_limited = policy.fails_when_exhausted};
+    if (links == nullptr || (states_[index].tries == 0 && states_[index].outages == 0)) return;
+    const setback failure{.cause = cause,
+                          .error = std::string{upper->texts.best(index)},
+                          .is_limited = policy.fails_when_exhausted && states_[index].outages == 0};
     links->on_inner_retry(upper->messages[index], failure, std::max(states_[index].due, now) - now);
 }
 
 void retry_send::failed(std::uint32_t i, const retry_policy& policy, std::uint64_t now, jitter_source& jitter) {
     // The output has failed as a whole, which must not make a dead letter. The route sends the message again.
     if (policy.fails_when_exhausted && upper->outcomes[i].sent() == send_result::unsent) return;
+    if (waits_for_output(i, policy, now)) return;
     try_state& t = states_[i];
     if (t.tries++ == 0) t.first_at = sent_at_;
     outcome& o = upper->outcomes[i];
@@ -222,6 +227,18 @@ void retry_send::failed(std::uint32_t i, const retry_policy& policy, std::uint64
     o.set(send_result::refused);
     o.flags &= ~exhausted;
     o.number = 0;
+}
+
+// A message cannot leave for a failure of the whole output, and a long backoff in this send would outlast the outage. So such a failure
+// uses no attempt, and has the route's short backoff.
+bool retry_send::waits_for_output(std::uint32_t i, const retry_policy& policy, std::uint64_t now) {
+    try_state& t = states_[i];
+    const outcome& o = upper->outcomes[i];
+    if (handover == nullptr || (came == status::ok && o.sent() != send_result::unsent)) return false;
+    if (policy.pause(t.tries + 1, 0) <= to_ns(longest_short_backoff)) return false;
+    t.due = later(now, std::max(backoff_after(t.outages++), o.number));
+    t.waits = true;
+    return true;
 }
 
 void retry_send::exhaust(std::uint32_t i) {

@@ -91,6 +91,7 @@ struct retry_send : send_call {
 private:
     struct try_state {
         std::uint32_t tries = 0;
+        std::uint32_t outages = 0;  // failures that have used no attempt
         bool waits = false;
         bool may_leave = false;  // its last failure allows a handover
         bool leaves = false;     // the route sends it again when it is due
@@ -102,6 +103,7 @@ private:
     [[nodiscard]] bool recall(std::uint64_t now, bool keeps_order);
     void collect_texts(bool is_part);
     void failed(std::uint32_t i, const retry_policy& policy, std::uint64_t now, jitter_source& jitter);
+    [[nodiscard]] bool waits_for_output(std::uint32_t i, const retry_policy& policy, std::uint64_t now);
     void exhaust(std::uint32_t i);
     void add(const message& m, std::uint32_t attempt);
 

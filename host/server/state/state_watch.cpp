@@ -195,18 +195,19 @@ void state_watch::write_shared_record() {
     });
 }
 
-// This is no warning, because several route files may take turns with one state directory.
+// Dead letters get no warning, because several route files may take turns with one state directory. Waiting messages are still owed.
 void state_watch::report_orphans() const {
     if (shared_.server && (!is_server_read_ || has_committed_)) return;
+    for (const std::string& route : shared_.server ? routes_with_waiting() : state::routes_with_waiting({letters_file_}))
+        if (!current_.routes.contains(route))
+            warn(fmt::format(R"(the waiting messages of "{0}" have no route, and are not sent; if it was renamed, stop the host and run )"
+                             "`mqbridge state move FILE --from-route {0} --to-route NAME`, or else see `mqbridge dlq waiting`",
+                             route));
     if (log_.lowest() > core::log_level::info) return;
     for (const std::string& route : routes_with_letters({letters_file_, shared_.server}))
         if (!current_.routes.contains(route))
             log_.write(core::log_level::info, "", "",
                        fmt::format(R"(the dead letters of "{}" have no route; see `mqbridge state list`)", route));
-    for (const std::string& route : shared_.server ? routes_with_waiting() : state::routes_with_waiting({letters_file_}))
-        if (!current_.routes.contains(route))
-            log_.write(core::log_level::info, "", "",
-                       fmt::format(R"(the waiting messages of "{}" have no route, and are not sent; see `mqbridge state list`)", route));
 }
 
 void state_watch::warn(const std::string& text) const { log_.write(core::log_level::warning, "", "", text); }
