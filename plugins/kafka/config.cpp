@@ -52,6 +52,26 @@ void check_repeated_properties(const config& settings) {
     if (settings.compression) refuse("compression", {"compression.type", "compression.codec"});
 }
 
+// Rewrites \d and (?:, which users know from Java's clients. librdkafka would read the first as the letter, and refuse the second.
+std::string as_posix_pattern(std::string_view rest) {
+    std::string result;
+    const auto rewrite = [&](std::string_view from, std::string_view to) {
+        if (!rest.starts_with(from)) return false;
+        rest.remove_prefix(from.size());
+        result += to;
+        return true;
+    };
+    int bracket_depth = 0;  // 2 within [[:alpha:]]
+    while (!rest.empty()) {
+        if (rewrite("\\d", bracket_depth > 0 ? "0-9" : "[0-9]") || (bracket_depth == 0 && rewrite("(?:", "("))) continue;
+        if (rest.front() == '[') ++bracket_depth;
+        if (rest.front() == ']' && bracket_depth > 0) --bracket_depth;
+        const std::string_view token = rest.substr(0, rest.front() == '\\' ? 2 : 1);
+        rewrite(token, token);
+    }
+    return result;
+}
+
 }  // namespace
 
 bool is_topic_name(std::string_view name) noexcept {
@@ -70,8 +90,12 @@ std::vector<std::string> config::topics() const {
     if (topic.has_tokens() || (topic.empty() && topic.list.empty())) return {};
     std::vector<std::string> all = topic.list;
     if (all.empty()) all = topic.starts_with('^') ? topic.names() : broker::split(topic, ',');
-    for (const std::string& name : all)
-        if (!name.starts_with('^')) check_name("topic", name);
+    for (std::string& name : all) {
+        if (name.starts_with('^'))
+            name = as_posix_pattern(name);
+        else
+            check_name("topic", name);
+    }
     return all;
 }
 

@@ -46,6 +46,15 @@ bool is_removal_marker(const message& received) noexcept {
 
 bool is_in_bucket(const message& received) noexcept { return std::string_view(natsMsg_GetSubject(received.get())).starts_with("$KV."); }
 
+// A bucket's client purges a key with both headers, and only Nats-Rollup makes the server erase the earlier values.
+bool purges_key(sdk::message_view from, std::string_view subject) {
+    const bool is_for_bucket = subject.starts_with("$KV.") || subject.contains(".$KV.");  // the second has the prefix of a domain
+    if (!is_for_bucket) return false;
+    const auto operation = from.metadata().get(bucket_operation);
+    const auto rollup = from.metadata().get("Nats-Rollup");
+    return operation && operation->value() == "PURGE" && rollup && rollup->value() == "sub";
+}
+
 // A binary id, such as a small integer, can happen to be UTF-8.
 bool is_binary_id(const sdk::metadata_entry& id) {
     if (id.as_bytes()) return !id.value().empty();
@@ -109,6 +118,7 @@ message write_message(sdk::message_view from, const std::string& subject, const 
             const bool is_replaced = (request && name == broker::keys::reply_to) || (request_id && name == broker::keys::correlation_id);
             if (!is_replaced) add_entry(name, entry);
         });
+    if (purges_key(from, subject) && natsMsgHeader_Add(made, "Nats-Rollup", "sub") != NATS_OK) throw std::bad_alloc();
     if (broker::is_tombstone(from)) add(broker::keys::tombstone, "true");
     broker::each_id_header(with, from, with.message_id_header, add);
     if (with.deduplicate && from.has_id() && !from.metadata().get(deduplication))

@@ -39,7 +39,8 @@ pollfd consumer::watched() {
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
     for (; (has_next_ = has_next_ || read_next()) && to.takes(call, reader_.payload.size()); has_next_ = false) {
         if (config_.is(pattern::router) && !config_.ack) reader_.head.any(routing_id_key, current_->way_back[0]);
-        if (topic_ && config_.source_metadata) reader_.head.any(broker::keys::origin, *topic_);
+        const bool is_dead_letter = !reader_.head.fault().empty();  // it is the only copy of the frames
+        if (topic_ && (config_.source_metadata || is_dead_letter)) reader_.head.any(broker::keys::origin, *topic_);
         add_message(to);
         if (receipts.emplace_back(current_)) ++current_->unsettled;
     }
@@ -99,8 +100,8 @@ void consumer::begin_plain(frame_views body, std::size_t skipped) {
     const int wanted = *config_.payload_frame;
     const std::ptrdiff_t index = wanted < 0 ? std::ssize(body) + wanted : wanted;
     if (index < 0 || index >= std::ssize(body))
-        return reader_.begin_broken(body.subspan(skipped),
-                                    sdk::join("payload_frame is ", wanted, ", but a message has only ", body.size(), " frames"));
+        return reader_.begin_broken(body.subspan(skipped), sdk::join("payload_frame is ", wanted, ", but a message has only ", body.size(),
+                                                                     body.size() == 1 ? " frame" : " frames"));
     if (index == 0) skipped = 0;
     reader_.begin(config_.format, body.subspan(skipped), static_cast<std::size_t>(index) - skipped);
 }

@@ -222,6 +222,16 @@ class Kafka(contract.Contract, routes.Case):
         self.stop(running)
         self.assertEqual(set(self.lines()), {"new"})
 
+    def test_a_pattern_can_have_the_digits_and_groups_of_java(self):
+        self.name += "-17x2"
+        self.topic()
+        self.produce(["found"])
+        pattern = "^(?:" + self.name.replace("-17x2", r")-\d+[[:alpha:]\d]{2}$")
+        running = self.host(r=route(self.server.input(pattern, group=self.name), file("out")))
+        self.until(lambda: running.wait_a_moment() and self.lines())
+        self.stop(running)
+        self.assertEqual(self.lines(), ["found"])
+
     def placed(self, topic):
         """Of each record: partition, key and value."""
         consumer, found = self.reader(), []

@@ -103,6 +103,27 @@ class Features(nats_case.Case):
         rows = self.received(self.source(stream=f"KV_{self.name}"), "envelope_text")
         self.assertEqual([(row["payload"], row["metadata"].get("KV-Operation")) for row in rows], [("", "DEL"), ("new", None)])
 
+    def test_a_purge_erases_the_values_of_its_key_in_the_copy_of_a_bucket(self) -> None:
+        origin, copy = self.name, f"{self.name}-copy"
+        for bucket in (origin, copy):
+            self.administer(lambda api, bucket=bucket: api.create_key_value(bucket=bucket, history=5))
+        self.put(f"$KV.{copy}.other", "kept", {})
+        source = self.source(stream=f"KV_{origin}", subject=f"$KV.{origin}.>")
+        target = {"nats": {"url": self.server.url(), "stream": f"KV_{copy}", "subject": f"$KV.{copy}.key"}}
+
+        async def purge(api: Any) -> None:
+            await (await api.key_value(origin)).purge("key")
+
+        async def values(api: Any, key: str) -> list[bytes]:
+            return [entry.value or b"" for entry in await (await api.key_value(copy)).history(key)]
+
+        self.put(f"$KV.{origin}.key", "secret", {})
+        self.drain(source, target)
+        self.assertEqual(self.administer(lambda api: values(api, "key")), [b"secret"])
+        self.administer(purge)
+        self.drain(source, target)
+        self.assertEqual([self.administer(lambda api, key=key: values(api, key)) for key in ("key", "other")], [[b""], [b"kept"]])
+
     def create_prioritized_consumer(self, policy: str) -> None:
         settings = {"durable_name": policy, "ack_policy": "explicit", "priority_policy": policy, "priority_groups": ["jobs"]}
         self.call(f"CONSUMER.CREATE.{self.name}.{policy}", {"stream_name": self.name, "config": settings})

@@ -211,11 +211,13 @@ class Peers(routes.Case):
         self.feed(FEED, [b"tx", b"body"])
         self.assertIn("3 frames; set payload_frame", self.errors_of(running, 1)[0])
         self.until(lambda: self.lines() == ["body"])
+        letter = self.bridge("dlq", "show", self.dead_letters(running)[0]["id"], "--json", "--state-dir", running.state)
+        self.assertEqual(json.loads(letter.stdout)["source"].get("mqb.src.topic"), FEED[0].decode())
 
     def test_payload_frame_names_the_payload_and_an_output_rebuilds_the_frames(self) -> None:
         running = self.run_route(plain("sub", listen=self.front, payload_frame=1), file("out", format="envelope"))
         self.feed(FEED, [b"short"])
-        self.assertIn("only 1 frames", self.errors_of(running, 1)[0])
+        self.assertIn("only 1 frame", self.errors_of(running, 1)[0])
         self.until(self.lines)
         self.stop(running)
         parts = {"zeromq.parts": "2", "zeromq.payload_part": "0", "zeromq.part.1": "KQAA/w==", "zeromq.binary_parts": "1"}
