@@ -57,3 +57,15 @@ TEST_CASE("evidence of an outage delays the blame, but not for ever") {
     route.pace.note_success();
     CHECK(route.seconds_until_blamed(0, /*suggests_outage=*/true) == 256);
 }
+
+TEST_CASE("a failure spreads only among messages that wait side by side, and evidence of an outage suspends an earlier blame") {
+    paced_route route;
+    for (std::uint8_t message = 0; message < 20; ++message) route.seconds_until_blamed(message);
+    CHECK_FALSE(route.pace.has_spread());
+    for (std::uint8_t message = 20; message < 29; ++message) route.fail(message);
+    CHECK(route.pace.has_spread());
+    CHECK(route.seconds_until_blamed(0, /*suggests_outage=*/true) == 256);
+    CHECK(route.fail(0, /*suggests_outage=*/true));
+    route.pace.note_success();
+    CHECK_FALSE(route.pace.has_spread());
+}

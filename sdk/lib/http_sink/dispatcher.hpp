@@ -147,10 +147,11 @@ private:
     bool is_outage(const batch& failed) const;
     bool waits_in_outage() const noexcept { return policy_.waits_in_outage || session_.settings().wait_in_outage; }
     void note_failed_messages(const batch& failed);
+    bool blames_without_witness(const batch& failed, bool suggests_outage);
     void decide_refused_login(const batch& failed);
     void decide_refused_own_login(const batch& failed);
     void decide_doubtful(batch& failed);
-    void decide_unavailable(const batch& failed);
+    void decide_unavailable(batch& failed);
     void decide_rejected(batch& failed);
     void throttle(const batch& failed, const std::string& reason);
     void hold(const batch& failed, const std::string& reason);

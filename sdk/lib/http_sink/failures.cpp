@@ -116,6 +116,11 @@ void dispatcher::note_failed_messages(const batch& failed) {
 // For a failure whose message is not known to be at fault.
 bool dispatcher::is_outage(const batch& failed) const { return waits_in_outage() && !destinations_.is_at_fault(failed.request.url); }
 
+// Keys of an output pass each other. A lookup asks for a whole batch at once, but may read no further while a part of it fails.
+bool dispatcher::blames_without_witness(const batch& failed, bool suggests_outage) {
+    return pace_.blames(first_id_of(failed), suggests_outage || (pace_.has_spread() && !holds_later_messages(failed)));
+}
+
 void dispatcher::decide_refused_login(const batch& failed) {
     const std::string reason = failed.response.status == 401 ? describe_with_remedy(failed) : describe_failure(failed);
     if (!is_proxied(failed)) {
@@ -157,11 +162,12 @@ void dispatcher::decide_doubtful(batch& failed) {
     const bool may_find_witness = !requires_order_ && !policy_.keeps_order && !holds_later_messages(failed);
     if (!is_denial && !may_find_witness) {
         if (failed.size() > 1 && !failed.selects_target()) return split(failed, describe_failure(failed));
-        if (pace_.blames(first, failed.suggests_outage)) return reject(failed, describe_failure(failed));
+        if (blames_without_witness(failed, failed.suggests_outage)) return reject(failed, describe_failure(failed));
     }
     note_failed_messages(failed);
     const bool is_denied_again = is_denial && !denies_output && history_.failures_of(first) > 1;
-    if (is_denied_again && !may_find_witness && pace_.blames(first, breaker_.is_tripped())) return reject(failed, describe_failure(failed));
+    if (is_denied_again && !may_find_witness && blames_without_witness(failed, breaker_.is_tripped()))
+        return reject(failed, describe_failure(failed));
     if (failed.size() == 1) history_.isolate(first);
     // The second verdict leaves time to notice a server that fails at random.
     if (history_.is_at_fault(first) && history_.note_verdict(first)) return split(failed, describe_failure(failed));
@@ -175,7 +181,7 @@ void dispatcher::decide_doubtful(batch& failed) {
     conclude(failed, {.delay = history_.backoff_of(first)});
 }
 
-void dispatcher::decide_unavailable(const batch& failed) {
+void dispatcher::decide_unavailable(batch& failed) {
     const int status = failed.response.status;
     if (status == 429 && has_own_destination(failed)) return throttle_destination(failed);
     const bool names_delay = failed.response.retry_after.count() > 0;
@@ -189,11 +195,13 @@ void dispatcher::decide_unavailable(const batch& failed) {
     const sdk::message_id first = first_id_of(failed);
     const bool may_find_witness = !requires_order_ && !holds_later_messages(failed) && (!policy_.keeps_order || policy_.sends_probes);
     if (is_outage(failed) && !has_callers_ && !names_message(status)) {
-        const bool is_blamed = may_find_witness ? history_.fails_among_successes(first) : pace_.blames(first, /*suggests_outage=*/false);
+        const bool is_blamed =
+            may_find_witness ? history_.fails_among_successes(first) : blames_without_witness(failed, /*suggests_outage=*/false);
         if (!is_blamed) {
             if (!failed.wants_replies()) note_failure(failed, false);  // as in decide_doubtful
             return return_unsent(failed, describe_with_remedy(failed), history_.backoff_of(first));
         }
+        if (!may_find_witness && failed.size() > 1) return split(failed, describe_failure(failed));
         history_.note_verdict(first);
     }
     conclude(failed, retry_outcome_of(failed));
