@@ -161,7 +161,8 @@ void store_client::on_taken() {
     is_claim_stale_ = false;
     has_none_due_ = claimed_.empty();
     is_store_empty_ = take_call_.is_empty;
-    if (context_.definition.drain && has_none_due_ && !is_store_empty_ && !std::exchange(has_warned_of_drain_, true))
+    const bool is_sending = is_writing() || context_.counters_of_stored.in_flight.get() != 0;
+    if (context_.definition.drain && has_none_due_ && !is_store_empty_ && !is_sending && !std::exchange(has_warned_of_drain_, true))
         context_.warn({}, std::string{"stored messages are not due yet, and the drain "} + (is_shared() ? "does not wait" : "waits") +
                               " for them; see `mqbridge dlq waiting`, `dlq send-now` and `dlq give-up`");
     if (is_store_empty_ && has_keys()) replace_keys({});

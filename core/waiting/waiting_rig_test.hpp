@@ -32,7 +32,8 @@ struct world {
     std::map<std::string, int> failures;  // how often a message still fails, by "OUTPUT:NAME"
     bool is_down = false;
     bool names_messages_when_down = false;
-    int returns_after_failure = 0;  // so many sends behind a failure return unsent, as from an output with its own thread
+    bool fails_whole_sends = false;  // a failing message ends its send with `retry`
+    int returns_after_failure = 0;   // so many sends behind a failure return unsent, as from an output with its own thread
     std::map<std::string, names> attempts, delivered;           // by output
     std::map<std::string, std::vector<std::uint64_t>> seconds;  // of the attempts, by "OUTPUT:NAME"
 
@@ -137,6 +138,7 @@ public:
             if (fails) request.texts.set(index, "not now");
             if (fails) returns_ = world_.returns_after_failure;
             if (!fails) world_.delivered[name_].push_back(name);
+            if (fails && world_.fails_whole_sends) return status::retry;
             if (fails && keeps_order_) break;
         }
         return status::ok;

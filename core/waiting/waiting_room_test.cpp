@@ -284,6 +284,22 @@ TEST_CASE("a send that fails as a whole uses no attempt and no long backoff") {
         }
 }
 
+TEST_CASE("a message that a working output blames uses its attempts, also if the send fails as a whole") {
+    for (const char* output : {"out", "ordered"}) {
+        rig test{waiting_place::store, output};
+        test.fails_whole_sends = true;
+        test.failures[std::string{output} + ":b1"] = 1000;
+        test.start();
+        test.feed({"a1"});
+        test.feed({"b1", "c1"});
+        CHECK(test.stored_names() == names{"b1"});
+        test.wait_s(70);
+        CHECK(test.seconds[std::string{output} + ":b1"].size() == 3);
+        CHECK(test.delivered[output] == names{"a1", "c1"});
+        CHECK(test.dead.size() == 1);
+    }
+}
+
 TEST_CASE("a drain waits for the messages that an earlier run has stored") {
     rig test{waiting_place::store};
     test.failures["out:a1"] = 1;

@@ -261,7 +261,7 @@ class InDirectory(Operation, operations.Case):
         (letter,) = json.loads(self.command("dlq", "list", "--json"))
         self.assertEqual((letter["class"], letter["attempts"]), ("skipped", 1))
         self.wait_for_route(in_flight=0)
-        self.assertEqual(self.route_status()["waiting"]["count"], 0)
+        self.until(lambda: self.route_status()["waiting"]["count"] == 0)
 
     def test_a_message_that_cannot_be_decoded_is_named_and_can_be_given_up(self):
         self.stop(self.serve_with_two_waiting())

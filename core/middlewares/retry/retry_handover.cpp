@@ -11,14 +11,18 @@ void retry_handover::note_results(const list<outcome>& outcomes) {
     ++sends_without_success_;
     for (std::uint32_t index = 0; index < outcomes.count && sends_without_success_ != 0; ++index)
         if (outcomes[index].delivered()) sends_without_success_ = 0;
+    has_succeeded_ = has_succeeded_ || sends_without_success_ == 0;
 }
 
 // Neither a missing response nor throttling names a message, so they count as an outage once nothing succeeds any more.
 bool retry_handover::may_leave(const message& subject, const outcome& failure, status answer) const {
     constexpr std::uint64_t max_sends_without_success = 8;
+    const bool has_recent_success = sends_without_success_ <= max_sends_without_success;
+    // A send also fails as a whole if the output blames some of its messages, and is not sure of the others.
+    if (answer == status::retry && failure.sent() == send_result::again && has_succeeded_ && has_recent_success) answer = status::ok;
     const wait_reason cause = cause_of(failure, answer);
     if (answer != status::ok || cause == wait_reason::output) return false;
-    const bool is_to_blame = cause == wait_reason::message || sends_without_success_ <= max_sends_without_success;
+    const bool is_to_blame = cause == wait_reason::message || has_recent_success;
     return is_to_blame && notes_.is_being_sent(subject.id);
 }
 

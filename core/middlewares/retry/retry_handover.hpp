@@ -40,6 +40,7 @@ private:
     const std::string path_;
     const timers& clock_;
     const bool serves_step_;
+    bool has_succeeded_ = false;
     std::uint64_t sends_without_success_ = 0;
 };
 

@@ -235,7 +235,7 @@ bool retry_send::waits_for_output(std::uint32_t i, const retry_policy& policy, s
     try_state& t = states_[i];
     const outcome& o = upper->outcomes[i];
     if (handover == nullptr || (came == status::ok && o.sent() != send_result::unsent)) return false;
-    if (policy.pause(t.tries + 1, 0) <= to_ns(longest_short_backoff)) return false;
+    if (policy.pause(t.tries + 1, 0) <= to_ns(longest_short_backoff) || handover->may_leave(upper->messages[i], o, came)) return false;
     t.due = later(now, std::max(backoff_after(t.outages++), o.number));
     t.waits = true;
     return true;
