@@ -8,9 +8,14 @@
 #include <doctest/doctest.h>
 #include <boost/asio/io_context.hpp>
 
+#include <algorithm>
+#include <deque>
 #include <format>
+#include <functional>
 #include <list>
+#include <map>
 #include <set>
+#include <utility>
 
 template <class Item>
 struct doctest::StringMaker<std::vector<Item>> {

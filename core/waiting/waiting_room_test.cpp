@@ -2,6 +2,7 @@
 #include "core/waiting/resume_notes.hpp"
 #include "core/waiting/waiting_rig_test.hpp"
 
+#include <algorithm>
 #include <random>
 
 using namespace mqb::core;
@@ -464,7 +465,8 @@ TEST_CASE("random failures in two branches keep the order of each key, and no at
         names all;
         for (int number = 0; number < 40; ++number) {
             const std::string& name = all.emplace_back(static_cast<char>('a' + random() % 4) + std::to_string(number));
-            for (const char* output : {"x:", "y:"}) test.failures[kind + output + name] = random() % 6 == 0 ? 1 + random() % 2 : 0;
+            for (const char* output : {"x:", "y:"})
+                test.failures[std::format("{}{}{}", kind, output, name)] = random() % 6 == 0 ? 1 + random() % 2 : 0;
         }
         test.start();
         for (auto next = all.begin(); next != all.end(); next += 8) {

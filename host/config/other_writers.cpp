@@ -3,7 +3,7 @@
 #include "core/route/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/option_text.hpp"
-#include "host/config/shared_positions.hpp"
+#include "host/config/shared_copies.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -12,11 +12,6 @@
 namespace mqb::config {
 
 namespace {
-
-std::string database_of(const core::endpoint_definition& output) {
-    const std::string url = without_credentials(option_text(output.config, "url"));
-    return url.substr(0, url.find('?')) + ' ' + option_text(output.config, "database");
-}
 
 void add_tables(const core::endpoint_definition& output, const std::string& database, std::set<std::string>& tables) {
     for (const core::nested_definition& branch : output.nested)

@@ -22,11 +22,6 @@ struct writer {
     [[nodiscard]] const core::endpoint_definition& leaf() const { return *outputs.back(); }
 };
 
-std::string database_of(const core::endpoint_definition& endpoint) {
-    const std::string url = without_credentials(option_text(endpoint.config, "url"));
-    return url.substr(0, url.find('?')) + ' ' + option_text(endpoint.config, "database");
-}
-
 // Empty unless the endpoint names one fixed table.
 std::string table_of(const core::endpoint_definition& endpoint) {
     for (const char* const option : {"table", "collection", "index"})
@@ -115,6 +110,11 @@ bool has_rival_query(const core::endpoint_definition& input, const core::endpoin
 }
 
 }  // namespace
+
+std::string database_of(const core::endpoint_definition& endpoint) {
+    const std::string url = without_credentials(option_text(endpoint.config, "url"));
+    return url.substr(0, url.find('?')) + ' ' + option_text(endpoint.config, "database");
+}
 
 void guard_shared_copies(planned_route& route, const route_shape& shape, std::vector<planned_route>& routes, findings& found) {
     if (!route.is_enabled) return;

@@ -5,6 +5,9 @@
 
 namespace mqb::config {
 
+// The server and the database of an endpoint, without credentials and URL parameters.
+[[nodiscard]] std::string database_of(const core::endpoint_definition& endpoint);
+
 // Runs after plan_change_flow. Behind a capture, such a filter is an error. Elsewhere, the update that it would turn into a delete fails.
 void guard_shared_copies(planned_route& route, const route_shape& shape, std::vector<planned_route>& routes, findings& found);
 

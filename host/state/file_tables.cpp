@@ -108,7 +108,7 @@ core::result<server_reply> file_tables::transact(const std::vector<server_operat
     if (operations.empty() || (!writes && is_blank)) return reply;
     if (const auto connected = connect(); !connected) return connected.error();
     if (!run_transaction(operations, writes, reply)) {
-        const core::failure why = store_->fault();
+        core::failure why = store_->fault();
         store_.reset();  // rolls back
         return why;
     }

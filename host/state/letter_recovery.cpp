@@ -117,7 +117,7 @@ core::result<std::string> install_rebuilt(const std::string& file) {
     const auto store = open_letters(file);
     const std::int64_t count = store ? (*store)->number("SELECT count(*) FROM letters").value_or(0) : 0;
     const std::string kept_note = is_present(remainder) ? ", and what remained is kept as " + remainder + " until you delete it" : "";
-    const std::string warning =
+    std::string warning =
         file + " was damaged or missing, so dead letters may be lost; " + std::to_string(count) + " were recovered" + kept_note;
     std::uint64_t waiting = 0;
     if (const auto usages = waiting_archive{letter_location{file}}.usage_by_route())

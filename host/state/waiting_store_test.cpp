@@ -63,6 +63,7 @@ public:
     }
     std::vector<std::uint64_t> remove(const std::vector<core::waiting_message>& messages) {
         std::vector<core::waiting_change> changes;
+        changes.reserve(messages.size());
         for (const core::waiting_message& message : messages) changes.push_back({change_kind::remove, message.id, message.key});
         return finish(changes);
     }
@@ -186,6 +187,7 @@ TEST_CASE_FIXTURE(waiting_file, "a message that is added while another process e
     const auto send_due = [&] {
         const auto due = archive.find_due("orders", {1, 10}, {}).value().messages;
         std::vector<std::int64_t> ids;
+        ids.reserve(due.size());
         for (const stored_waiting& message : due) ids.push_back(message.head.record.id);
         if (!archive.change(ids, [](waiting_head&) { return waiting_archive::verdict::remove; })) return true;  // it lost every race
         for (const stored_waiting& message : due) sent.push_back(*message.body.content.payload);
@@ -275,6 +277,7 @@ TEST_CASE_FIXTURE(waiting_file, "a recovery keeps the readable waiting messages 
     constexpr std::size_t count = 200;
     const auto payload_of = [](std::size_t number) { return std::to_string(1000 + number) + std::string(500, 'x'); };
     std::vector<core::waiting_message> added;
+    added.reserve(count);
     for (std::size_t i = 0; i < count; ++i) added.push_back(waiting_one(payload_of(i), 7, 1));
     REQUIRE(waiting_route{file}.add_all(added).empty());
     {

@@ -1,5 +1,6 @@
 #include "host/config/surface/surface.hpp"
 
+#include "core/nested.hpp"
 #include "host/config/surface/shared_rules.hpp"
 #include "host/config/surface/vocabulary.hpp"
 
