@@ -38,6 +38,12 @@ TEST_CASE("id and metadata are written as texts, the earlier values of a key und
     CHECK(metadata_in(read_sidecar(written(all))).ends_with(";twice=1;twice=2;"));
 }
 
+TEST_CASE("a header that is named like a numbered key does not become another header") {
+    metadata_block all;
+    all.text("mq_bridge.repeated.0.cdc.op", "a").text("mq_bridge.repeated.0.cdc.op", "b");
+    CHECK(metadata_in(read_sidecar(written(all))) == "mq_bridge.repeated.0.cdc.op=a;mq_bridge.repeated.0.cdc.op=b;");
+}
+
 TEST_CASE("source positions and private types never cross; a null payload is marked") {
     metadata_block own;
     own.text("mqb.src.file_path", "p").text("k", "v");

@@ -74,6 +74,8 @@ TEST_CASE("metadata are written as text, the earlier values of a key under numbe
         .put(MQB_META_BOOL, "b", "\1");
     CHECK(written(record_format::envelope, "x", m) ==
           R"("payload":"x","metadata":{"mq_bridge.repeated.0.k":"old","none":"","k":"v\"","b":"true"}})");
+    CHECK(written(record_format::envelope, "x", metadata_block{}.text("mq_bridge.repeated.7.k", "v")) ==
+          R"("payload":"x","metadata":{"mq_bridge.repeated.0.mq_bridge.repeated.7.k":"v"}})");
     CHECK(written(record_format::envelope_json, "hi", metadata_block{}.text("k", "v")) ==
           R"("payload":[104,105],"metadata":{"k":"v","mq_bridge.payload_bytes":"1"}})");
     CHECK(written(record_format::envelope, "x", metadata_block{}.text("bad\xff", "\xfe")) ==

@@ -11,16 +11,18 @@ namespace mqb::formats {
 inline constexpr std::string_view repeated_key_prefix = "mq_bridge.repeated.";
 
 // The key under which an envelope stores this entry of `block`. The result may point into `scratch`.
+// A key that already has the prefix is numbered too. Otherwise a sender could use it to pass a header that an input or a step refuses.
 inline std::string_view stored_key(sdk::metadata_view block, const sdk::metadata_entry& entry, std::string& scratch) {
     const std::string_view key = entry.key();
     std::size_t earlier = 0;
+    bool is_numbered = key.starts_with(repeated_key_prefix);
     for (const sdk::metadata_entry other : block) {
         if (other.key() != key) continue;
-        if (other.key().data() > key.data())
-            return scratch.assign(repeated_key_prefix).append(std::to_string(earlier)).append(".").append(key);
         if (other.key().data() < key.data()) ++earlier;
+        if (other.key().data() > key.data()) is_numbered = true;
     }
-    return key;
+    if (!is_numbered) return key;
+    return scratch.assign(repeated_key_prefix).append(std::to_string(earlier)).append(".").append(key);
 }
 
 // The inverse of stored_key(). The result is a suffix of `stored`.
