@@ -360,7 +360,6 @@ std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::comm
     return marks_.exchange(changed, partitions_);
 }
 
-// A route that still waits for its output has no partitions, so it reports the lag of the whole group.
 namespace {
 
 support::origin_log::fields describe_origin(const support::origin_log::origin& from) {
@@ -371,6 +370,7 @@ support::origin_log::fields describe_origin(const support::origin_log::origin& f
 
 }  // namespace
 
+// A route that still waits for its output has no partitions, so it reports the lag of the whole group.
 sdk::status consumer::control(sdk::control_call& call) {
     if (call.name() == support::origin_log::control_name) return origins_.control(call, describe_origin);
     const bool is_early_lag = call.name() == "lag" && call.request().find("\"early\"") != std::string_view::npos;
