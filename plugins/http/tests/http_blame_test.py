@@ -70,6 +70,34 @@ class Blame(web.Case):
             self.assertIn(f"status {status}", letter["error"])
             self.assertEqual(running.ledgers()["r"]["delivered"], 3)
 
+    def assert_good_messages_pass_a_long_run(self, status, steps):
+        """The run is longer than a batch, and makes the output back off. A good message is added whenever the last has arrived."""
+        bad = 70
+        stub = self.stub(lambda call: call.reply(status if int(call.seen.body) < bad else 200))
+        name = f"in{status}"
+        good = [bad]
+        output = {"http": {"url": stub.url}, "steps": steps}
+        running = self.host(r=route(self.append(range(bad), name), output, ordered=False, batch_size=50))
+        self.assertTrue(running.wait_for("all requests back off"))
+        self.append(good, name)
+
+        def has_blamed_the_run():
+            running.wait_a_moment()
+            if str(good[-1]) in stub.bodies():
+                good.append(good[-1] + 1)
+                self.append(good[-1:], name)
+            return len(self.dead_letters(running)) >= bad
+
+        self.until(has_blamed_the_run)
+        self.until(lambda: self.status(running).get("delivered") == len(good))
+        self.stop(running)
+        self.assertEqual(running.ledgers()["r"]["dead_lettered"], bad)
+
+    def test_good_messages_pass_a_long_run_of_bad_ones_in_an_unordered_route(self):
+        for status, steps in ((500, [RETRY]), (503, [RETRY]), (404, [])):
+            with self.subTest(status=status):
+                self.assert_good_messages_pass_a_long_run(status, steps)
+
     def test_an_ordered_lookup_finds_out_that_its_last_message_is_unknown(self):
         stub = self.stub(lambda call: call.reply(200, b"1") if call.path == "/known" else call.reply(404))
         running = self.host(r=route(self.append(documents(["known"])), file("out"), steps=[lookup(stub)], require=["ordered"]))

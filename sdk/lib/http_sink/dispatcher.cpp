@@ -193,7 +193,7 @@ batch& dispatcher::create_batch() {
 }
 
 void dispatcher::start_next_batch() {
-    if (suspects_destination_ && breaker_.is_tripped()) advance_later_message();
+    if (seeks_witness_ && breaker_.is_tripped()) advance_later_message();
     batch& current = create_batch();
     fill(current);
     if (history_.needs_own_request(id_of(current, 0))) current.take(1);

@@ -127,6 +127,7 @@ private:
     void plan_probe(const sdk::message_id& suspect);
     void start_probe();
     void conclude_probe(batch& probe, const step& result);
+    bool may_reorder() const noexcept;
     bool has_own_destination(const batch& request) const noexcept;
     void throttle_destination(const batch& failed);
     void return_throttled(const batch& waiting, std::string reason, bool was_sent);
@@ -191,8 +192,8 @@ private:
     std::uint32_t serial_batches_ = 1;       // that must succeed before batches overlap
     std::optional<step> first_step_;         // of the first batch, while it waits for the others to end
     bool is_reading_results_ = false;
-    bool is_gap_explained_ = false;      // the latest batch has failed only for messages that are at fault
-    bool suspects_destination_ = false;  // the latest failure may concern only its URL
+    bool is_gap_explained_ = false;  // the latest batch has failed only for messages that are at fault
+    bool seeks_witness_ = false;     // the latest failure may concern only its message or its URL
     bool is_starting_ = false, is_probe_due_ = false, has_reported_repeats_ = false;
 };
 

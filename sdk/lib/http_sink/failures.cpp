@@ -223,13 +223,16 @@ void dispatcher::note_success(const batch& finished) {
     const bool releases_backlog = throttled_.note_success(finished.request.url, finished.number_);
     if (releases_backlog) breaker_.narrow();
     breaker_.on_success(finished.number_, first_id_of(finished));
-    if (!outage_status_ || breaker_.is_tripped()) return;
+    if (breaker_.is_tripped()) return;
+    seeks_witness_ = false;
+    if (!outage_status_) return;
     outage_status_.reset();
     host_.connected();
 }
 
 // Unless the failure blames the server, only a series of them makes the output back off.
 void dispatcher::note_failure(const batch& failed, bool blames_server) {
+    seeks_witness_ = may_reorder() && (failed.size() == 1 || failed.selects_target());
     note_failed_destination(failed);
     if (is_proxied(failed) || breaker_.is_singled_out(first_id_of(failed))) return;
     breaker_.on_failure(first_id_of(failed));

@@ -184,13 +184,14 @@ void dispatcher::conclude_probe(batch& probe, const step& result) {
     conclude(probe, {});
 }
 
-bool dispatcher::has_own_destination(const batch& request) const noexcept {
-    const bool may_reorder = !policy_.keeps_order && !requires_order_ && policy_.concurrency_limit() > 1;
-    return may_reorder && !has_callers_ && request.selects_target();
+bool dispatcher::may_reorder() const noexcept {
+    return !policy_.keeps_order && !requires_order_ && policy_.concurrency_limit() > 1 && !has_callers_;
 }
 
+bool dispatcher::has_own_destination(const batch& request) const noexcept { return may_reorder() && request.selects_target(); }
+
 void dispatcher::throttle_destination(const batch& failed) {
-    suspects_destination_ = true;
+    seeks_witness_ = true;
     const bool is_shared = throttled_.note_refusal(failed.request.url, failed.number_, failed.response.retry_after);
     if (is_shared || breaker_.is_tripped()) back_off(failed, describe_failure(failed));
     return_throttled(failed, describe_failure(failed), true);
@@ -207,17 +208,25 @@ void dispatcher::return_throttled(const batch& waiting, std::string reason, bool
 }
 
 void dispatcher::note_failed_destination(const batch& failed) {
-    suspects_destination_ = has_own_destination(failed);
-    if (!suspects_destination_) return;
+    if (!has_own_destination(failed)) return;
     auto silence = http_client::clock::now() - failed.start_time_;
     if (failed.response.status != 0 || silence < failed.request.timeout / 2) silence = {};
     destinations_.note_failure(failed.request.url, id_of(failed, 0), failed.number_, silence);
 }
 
-// A run of messages for one failing URL looks like an outage, so the requests of a backoff come from the ends of the waiting sends.
+// A run of bad messages, or of messages for one failing URL, looks like an outage. So the requests of a backoff come from the ends of the
+// waiting sends, in turn. A send whose last message has not failed goes first, beginning with the newest.
 void dispatcher::advance_later_message() {
-    const auto source = waiting_.end() - 1 - static_cast<std::ptrdiff_t>(probe_count_ % waiting_.size());
-    ++probe_count_;
+    const auto is_untried = [this](const detail::slice& messages) {
+        sdk::message_id last;
+        std::ranges::copy((*messages.send->call)[messages.end - 1].id(), last.begin());
+        return history_.failures_of(last) == 0;
+    };
+    auto source = waiting_.begin();
+    if (const auto untried = std::find_if(waiting_.rbegin(), waiting_.rend(), is_untried); untried != waiting_.rend())
+        std::rotate(waiting_.begin(), std::prev(untried.base()), untried.base());  // to the front, so that the others get their turn
+    else
+        source = waiting_.end() - 1 - static_cast<std::ptrdiff_t>(probe_count_++ % waiting_.size());
     detail::slice last{source->send, source->end - 1, source->end};
     --source->end;
     if (source->begin == source->end) waiting_.erase(source);
