@@ -466,7 +466,7 @@ TEST_CASE("random failures in two branches keep the order of each key, and no at
         for (int number = 0; number < 40; ++number) {
             const std::string& name = all.emplace_back(static_cast<char>('a' + random() % 4) + std::to_string(number));
             for (const char* output : {"x:", "y:"})
-                test.failures[std::format("{}{}{}", kind, output, name)] = random() % 6 == 0 ? 1 + random() % 2 : 0;
+                test.failures[std::format("{}{}{}", kind, output, name)] = random() % 6 == 0 ? 1 + static_cast<int>(random() % 2) : 0;
         }
         test.start();
         for (auto next = all.begin(); next != all.end(); next += 8) {
