@@ -27,7 +27,7 @@ function drawEntry(entry) {
     Destinations: entry.destinations.map(destinationText).join("\n"),
     Error: letter?.error ?? waiting?.error,
     "Waiting as": waiting?.id,
-    "Next attempt": waiting && (waiting.behind ? "after the earlier messages of its key" : timeText(waiting.next_attempt)),
+    "Next attempt": waiting?.behind ? "after the earlier messages of its key" : waiting?.next_attempt && timeText(waiting.next_attempt),
     Attempts: entry.attempts,
     Key: entry.key,
     "Sender's id": entry.sender_id,
