@@ -65,13 +65,11 @@ broker_dir() {
 
 port_open() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# free_port: print an unused port below the range the kernel hands out itself.
+# $(free_port): an unused port below the range the kernel hands out itself. A server binds it only seconds later, so it comes from the
+# subshell's pid, which differs from those of other calls in that time.
 free_port() {
-  local port
-  while :; do
-    port=$((RANDOM % 10000 + 20000))
-    port_open "$port" || { echo "$port"; return; }
-  done
+  local port=$((BASHPID % 10000 + 20000))
+  if port_open "$port"; then (free_port); else echo "$port"; fi
 }
 
 start_ticks() { sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -d' ' -f20; }
