@@ -12,10 +12,12 @@ read -r config a b <"$DIR/ports"
 common=(--bind_ip 127.0.0.1 --nounixsocket --quiet --setParameter diagnosticDataCollectionEnabled=false)
 
 # A change stream returns an event only when every node's oplog has passed its time. An idle node writes to it every 10 s by default.
+# A transaction waits only 5 ms for a lock by default, which a busy machine exceeds.
 start_node() {
   mkdir -p "$DIR/$1"
   launch mongod "${common[@]}" --replSet "$1" --port "$2" --dbpath "$DIR/$1" --wiredTigerCacheSizeGB 0.25 --oplogSize 200 \
-    --setParameter periodicNoopIntervalSecs=1 --setParameter orphanCleanupDelaySecs=0 "$3"
+    --setParameter periodicNoopIntervalSecs=1 --setParameter orphanCleanupDelaySecs=0 \
+    --setParameter maxTransactionLockRequestTimeoutMillis=5000 "$3"
 }
 
 launch mongos "${common[@]}" --port "$PORT" --configdb "config/127.0.0.1:$config"

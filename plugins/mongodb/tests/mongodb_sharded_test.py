@@ -1,6 +1,5 @@
 """Captures of a sharded collection, and outputs to one."""
 
-import contextlib
 import json
 import os
 import random
@@ -44,17 +43,20 @@ class Sharded(routes.Case):
     def set_region(self, collection: Any, number: int, old: str | None, new: str, **options: Any) -> None:
         self.assertEqual(collection.update_one({"_id": number, "region": old}, {"$set": {"region": new}}, **options).modified_count, 1)
 
-    @contextlib.contextmanager
-    def transaction(self) -> Any:
-        with self.client.start_session() as session, session.start_transaction():
-            yield session
+    def move_in_transaction(self, collection: Any, number: int, old: str | None, new: str, neighbour: Options) -> None:
+        """It first updates `neighbour`. The driver repeats the transaction after a transient error."""
+
+        def write(session: Any) -> None:
+            collection.update_one(neighbour, {"$inc": {"v": 1}}, session=session)
+            self.set_region(collection, number, old, new, session=session)
+
+        with self.client.start_session() as session:
+            session.with_transaction(write)
 
     def move_in_transactions(self, collection: Any) -> None:
         """The shard with fewer operations in the transaction reports its half of the move first."""
         for number, old, new, neighbour in ((1, "eu", "us", 0), (2, "eu", "us", 0), (8, "us", "eu", 9)):
-            with self.transaction() as session:
-                collection.update_one({"_id": neighbour, "region": old}, {"$inc": {"v": 1}}, session=session)
-                self.set_region(collection, number, old, new, session=session)
+            self.move_in_transaction(collection, number, old, new, {"_id": neighbour, "region": old})
 
     def filled(self) -> Any:
         source = self.sharded(self.name)
@@ -76,9 +78,7 @@ class Sharded(routes.Case):
         source.delete_one({"_id": 5})
         if servers.MongoDb.is_newest:  # 4.2 requires the shard key in each document
             source.insert_one({"_id": 10})
-            with self.transaction() as session:
-                source.update_one({"_id": 0, "region": "eu"}, {"$inc": {"v": 1}}, session=session)
-                self.set_region(source, 10, None, "us", session=session)
+            self.move_in_transaction(source, 10, None, "us", {"_id": 0, "region": "eu"})
         self.assert_ended(self.host("--drain", **definitions))
         for copy, query in copies:
             self.assertEqual(self.contents(copy), self.contents(source, **query))
