@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import threading
 import time
 import uuid
 
@@ -338,11 +339,22 @@ class AnyDistantBroker:
         link = self.enterContext(proxy.Proxy())
         link.target, link.round_trip = self.server.port, 0.2
         payloads = numbers(25_000)
+        out, is_paused = self.write("out", ""), threading.Event()
+        size_at_pause = sum(len(payload) + 1 for payload in payloads[:8000])
+
+        def hold_until_paused(data):
+            """The route could otherwise empty the queue before the command has reached it."""
+            if out.stat().st_size >= size_at_pause:
+                is_paused.wait(bridge.PATIENCE)
+            return data
+
+        link.rewrite = hold_until_paused
         self.declare_plain_queue()
         self.send(payloads, self.server.output(self.name))
         running = self.resume(self.server.input(self.name, url=self.server.url(port=link.port)), max_deliveries=1)
         self.until(lambda: len(self.lines()) >= 8000)
         self.command("pause", "r")
+        is_paused.set()
         self.until(lambda: self.waiting_messages() + len(self.lines()) == len(payloads) - 1000)
         self.command("resume", "r")
         self.until(lambda: len(self.lines()) >= len(payloads))

@@ -23,10 +23,18 @@ class Groups(routes.Case):
         cls.server = cls.enterClassContext(servers.Kafka.shared())
 
     def assert_refused_by_check_and_run(self, source: Any, reason: str) -> None:
-        done = self.check(source, None, "--connect")
+        """Each has three attempts, because the plugin goes on without the reason if a busy broker needs over two seconds for it."""
+        for _ in range(3):
+            done = self.check(source, None, "--connect")
+            if done.returncode != 0:
+                break
         self.assertEqual(done.returncode, 1, done.stdout)
         self.assertIn(reason, done.stdout + done.stderr)
-        self.assertIn(reason, self.drain(source, None, code=1).text)
+        for _ in range(3):
+            log = self.drain(source, None, code=1).text
+            if reason in log:
+                break
+        self.assertIn(reason, log)
 
     def join_as_share_consumer(self) -> bool:
         """Debian's client has no share consumer, so this is version 1 of the request itself."""

@@ -230,11 +230,18 @@ class ZeroMq(Case):
         self.assertEqual((len(set(jobs[50:]) - arrived), running.end()), (0, 0), running.text)
 
     def test_a_drain_ends_if_its_peer_takes_the_last_message_and_leaves(self):
+        """If the output's thread is suspended from before the write until the peer has left, it cannot know, and needs another peer."""
+        repeats = 0
         for kind, peer_kind, options in (("push", zmq.PULL, {}), ("pub", zmq.SUB, {"subscribe": b""})) * (50 if LONG else 3):
             running = self.host("--drain", r=route(self.append(numbers(3)), self.at(kind, bind=True, format="plain")))
             with self.peer(peer_kind, **options) as peer:
                 self.assertEqual([peer.recv_string() for _ in range(3)], numbers(3))
+            if running.wait_for("a peer disconnected before it had taken"):
+                repeats += 1
+                with self.peer(peer_kind, **options):
+                    self.until(lambda running=running: running.process.poll() is not None)
             self.assertEqual(running.end(), 0, running.text)
+        self.assertLessEqual(repeats, 3 if LONG else 1)
 
     def test_check_says_that_a_peer_which_leaves_loses_messages(self):
         for kind, options in ((None, {}), ("push", {}), ("pub", {}), ("router", {}), ("dealer", {}), ("dealer", {"ack": True}), ("req", {})):
