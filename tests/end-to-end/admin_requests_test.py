@@ -76,7 +76,8 @@ class Requests(Admin):
             """No next attempt is scheduled during an attempt, so the assertions need these same snapshots."""
             nonlocal status, table
             status, table = self.status(), self.bridge("status", "routes.yaml").stdout
-            return status["routes"]["missing"]["next_try"] and "next connection attempt" in table
+            is_flushing = any((route["cause"] or "").startswith(bridge.SLOW_FILE_CALL) for route in status["routes"].values())
+            return status["routes"]["missing"]["next_try"] and "next connection attempt" in table and not is_flushing
 
         self.until(lambda: self.route("first")["delivered"] == 3)
         self.until(between_attempts)
@@ -86,6 +87,9 @@ class Requests(Admin):
         first = status["routes"]["first"]
         first.pop("limited_by", None)  # present after two seconds
         first.pop("idle", None)
+        if all(bridge.SLOW_FILE_CALL in warning for warning in first.get("warnings", [])):
+            first.pop("warnings", None)
+            first.pop("warning_times", None)
         self.assertEqual(list(first), ["state", "since", "cause", "next_try", "lag", "in_flight_bytes"] + COUNTERS + ["stall", "guarantee", "points"])
         self.assertEqual((first["state"], first["received"], first["delivered"], first["in_flight"], first["in_flight_bytes"],
                           first["cause"], first["next_try"]), ("running", 3, 3, 0, 0, None, None))

@@ -28,6 +28,9 @@ os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_EC2_METADATA_SERVICE_END
 os.environ["MQB_CONTAINER_MEMORY"] = "none"  # results must not depend on the cgroup of the machine
 
 COUNTERS = ["delivered", "replied", "filtered", "duplicate", "discarded", "dead_lettered", "rejected", "nacked", "returned", "in_flight"]
+# A file input flushes its position on the route's thread. If the disk is busy, the route's cause says so after 100 ms, and then the log.
+SLOW_FILE_CALL = "blocked in file."
+SLOW_FILE_WARNING = re.compile(rf"^\S+Z warning \S+: {re.escape(SLOW_FILE_CALL)}\w+(?: \([^()\n]*\))*\n", re.MULTILINE)
 
 
 def environment():
@@ -44,6 +47,14 @@ def drain_code(log):
     in_table = rf"^route +state .* ({columns}) |^.+: ({counters}) \d+$"  # it shows only counts above 0
     in_json = rf'"({columns}|{counters})":[1-9]'
     return 3 if re.search(f"{in_table}|{in_json}", log, re.MULTILINE) else 0
+
+
+def without_slow_disk(log):
+    """Moves the warnings that only a busy disk causes to the test's own output, so that a test can require a log without warnings."""
+    if SLOW_FILE_CALL not in log:
+        return log
+    print("".join(SLOW_FILE_WARNING.findall(log)), end="", flush=True)
+    return SLOW_FILE_WARNING.sub("", log)
 
 
 def without_step(error):
@@ -93,7 +104,7 @@ class Running:
             if not data:
                 self._selector.unregister(key.fileobj)
             elif key.fileobj is self.process.stderr:
-                self.text += data.decode(errors="replace")
+                self.text += without_slow_disk(data.decode(errors="replace"))
             else:
                 self.on_output(data)
                 self.output_size += len(data)
@@ -173,8 +184,10 @@ class Case(unittest.TestCase):
 
     def bridge(self, *arguments):
         """Runs to the end, whatever the command."""
-        return subprocess.run([BINARY, *map(str, arguments)], cwd=self.folder, env=environment(), stdin=subprocess.DEVNULL,
+        done = subprocess.run([BINARY, *map(str, arguments)], cwd=self.folder, env=environment(), stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, timeout=PATIENCE)
+        done.stderr = without_slow_disk(done.stderr)
+        return done
 
     def on_terminal(self, *arguments, **environ):
         """What it shows on a terminal, of the kind xterm if none is named."""

@@ -44,4 +44,6 @@ class OtherUser(Case):
         command = [self.programs / "mqbridge", *map(str, arguments)]
         environment = bridge.environment() | {"MQB_PLUGIN_PATH": str(self.programs)}
         options = {"stdin": subprocess.DEVNULL, "capture_output": True, "text": True, "timeout": bridge.PATIENCE}
-        return subprocess.run(command, cwd=self.folder, env=environment, check=False, **options, **NOBODY)
+        done = subprocess.run(command, cwd=self.folder, env=environment, check=False, **options, **NOBODY)
+        done.stderr = bridge.without_slow_disk(done.stderr)
+        return done
