@@ -140,11 +140,12 @@ class KillSpool(bridge.Case):
         for side in ("fill", "empty"):
             self.launch(side)
         for n in range(count):
-            side = self.random.choice(("fill", "empty"))
-            if not self.kill_one(side, 2 * (self.size - self.passed(side)) // (count - n + 1)):
-                continue
-            self.kills[side] += 1
-            self.launch(side)
+            # The writer can end long before the reader, which then gets its kills.
+            for side in self.random.sample(("fill", "empty"), 2):
+                if self.kill_one(side, 2 * (self.size - self.passed(side)) // (count - n + 1)):
+                    self.kills[side] += 1
+                    self.launch(side)
+                    break
         self.finish()
         self.assertGreaterEqual(sum(self.kills.values()), count // 3, self.kills)
         print(f"killed: {self.kills}")
