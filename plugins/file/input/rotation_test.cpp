@@ -9,6 +9,7 @@
 
 #include "matched_test.hpp"
 #include "progress/rotation_names.hpp"
+#include "testing/pread_under_test.hpp"
 
 using namespace mqb::file;
 using namespace mqb::file::testing;
@@ -67,6 +68,26 @@ TEST_CASE("numbered files follow one another down to 1, also within one tick, an
     CHECK(after_rotation("app.log.11", {{"app.log.10", 1001}, {"app.log.9", 1001}}) == texts{"app.log.10", "app.log.9", "gap"});
     CHECK(after_rotation("app.log.3", {{"app.log.1", 1001}, {"app.log.2", 1001}}) == texts{"app.log.2", "app.log.1"});
     CHECK(after_rotation("app.log.1", {}).empty());
+}
+
+TEST_CASE("a rotation that the first listing has missed is read before the later ones") {
+    std::size_t complete_runs = 0;
+    for (std::size_t moment = 0;; ++moment) {
+        const scratch dir;
+        write_at(dir, "app.log", 1000);
+        CHECK(reader(dir, group, true, "app.log").all() == texts{"app.log"});
+        std::filesystem::rename(dir / "app.log", dir / "app.log.3");
+        write_at(dir, "app.log.1", 1002);
+        write_file(dir / "app.log", "");
+        const pread_under_test appearance(moment, [&] { write_at(dir, "app.log.2", 1001); });
+        reader input(dir, group, false, "app.log");
+        if (!appearance.is_done()) break;
+        const texts given = input.all();
+        if (given.size() < 2) continue;  // it has appeared after the listings that look for rotations
+        ++complete_runs;
+        CHECK_MESSAGE(given == (texts{"app.log.2", "app.log.1"}), "at the read ", moment);
+    }
+    CHECK(complete_runs > 0);
 }
 
 TEST_CASE("numbers that rise and dates follow one another in their order") {

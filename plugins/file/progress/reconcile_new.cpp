@@ -15,6 +15,23 @@ bool has_infix_name(const tracked_file& entry) {
     return std::ranges::any_of(originals_of(entry.path), is_it);
 }
 
+std::int64_t rotation_number(const tracked_file& entry) {
+    const std::vector<original_name> originals = originals_of(entry.path);
+    return entry.path == entry.origin || originals.empty() ? 0 : originals.front().number.value_or(0);
+}
+
+// A listing can miss a rotation that is being renumbered, and still have the later ones. Their numbers and times both show that.
+std::vector<tracked_file*> later_rotations(const tracked_file& found, const std::vector<tracked_file*>& entries) {
+    const std::int64_t number = rotation_number(found);
+    std::vector<tracked_file*> later;
+    for (tracked_file* const other : entries) {
+        if (other == &found || other->role != file_role::followed || other->changed < found.changed) continue;
+        if (const std::int64_t its_number = rotation_number(*other); its_number > 0 && its_number < number) later.push_back(other);
+    }
+    std::ranges::sort(later, {}, &saved_file::rank);
+    return later;
+}
+
 }  // namespace
 
 void reconciliation::admit(candidate& unknown) {
@@ -202,9 +219,11 @@ tracked_file& reconciliation::enter(candidate& unknown, const std::string& origi
     table_.touch(entry);
     living_[entry.path] = &entry;
     by_origin_[origin].push_back(&entry);
-    if (tracked_file* const current = living_at(origin); current != nullptr && current != &entry) {
-        table_.rank_last(*current);
-        table_.touch(*current);
+    std::vector<tracked_file*> later = later_rotations(entry, entries_of(origin));
+    if (tracked_file* const current = living_at(origin); current != nullptr && current != &entry) later.push_back(current);
+    for (tracked_file* const other : later) {
+        table_.rank_last(*other);
+        table_.touch(*other);
     }
     return entry;
 }
