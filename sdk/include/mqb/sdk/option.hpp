@@ -3,9 +3,10 @@
 //   struct config {
 //       std::string path;
 //       std::uint64_t limit;
+//       static constexpr auto about = mqb::sdk::about("Reads the records of a file.");
 //       static constexpr auto options() {
 //           return mqb::sdk::options(
-//               mqb::sdk::option("path", &config::path).required().uri_path().doc("The file to read."),
+//               mqb::sdk::option("path", &config::path).required().uri_path().example("in.txt").doc("The file to read."),
 //               mqb::sdk::option("limit", &config::limit).by_default(1 << 20).size().at_least(1).doc("Longest record."));
 //       }
 //       void check(std::uint32_t side) const;   // optional: throws bad_config for what a schema cannot say
@@ -19,12 +20,14 @@
 #pragma once
 
 #include <mqb/plugin.h>
+#include <mqb/sdk/about.hpp>
 #include <mqb/sdk/host.hpp>
 #include <mqb/sdk/json.hpp>
 
 #include <array>
 #include <chrono>
 #include <map>
+#include <stdexcept>
 #include <tuple>
 
 namespace mqb::sdk {
@@ -64,6 +67,8 @@ struct option_traits {
     bool is_destination = false, takes_list = false, is_url = false, takes_any_name = false;
     bool is_duration = false, joins_list = false, takes_field_name = false;
     std::string_view consumer_alias;  // one of `aliases`
+    std::string_view example_as_input, example_as_output, default_expression;
+    bool is_common = false, is_shorthand = false;
 };
 
 template <class Struct, class Member>
@@ -76,6 +81,19 @@ struct option : option_traits {
 
     constexpr option doc(std::string_view text) const {
         return with([&](option& o) { o.option_traits::doc = text; });
+    }
+    // The value in the component's example, as a route file has it: "orders", "5", "30s", or JSON for a list, a map or a block.
+    constexpr option example(std::string_view value) const { return example(value, value); }
+    constexpr option example(std::string_view as_input, std::string_view as_output) const {
+        return with([&](option& o) { o.example_as_input = as_input, o.example_as_output = as_output; });
+    }
+    // `describe` shows it without `--all`, as it does an option that is required, or has an example or a computed default.
+    constexpr option common() const {
+        return with([](option& o) { o.is_common = true; });
+    }
+    // A single value in place of the component's map sets this option.
+    constexpr option shorthand() const {
+        return with([](option& o) { o.is_shorthand = true; });
     }
     constexpr option required() const {
         return with([](option& o) { o.is_required = true; });
@@ -114,6 +132,13 @@ struct option : option_traits {
     constexpr option by_default(std::chrono::milliseconds value) const { return by_default(value.count()); }
     constexpr option by_default_json(std::string_view value) const {
         return with([&](option& o) { o.has_default = default_kind::json, o.default_text = value; });
+    }
+
+    // A route without a name must set the option.
+    constexpr option by_default_route_name() const { return by_default_expression("route.name"); }
+    // A default that the host computes from the route and the other options: docs/surface.md#rules.
+    constexpr option by_default_expression(std::string_view expression) const {
+        return with([&](option& o) { o.default_expression = expression; });
     }
 
     constexpr option at_least(double value) const {
@@ -245,6 +270,23 @@ struct option_list {
     template <class Visit>
     constexpr void each(Visit visit) const {
         std::apply([&](const auto&... one) { (visit(one), ...); }, all);
+    }
+
+    // For an option that a base has declared: settings::options().example("url", "localhost:7400").common("tls").
+    constexpr option_list example(std::string_view name, std::string_view value) const {
+        return changed(name, [&](option_traits& one) { one.example_as_input = one.example_as_output = value; });
+    }
+    constexpr option_list common(std::string_view name) const {
+        return changed(name, [](option_traits& one) { one.is_common = true; });
+    }
+
+private:
+    template <class Change>
+    constexpr option_list changed(std::string_view name, Change change) const {
+        option_list copy = *this;
+        const bool is_known = std::apply([&](auto&... one) { return ((one.name == name && (change(one), true)) || ...); }, copy.all);
+        if (!is_known) throw std::invalid_argument("the list has no option with this name");
+        return copy;
     }
 };
 

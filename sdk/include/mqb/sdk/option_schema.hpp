@@ -25,12 +25,13 @@
 //   x-mqb-endpoint        "consumer" | "publisher": the value is a nested endpoint, in the form that the host defines
 //   x-mqb-store           true: the value is a nested store
 //   x-mqb-sides           ["consumer"] | ["publisher"]: the other side does not have this option
-//   x-mqb-separators, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files: see docs/abi.md
+//   x-mqb-separators, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-surface: see docs/abi.md
 // An option of a json_value has whatever its author wrote with schema(). The value null means that the option is not given; it
 // is an error where the option is required.
 #pragma once
 
 #include <mqb/sdk/option.hpp>
+#include <mqb/sdk/option_surface.hpp>
 
 #include <limits>
 
@@ -52,18 +53,20 @@ struct schema_writer {
         if (to) to[size] = c;
         ++size;
     }
-    constexpr void quoted(std::string_view text) {
-        put('"');
+    // The inside of a JSON string.
+    constexpr void escaped(std::string_view text) {
         for (const char c : text) {
             if (c == '"' || c == '\\')
                 put('\\'), put(c);
             else if (c == '\n')
                 put("\\n");
+            else if (static_cast<unsigned char>(c) < 0x20)
+                put(c < 0x10 ? "\\u000" : "\\u001"), put("0123456789abcdef"[c & 15]);
             else
                 put(c);
         }
-        put('"');
     }
+    constexpr void quoted(std::string_view text) { put('"'), escaped(text), put('"'); }
     constexpr void number(std::uint64_t value) {
         char digits[20] = {};
         int count = 0;
@@ -271,16 +274,27 @@ constexpr void write_object(schema_writer& out) {
 }
 
 template <class Config>
+constexpr void write_schema(schema_writer& out) {
+    out.put('{');
+    write_object<Config>(out);
+    if constexpr (declares_surface<Config>()) {
+        out.put(',');
+        surface_writer<Config, schema_writer>(out).write();
+    }
+    out.put('}');
+}
+
+template <class Config>
 constexpr std::size_t schema_size() {
     schema_writer counting;
-    counting.put('{'), write_object<Config>(counting), counting.put('}');
+    write_schema<Config>(counting);
     return counting.size;
 }
 template <class Config>
 constexpr auto make_schema() {
     std::array<char, schema_size<Config>()> text{};
     schema_writer out{text.data()};
-    out.put('{'), write_object<Config>(out), out.put('}');
+    write_schema<Config>(out);
     return text;
 }
 template <class Config>

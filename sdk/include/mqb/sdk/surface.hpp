@@ -1,4 +1,5 @@
-// Offers the file that mqb_add_plugin embeds with SURFACE (docs/surface.md). <mqb/sdk.hpp> does not include this header.
+// Offers the file that mqb_add_plugin embeds with SURFACE, for a plugin with many rules (docs/surface.md).
+// <mqb/sdk.hpp> does not include this header.
 //
 //   MQB_PLUGIN("name", "1.0.0", "MIT", offer, …, mqb::sdk::offer_surface);
 #pragma once
