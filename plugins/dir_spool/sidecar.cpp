@@ -78,13 +78,14 @@ void append_sidecar(const mqb_message& message, std::string& to) {
     };
     const sdk::metadata_view block(message.metadata);
     std::string text;
-    std::string numbered_key;
+    formats::stored_keys stored;
+    stored.read(block);
     for (const sdk::metadata_entry entry : block) {
         const std::string_view key = entry.key();
         if (is_private(entry) || (is_null && key == tombstone_key)) continue;
         text.clear();
         sdk::append_text_form(text, entry);
-        append(formats::stored_key(block, entry, numbered_key), text);
+        append(stored.of(entry), text);
     }
     if (is_null) append(tombstone_key, "true");
     to += "}}";

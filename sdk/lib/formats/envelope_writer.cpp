@@ -11,7 +11,6 @@
 #include <mqb/sdk/message_id.hpp>
 #include "formats/json/json_delimiter.hpp"
 #include "formats/json/json_string.hpp"
-#include "repeated_keys.hpp"
 
 namespace mqb::formats {
 namespace {
@@ -106,13 +105,13 @@ void envelope_writer::append_metadata(sdk::metadata_view block, bool as_bytes, b
         return repaired;
     };
     std::string repaired_key, repaired_value;
-    std::string numbered_key;
+    stored_keys_.read(block);
     for (const sdk::metadata_entry entry : block) {
         const std::string_view key = entry.key();
         if (is_private(entry) || key == payload_bytes_key || (no_payload && key == tombstone_key)) continue;
         scratch_.clear();
         sdk::append_text_form(scratch_, entry);
-        append(as_utf8(stored_key(block, entry, numbered_key), repaired_key), as_utf8(scratch_, repaired_value));
+        append(as_utf8(stored_keys_.of(entry), repaired_key), as_utf8(scratch_, repaired_value));
     }
     if (no_payload) append(tombstone_key, "true");
     if (as_bytes) append(payload_bytes_key, "1");

@@ -10,6 +10,7 @@
 #include <mqb/sdk/metadata.hpp>
 
 #include "record_format.hpp"
+#include "repeated_keys.hpp"
 #include "text_buffer.hpp"
 
 namespace mqb::formats {
@@ -27,6 +28,7 @@ private:
     record_format format_;
     char delimiter_;
     std::string scratch_;
+    stored_keys stored_keys_;
 };
 
 }  // namespace mqb::formats
