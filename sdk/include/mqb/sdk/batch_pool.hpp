@@ -4,6 +4,8 @@
 #include <mqb/sdk/batch.hpp>
 
 #include <memory>
+#include <new>
+#include <type_traits>
 
 namespace mqb::sdk {
 
@@ -12,13 +14,26 @@ class batch_pool;
 
 namespace detail {
 
-// A batch with whatever else the consumer has to remember about it. Extra is cleared with `clear()` if it has that.
+// A batch with whatever else the consumer has to remember about it.
 template <class Extra>
 struct batch_with : batch {
     Extra extra{};
 };
 template <>
 struct batch_with<void> : batch {};
+
+// Before a batch is used again. `clear()` comes first, because it can keep allocated memory.
+template <class Extra>
+void reset_extra(Extra& extra) {
+    if constexpr (requires { extra.clear(); }) {
+        extra.clear();
+    } else if constexpr (std::is_move_assignable_v<Extra>) {
+        extra = Extra{};
+    } else {  // it has an atomic or a mutex, for example
+        std::destroy_at(std::addressof(extra));
+        [&]() noexcept { ::new (static_cast<void*>(std::addressof(extra))) Extra{}; }();
+    }
+}
 
 }  // namespace detail
 
@@ -51,7 +66,7 @@ private:
     detail::batch_with<Extra>* batch_ = nullptr;
 };
 
-// A member of the consumer. `Extra` is the consumer's own note about a batch: batches_.of(call)->extra.
+// A member of the consumer. `Extra` is the consumer's own note about a batch: batches_.of(call)->extra. Each open resets it.
 // Threads: open is one thread at a time; batches come back on any. Destroyed after its last batch has come back.
 template <class Extra = void>
 class batch_pool {
@@ -73,7 +88,7 @@ public:
         open_batch<Extra> opened(one);
         one->begin(expected_.load(std::memory_order_relaxed));
         one->state_ = batch::living;
-        if constexpr (requires { one->extra.clear(); }) one->extra.clear();
+        if constexpr (!std::is_void_v<Extra>) detail::reset_extra(one->extra);
         return opened;
     }
     // The batch that a settle names or that is being freed.
