@@ -38,5 +38,7 @@ if(TARGET mqb_mqi) # of the plugin ibmmq
     add_executable(floor_loop brokers/loops.cpp)
     target_link_libraries(floor_loop PRIVATE PkgConfig::loop_clients test_mqi)
 endif()
+add_executable(bench_embedded sweep/embedded.cpp)
+target_link_libraries(bench_embedded PRIVATE mqb::embedding)
 add_executable(floor_store stores/floor.cpp)
 target_link_libraries(floor_store PRIVATE SQLite3::SQLite3 mqb::allocator)

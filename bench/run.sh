@@ -32,6 +32,7 @@ build/bench/bin/bench_order_by "${1:-1000000}"
 "$python" bench/metrics/bench.py build/bench/bin/mqbridge
 "$python" bench/isolation/bench.py build/bench/bin/mqbridge
 "$python" bench/many_routes/bench.py build/bench/bin
+"$python" bench/repeated_routes.py build/bench
 "$python" bench/parallel_steps/bench.py build/bench/bin/mqbridge
 "$python" bench/brokers/bench.py build/bench/bin
 "$python" bench/amqp1/bench.py build/bench/bin/mqbridge

@@ -24,9 +24,10 @@ from collections.abc import Callable, Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 os.environ.update(MQB_ARTEMIS_HEAP="1g")
-sys.path += [str(ROOT / "tests/support"), str(ROOT / "bench/peers")]
+sys.path += [str(ROOT / "tests/support"), str(ROOT / "bench"), str(ROOT / "bench/peers")]
 amqp1_servers = importlib.import_module("amqp1_servers")
 measuring = importlib.import_module("measuring")
+real_messages = importlib.import_module("real_messages")
 
 MESSAGES = int(os.environ.get("MQB_BENCH_MESSAGES", "50000"))
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
@@ -78,7 +79,7 @@ class Rabbit:
 
 
 def write_source(messages: int) -> None:
-    SOURCE.write_text("".join(f"{number:010}".ljust(LINE_SIZE - 1, "x") + "\n" for number in range(messages)))
+    SOURCE.write_text("".join(real_messages.line(number, LINE_SIZE) for number in range(messages)))
 
 
 def rate_of(arrived: Callable[[], int], interval: float) -> float:
@@ -180,7 +181,7 @@ class Bench:
             else:
                 self.fill(OURS, second)
             results["Queue to file"] = self.move(program, second, None)
-        if sorted(TARGET.read_text().splitlines()) != SOURCE.read_text().splitlines():
+        if sorted(TARGET.read_text().splitlines()) != sorted(SOURCE.read_text().splitlines()):
             sys.exit(f"{program} has lost, repeated or changed messages")
         return results
 

@@ -6,6 +6,7 @@ as their replies. The time is that of both routes, and the number of replies in 
 """
 
 import contextlib
+import importlib
 import json
 import os
 import pathlib
@@ -16,6 +17,9 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
 
 MESSAGES, ROUNDS = int(os.environ.get("MQB_BENCH_MESSAGES", "100000")), int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
 REQUESTERS = 100
@@ -66,7 +70,7 @@ def collect_replies(mqbridge: str, rabbit: str, expected: int) -> None:
     queues = {name: {"amqp": {"url": rabbit, "queue": name, "create": True}} for name in names}
     drain(mqbridge, {name: {"input": queue, "output": {"file": {"path": name, "format": "lines"}}} for name, queue in queues.items()})
     for name in names:
-        if [line.split()[0] for line in pathlib.Path(name).read_text().splitlines()] != [name] * expected:
+        if [json.loads(line)["requester"] for line in pathlib.Path(name).read_text().splitlines()] != [name] * expected:
             sys.exit(f"{name} did not get its {expected} replies")
         pathlib.Path(name).unlink()
 
@@ -75,8 +79,9 @@ def main(mqbridge: str) -> None:
     with open("requests", "w") as requests:
         for number in range(MESSAGES):
             name = f"requester{number % REQUESTERS}"
-            metadata = {"reply_to": name, "correlation_id": str(number)}
-            print(json.dumps({"message_id": number + 1, "payload": name.ljust(200), "metadata": metadata}), file=requests)
+            metadata = real_messages.pool(200)[number].headers | {"reply_to": name, "correlation_id": str(number)}
+            payload = real_messages.payload(number, 200, requester=name)
+            print(json.dumps({"message_id": number + 1, "payload": payload, "metadata": metadata}), file=requests)
     stores = {"plain routes": None, "association": "sqlite://{}.db?table=t", "association, durable": "sqlite://{}.db?table=t&durable=true"}
     results: dict[str, list[tuple[float, float]]] = {kind: [] for kind in stores}
     with server("rabbitmq") as rabbit_port, server("kafka") as kafka_port:

@@ -6,6 +6,7 @@ MQBRIDGE must find the plugin. Times include the start of the processes.
 The plugin should keep 70 % of the rate, and the host stay within 64 MiB.
 """
 
+import importlib
 import json
 import pathlib
 import re
@@ -14,6 +15,9 @@ import subprocess
 import sys
 import tempfile
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
 
 MQBRIDGE, BENTO = (str(pathlib.Path(word).resolve()) for word in sys.argv[1:3])
 MESSAGES = int(sys.argv[3]) if len(sys.argv) > 3 else 500_000
@@ -54,7 +58,7 @@ def measure(folder: pathlib.Path, command: list[str], config: object) -> tuple[f
 def main() -> None:
     with tempfile.TemporaryDirectory() as scratch:
         folder = pathlib.Path(scratch)
-        (folder / "in").write_text("".join(f'{{"n":{number},"text":"'.ljust(198, "x") + '"}\n' for number in range(MESSAGES)))
+        (folder / "in").write_text("".join(real_messages.payload(number, 200, n=number) + "\n" for number in range(MESSAGES)))
         for place, component in WORKS.items():
             alone = {
                 "http": {"enabled": False},

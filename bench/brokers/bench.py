@@ -50,7 +50,7 @@ class Bench:
     def __init__(self, server, count):
         self.server, self.count = server, count
         self.lines, self.out = server.folder / "lines", server.folder / "out"
-        subprocess.run([sys.executable, TOP / "bench/floors/gen_lines.py", str(self.count), self.lines], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([sys.executable, TOP / "bench/real_messages.py", "lines", "200", self.lines, str(self.count)], check=True, stdout=subprocess.DEVNULL)
 
     def routes(self, source, target):
         (self.server.folder / "routes.json").write_text(json.dumps({"routes": {"r": {"input": source, "output": target or {"null": {}}}}}))
@@ -66,7 +66,7 @@ class Bench:
         return self.drain({"file": {"path": str(self.lines), "format": "lines", "resume": False}}, self.server.output(name, **fields))
 
     def loop(self, work, name="-"):
-        return measure(BIN / "floor_loop", work, self.server.url(), name, self.count)
+        return measure(BIN / "floor_loop", work, self.server.url(), name, self.count, self.lines)
 
     def empty(self):
         name = next(NAMES)
@@ -129,15 +129,13 @@ class Bench:
     def templated(self):
         """A template over 100 destinations against a fixed one. The destinations exist after the first round."""
         server, name = self.server, next(NAMES)
-        with self.lines.open("w") as lines:  # streamed, because a child inherits the peak memory of this process
-            lines.writelines(f'{{"to":{n % 100:2},"text":"{"x" * 180}"}}\n' for n in range(self.count))
         more = {"kafka": {"partitions": 1}, "nats": {"stream": name}}.get(server.type, {})
 
         def write(suffix):
             subject = {"subject": f"{name}.{suffix}"} if server.type == "nats" else {}
             return lambda: self.write(f"{name}_{suffix}", **more, **subject)
 
-        self.compare(f"file -> {server.type}, 100 destinations", mqbridge=write("${payload:to}"), fixed=write("all"),
+        self.compare(f"file -> {server.type}, 100 destinations", mqbridge=write("${expr:id % 100}"), fixed=write("all"),
                      floor=server.type == "kafka" and (lambda: self.loop("spread", name)))
 
     def memory(self):

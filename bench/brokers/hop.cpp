@@ -1,5 +1,5 @@
 // hop kafka|nats|amqp|mqtt PORT FROM TO COUNT [WINDOW]: a bare client that moves payloads from one queue to another, and acknowledges a
-// message when its copy is confirmed. WINDOW is the number of messages in flight. No metadata, no ids, no recovery.
+// message when its copy is confirmed. WINDOW is the number of messages in flight. It copies keys and headers, and has no ids and no recovery.
 #include <amqp_tcp_socket.h>
 #include <librdkafka/rdkafka.h>
 #include <mosquitto.h>
@@ -8,6 +8,7 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <map>
 #include <span>
@@ -73,7 +74,11 @@ void hop_kafka(int port, const std::string& from, const std::string& to, int cou
         if (received < 0) must(rd_kafka_last_error());
         for (rd_kafka_message_t* const record : std::span(records.data(), static_cast<std::size_t>(received))) {
             must(record->err);
-            must(rd_kafka_produce(target, record->partition, 0, record->payload, record->len, nullptr, 0, record));
+            rd_kafka_headers_t* headers = nullptr;
+            rd_kafka_message_detach_headers(record, &headers);
+            must(rd_kafka_producev(producer, RD_KAFKA_V_RKT(target), RD_KAFKA_V_PARTITION(record->partition),
+                                   RD_KAFKA_V_VALUE(record->payload, record->len), RD_KAFKA_V_KEY(record->key, record->key_len),
+                                   RD_KAFKA_V_HEADERS(headers), RD_KAFKA_V_OPAQUE(record), RD_KAFKA_V_END));
             ++produced;
         }
         rd_kafka_poll(producer, has_room ? 0 : 100);
@@ -86,6 +91,21 @@ void hop_kafka(int port, const std::string& from, const std::string& to, int cou
         rd_kafka_topic_partition_list_destroy(offsets);
     }
     std::_Exit(0);  // the clients' threads are still running
+}
+
+natsMsg* copy_for(const std::string& subject, natsMsg* original) {
+    natsMsg* copy = nullptr;
+    must(natsMsg_Create(&copy, subject.c_str(), nullptr, natsMsg_GetData(original), natsMsg_GetDataLength(original)));
+    const char** names = nullptr;
+    int count = 0;
+    if (natsMsgHeader_Keys(original, &names, &count) != NATS_OK) return copy;
+    for (const char* const name : std::span(names, static_cast<std::size_t>(count))) {
+        const char* value = nullptr;
+        must(natsMsgHeader_Get(original, name, &value));
+        if (!std::string_view(name).starts_with("Nats-")) must(natsMsgHeader_Set(copy, name, value));
+    }
+    std::free(static_cast<void*>(names));
+    return copy;
 }
 
 void hop_nats(int port, const std::string& from, const std::string& to, int count, int window) {
@@ -104,8 +124,10 @@ void hop_nats(int port, const std::string& from, const std::string& to, int coun
     for (const std::string subject = to + ".all"; count > 0;) {
         natsMsgList batch{};
         must(natsSubscription_Fetch(&batch, source, std::min(count, window), 5000, nullptr));
-        for (int i = 0; i < batch.Count; ++i)
-            must(js_PublishAsync(streams, subject.c_str(), natsMsg_GetData(batch.Msgs[i]), natsMsg_GetDataLength(batch.Msgs[i]), nullptr));
+        for (int i = 0; i < batch.Count; ++i) {
+            natsMsg* copy = copy_for(subject, batch.Msgs[i]);
+            must(js_PublishMsgAsync(streams, &copy, nullptr));
+        }
         must(js_PublishAsyncComplete(streams, nullptr));
         for (int i = 0; i < batch.Count; ++i) must(natsMsg_Ack(batch.Msgs[i], nullptr));
         count -= batch.Count;
@@ -123,15 +145,17 @@ void hop_amqp(int port, const std::string& from, const std::string& to, int coun
     amqp_confirm_select(link, 1);
     amqp_basic_qos(link, 1, 0, static_cast<std::uint16_t>(window), false);
     amqp_basic_consume(link, 1, amqp_cstring_bytes(from.c_str()), amqp_empty_bytes, false, false, false, amqp_empty_table);
-    amqp_basic_properties_t persistent{};
-    persistent._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
-    persistent.delivery_mode = AMQP_DELIVERY_PERSISTENT;
+    const amqp_basic_properties_t* properties = nullptr;  // of the delivery in progress, in the buffers of the connection
     std::uint64_t body_size = 0;
     std::string fragments;
-    for (std::uint64_t confirmed = 0; confirmed < static_cast<std::uint64_t>(count); amqp_maybe_release_buffers(link)) {
+    for (std::uint64_t confirmed = 0; confirmed < static_cast<std::uint64_t>(count);) {
+        if (!properties) amqp_maybe_release_buffers(link);
         amqp_frame_t frame;
         must(amqp_simple_wait_frame(link, &frame));
-        if (frame.frame_type == AMQP_FRAME_HEADER) body_size = frame.payload.properties.body_size;
+        if (frame.frame_type == AMQP_FRAME_HEADER) {
+            body_size = frame.payload.properties.body_size;
+            properties = static_cast<const amqp_basic_properties_t*>(frame.payload.properties.decoded);
+        }
         if (frame.frame_type == AMQP_FRAME_BODY) {
             amqp_bytes_t body = frame.payload.body_fragment;
             if (body.len < body_size) {
@@ -139,7 +163,8 @@ void hop_amqp(int port, const std::string& from, const std::string& to, int coun
                 if (fragments.size() < body_size) continue;
                 body = {fragments.size(), fragments.data()};
             }
-            must(amqp_basic_publish(link, 1, amqp_empty_bytes, amqp_cstring_bytes(to.c_str()), true, false, &persistent, body));
+            must(amqp_basic_publish(link, 1, amqp_empty_bytes, amqp_cstring_bytes(to.c_str()), true, false, properties, body));
+            properties = nullptr;
             fragments.clear();
         }
         if (frame.frame_type != AMQP_FRAME_METHOD || frame.payload.method.id == AMQP_BASIC_DELIVER_METHOD) continue;
@@ -159,9 +184,9 @@ void hop_mqtt(int port, const std::string& from, const std::string& to, int coun
     mosquitto_lib_init();
     mosquitto* const source = mosquitto_new(from.c_str(), false, &hop);
     hop.target = mosquitto_new(nullptr, true, &hop);
-    mosquitto_message_callback_set(source, [](mosquitto*, void* raw, const mosquitto_message* one) {
+    mosquitto_message_v5_callback_set(source, [](mosquitto*, void* raw, const mosquitto_message* one, const mosquitto_property* headers) {
         state& of = *static_cast<state*>(raw);
-        must(mosquitto_publish(of.target, nullptr, of.topic, one->payloadlen, one->payload, 1, false));
+        must(mosquitto_publish_v5(of.target, nullptr, of.topic, one->payloadlen, one->payload, 1, false, headers));
         ++of.published;
     });
     mosquitto_publish_callback_set(hop.target, [](mosquitto*, void* raw, int) { ++static_cast<state*>(raw)->confirmed; });

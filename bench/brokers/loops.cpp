@@ -1,4 +1,4 @@
-// floor_loop WORK WHERE NAME COUNT: bare loops over messages of 199 bytes, in batches of 512.
+// floor_loop WORK WHERE NAME COUNT FILE: bare loops over the lines of 199 bytes in FILE, in batches of 512.
 //   insert URL COLLECTION   libmongoc, documents as the format `normal` has them
 //   spread URL TOPIC        librdkafka, to the topics TOPIC_0 to TOPIC_99 in turn, with the settings, key and headers that the plugin uses
 //   push|pull URL -         libzmq
@@ -14,6 +14,12 @@ namespace {
 
 constexpr long batch = 512;
 std::uint8_t payload[199];
+std::FILE* lines = nullptr;
+
+std::uint8_t* next_payload() {
+    if (std::fread(payload, sizeof payload, 1, lines) != 1 || std::fgetc(lines) != '\n') std::abort();
+    return payload;
+}
 
 bool insert(const char* url, const char* name, long count) {
     mongoc_init();
@@ -27,7 +33,7 @@ bool insert(const char* url, const char* name, long count) {
             const std::uint64_t id[2] = {0, htobe64(static_cast<std::uint64_t>(n))};
             bson_reinit(one);
             BSON_APPEND_BINARY(one, "_id", BSON_SUBTYPE_UUID, reinterpret_cast<const std::uint8_t*>(id), 16);
-            BSON_APPEND_BINARY(one, "payload", BSON_SUBTYPE_BINARY, payload, sizeof payload);
+            BSON_APPEND_BINARY(one, "payload", BSON_SUBTYPE_BINARY, next_payload(), sizeof payload);
             BSON_APPEND_DOCUMENT(one, "metadata", metadata);
             BSON_APPEND_BINARY(one, "insert_order", BSON_SUBTYPE_UUID, reinterpret_cast<const std::uint8_t*>(id), 16);
             BSON_APPEND_NULL(one, "locked_until");
@@ -52,6 +58,7 @@ bool spread(const char* url, const std::string& name, long count) {
     for (long n = 0; n < count; ++n) {
         char id[37];
         std::snprintf(id, sizeof id, "%036ld", n);
+        next_payload();
         while (rd_kafka_producev(producer, RD_KAFKA_V_RKT(topics[n % 100]), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
                                  RD_KAFKA_V_VALUE(payload, sizeof payload), RD_KAFKA_V_KEY(&id[20], 16),
                                  RD_KAFKA_V_HEADER("mq_bridge.message_id", id, 36),
@@ -66,7 +73,7 @@ bool through_socket(bool pushes, const char* url, long count) {
     void *const context = zmq_ctx_new(), *const socket = zmq_socket(context, pushes ? ZMQ_PUSH : ZMQ_PULL);
     if ((pushes ? zmq_connect : zmq_bind)(socket, url) != 0) return false;
     for (long n = 0; n < count; ++n)
-        if ((pushes ? zmq_send(socket, payload, sizeof payload, 0) : zmq_recv(socket, payload, sizeof payload, 0)) < 0) return false;
+        if ((pushes ? zmq_send(socket, next_payload(), sizeof payload, 0) : zmq_recv(socket, payload, sizeof payload, 0)) < 0) return false;
     return zmq_close(socket) == 0 && zmq_ctx_term(context) == 0;
 }
 
@@ -81,7 +88,7 @@ bool through_queue(bool puts, const char* name, long count) {
         MQMD descriptor{.Persistence = MQPER_PERSISTENT};
         MQPMO put{.Options = MQPMO_SYNCPOINT};
         MQGMO get{.Options = MQGMO_SYNCPOINT};
-        puts ? MQPUT(connection, queue, &descriptor, &put, sizeof payload, payload, &code, &reason)
+        puts ? MQPUT(connection, queue, &descriptor, &put, sizeof payload, next_payload(), &code, &reason)
              : MQGET(connection, queue, &descriptor, &get, sizeof payload, payload, &size, &code, &reason);
         if (code == MQCC_OK && n % batch == 0) MQCMIT(connection, &code, &reason);
     }
@@ -92,7 +99,7 @@ bool through_queue(bool puts, const char* name, long count) {
 }  // namespace
 
 int main(int count, char** words) {
-    if (count != 5) return 2;
+    if (count != 6 || !(lines = std::fopen(words[5], "rb"))) return 2;
     const std::string_view work = words[1];
     const long messages = std::atol(words[4]);
     if (work == "spread") return !spread(words[2], words[3], messages);

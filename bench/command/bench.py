@@ -5,6 +5,7 @@ usage: bench.py MQBRIDGE [MESSAGES]
 The interpreter needs the package msgpack. Times include the start of both processes.
 """
 
+import importlib
 import json
 import pathlib
 import resource
@@ -13,6 +14,9 @@ import subprocess
 import sys
 import tempfile
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
 
 PROGRAM = pathlib.Path(sys.argv[1]).resolve()
 MESSAGES = int(sys.argv[2]) if len(sys.argv) > 2 else 1_000_000
@@ -34,7 +38,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, "routes.json").write_text(json.dumps({"routes": {"r": route}}))
         with pathlib.Path(folder, "in").open("w") as lines:
-            lines.writelines(f"{number:0200}\n" for number in range(MESSAGES))
+            lines.writelines(real_messages.line(number, 201) for number in range(MESSAGES))
         rates = [rate(folder) for _ in range(ROUNDS)]
     print(f"{MESSAGES} messages of 200 bytes through a Python echo step, median of {ROUNDS}")
     print(f"  {statistics.median(rates):.0f} /s ({min(rates):.0f} to {max(rates):.0f})")

@@ -6,6 +6,7 @@ MQB_BENCH_PEERS names a directory with the programs mq-bridge-app and bento. Nee
 
 import contextlib
 import dataclasses
+import importlib
 import json
 import os
 import pathlib
@@ -19,9 +20,12 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
+
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
 SECONDS, CONNECTIONS, FILE_LINES, IDLE_CONNECTIONS = 3, 64, 100_000, 10_000
-BODY = json.dumps({"id": 1, "note": "x" * 180})
+BODY = real_messages.payload(1, 200)
 BROKER_SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "tests/support"
 
 Config = dict[str, object]
@@ -203,7 +207,7 @@ def main() -> None:
     }
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch, contextlib.chdir(scratch):
         pathlib.Path("body").write_text(BODY)
-        pathlib.Path("lines").write_text(f"{BODY}\n" * FILE_LINES)
+        pathlib.Path("lines").write_text("".join(real_messages.line(number, len(BODY) + 1) for number in range(FILE_LINES)))
         pathlib.Path("post.lua").write_text(
             f'wrk.method = "POST"\nwrk.body = [[{BODY}]]\nfunction done(summary, latency) print("p99 " .. latency:percentile(99)) end\n'
         )

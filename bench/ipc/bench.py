@@ -6,7 +6,9 @@ Prints messages per CPU second of all processes together and peak memory of each
 PEER (or the variable MQB_BENCH_PEER) names the program of mq-bridge, to that. A ratio is the median of those of the rounds: what ran one
 after the other is compared, since a machine is not equally fast all the time.
 """
+import importlib
 import os
+import pathlib
 import re
 import signal
 import statistics
@@ -16,9 +18,12 @@ import tempfile
 import time
 import urllib.request
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
+
 ROUNDS = 7
 BATCH = 128
-BODY = "x" * 200
+BODY = real_messages.payload(1, 200)
 PATIENCE = 120
 
 
@@ -93,7 +98,7 @@ def ours(mqbridge, plugins, messages, work):
         endpoint = "{memory: {topic: t, ack: false}}" if work == "memory" else \
             f"{{memory: {{topic: 'unix://{topic}', ack: {str(work == 'ipc ack').lower()}}}}}"
         reader = route("reader", endpoint, "{null: {}}")
-        writer = route("writer", f"{{static: {{body: {BODY}, count: {messages}}}}}", endpoint)
+        writer = route("writer", f"{{static: {{body: '{BODY}', count: {messages}}}}}", endpoint)
         programs = Programs(folder)
         for name, text in [("both", reader + writer)] if work == "memory" else [("reader", reader), ("writer", writer)]:
             with open(os.path.join(folder, name + ".yaml"), "w", encoding="utf-8") as file:
@@ -114,7 +119,7 @@ def peer(program, work):
         endpoint = f'memory: {{topic: "{topic}", capacity: 1000}}'
         port = free_port()
         reader = route("reader", f"{{middlewares: [{{metrics: {{}}}}], {endpoint}}}", '{"null": null}')
-        writer = route("writer", f'{{static: {{body: "{BODY}", raw: true}}}}', f"{{{endpoint}}}")
+        writer = route("writer", f"{{static: {{body: '{BODY}', raw: true}}}}", f"{{{endpoint}}}")
         programs = Programs(folder)
         for name, text in [("both", reader + writer)] if work == "memory" else [("reader", reader), ("writer", writer)]:
             with open(os.path.join(folder, name + ".yaml"), "w", encoding="utf-8") as file:

@@ -18,6 +18,9 @@ import tempfile
 import time
 import uuid
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
+
 PROGRAM = pathlib.Path(sys.argv[1]).resolve()
 MESSAGES = int(sys.argv[2]) if len(sys.argv) > 2 else 50_000
 ENTRIES = int(sys.argv[3]) if len(sys.argv) > 3 else 5_000_000
@@ -47,7 +50,7 @@ def contents(state: pathlib.Path) -> str:
 def write_orders(file: pathlib.Path) -> None:
     with file.open("w") as lines:
         for number in range(MESSAGES):
-            payload = {"order": number, "text": "x" * 170}
+            payload = json.loads(real_messages.payload(number, 200, order=number))
             print(
                 json.dumps({"message_id": str(uuid.uuid4()), "payload": payload, "metadata": {"correlation_id": f"cart-{number}"}}),
                 file=lines,

@@ -18,7 +18,8 @@ def main():
     lines = int(sys.argv[4]) if len(sys.argv) > 4 else 1_000_000
     with tempfile.TemporaryDirectory() as scratch:
         source, ours, theirs = (os.path.join(scratch, n) for n in ("lines.jsonl", "ours.jsonl", "floor.jsonl"))
-        subprocess.run([sys.executable, os.path.join(side_by_side.FLOORS, "gen_lines.py"), str(lines), source], check=True)
+        generator = os.path.join(side_by_side.FLOORS, "../real_messages.py")
+        subprocess.run([sys.executable, generator, "lines", "200", source, str(lines)], check=True)
         route = (f"routes:\n  lines:\n    input: {{file: {{path: {source}, format: lines, resume: false}}}}\n"
                  f"    output: {{file: {{path: {ours}, format: lines}}}}\n")
         commands = {"mqbridge": side_by_side.route_command(mqbridge, plugins, scratch, route), "floor": [floor, source, theirs]}

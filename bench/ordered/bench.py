@@ -16,6 +16,9 @@ import time
 import uuid
 from typing import Protocol
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
+
 ROUNDS = int(os.environ.get("MQB_BENCH_ROUNDS", "3"))
 KEYS = 1000
 KEY = "${payload:key}"
@@ -85,7 +88,7 @@ def drain(program: pathlib.Path, server: Server, work: Work, route_options: Conf
 
 def compare(program: pathlib.Path, server: Server, work: Work) -> None:
     with open(server.folder / "lines", "w") as lines:
-        lines.writelines(f'{{"key":"{number % KEYS:03}","text":"{os.urandom(88).hex()}"}}\n' for number in range(work.messages))
+        lines.writelines(real_messages.payload(number, 199, key=f"{number % KEYS:03}") + "\n" for number in range(work.messages))
     drain(program, server, work, {})  # warms the server up
     runs: dict[str, list[Run]] = {name: [] for name in ROUTES}
     for number in range(ROUNDS):

@@ -9,6 +9,7 @@
 #include <stdexcept>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace mqb::bench {
 
@@ -18,8 +19,8 @@ namespace {
 class collecting_queue : public queue {
 public:
     void expect_load() final { interval_ = std::chrono::milliseconds(1); }
-    void send(const std::string& payload) final {
-        collect(payload);
+    void send(const std::string& payload, const envelope& with) final {
+        collect(payload, with);
         if (std::chrono::steady_clock::now() - flushed_at_ < interval_) return;
         flush();
         flushed_at_ = std::chrono::steady_clock::now();
@@ -27,7 +28,7 @@ public:
     void subscribe() final {}
 
 private:
-    virtual void collect(const std::string& payload) = 0;
+    virtual void collect(const std::string& payload, const envelope& with) = 0;
 
     std::chrono::milliseconds interval_{0};
     std::chrono::steady_clock::time_point flushed_at_;
@@ -67,8 +68,10 @@ public:
     }
 
 private:
-    void collect(const std::string& payload) override {
-        redisAppendCommand(link_, "XADD %s * payload %b", name_.c_str(), payload.data(), payload.size());
+    void collect(const std::string& payload, const envelope& with) override {
+        std::vector<const char*> words{"XADD", name_.c_str(), "*", "payload", payload.c_str()};
+        for (const auto& [name, value] : with.headers) words.insert(words.end(), {name.c_str(), value.c_str()});
+        redisAppendCommandArgv(link_, static_cast<int>(words.size()), words.data(), nullptr);
         ++unanswered_;
     }
     std::unique_ptr<redisReply, void (*)(void*)> next_reply() {
@@ -112,7 +115,9 @@ public:
     }
 
 private:
-    void collect(const std::string& payload) override { rows_.append(rows_.empty() ? "('" : ",('").append(payload).append("')"); }
+    void collect(const std::string& payload, const envelope&) override {
+        rows_.append(rows_.empty() ? "('" : ",('").append(payload).append("')");
+    }
     std::unique_ptr<PGresult, void (*)(PGresult*)> run(const std::string& statement) {
         std::unique_ptr<PGresult, void (*)(PGresult*)> result(PQexec(link_, statement.c_str()), PQclear);
         const ExecStatusType status = PQresultStatus(result.get());

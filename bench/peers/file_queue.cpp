@@ -26,7 +26,7 @@ public:
         }
         return lines_;
     }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope&) override {
         if (has_rows_)
             output_ << R"({"id":)" << std::setw(10) << ++lines_ << R"(,"body":)" << std::quoted(payload) << "}\n";
         else
@@ -42,14 +42,14 @@ public:
     }
 
 private:
-    // A payload has one closing brace, and only its quotes need escaping.
+    // Only the quotes of a payload need escaping, and it ends with its note.
     std::string_view body() {
         constexpr std::string_view key = R"("body":")";
         std::erase(line_, '\\');
         const std::size_t start = line_.find(key);
         if (start == std::string::npos) return {};
         const std::string_view rest = std::string_view(line_).substr(start + key.size());
-        return rest.substr(0, rest.find('}') + 1);
+        return rest.substr(0, rest.find('}', rest.find(R"("note":)")) + 1);
     }
 
     const std::string path_;

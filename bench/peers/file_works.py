@@ -7,6 +7,7 @@ import collections
 import csv
 import dataclasses
 import functools
+import importlib
 import json
 import os
 import pathlib
@@ -16,6 +17,9 @@ import time
 from collections.abc import Callable
 
 from measuring import BARE, EARLIER, OURS, PROGRAMS, Config, Figures, Rounds, Setting, running
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
 
 FLOORS = pathlib.Path(__file__).resolve().parents[1] / "floors"
 TIMEOUT = 60
@@ -129,11 +133,8 @@ def typed_csv() -> Work:
 
 
 def lines(size: int = 200) -> Work:
-    texts = []
-    for n in range(LINE_BLOCK_BYTES // size):
-        cents = (n * 37 + 50_000) % 100_000  # the last line passes the filter, or mq-bridge's drain would never end
-        start = f'{{"id":{n},"user":"u{n:05}","kind":"order","amount":{cents / 100:.2f},"pad":"'
-        texts.append(start.ljust(size - 3, "x") + '"}\n')
+    # At 200 bytes the last line passes the filter, or mq-bridge's drain would never end.
+    texts = [real_messages.line(n, size) for n in range(LINE_BLOCK_BYTES // size)]
     file = {"file": {"paths": ["bento-in"], "scanner": {"lines": {"max_buffer_size": 2 * size + 65536}}}}
     bento: Config = {"input": {"broker": {"inputs": [file], "batching": {"count": 512, "byte_size": 1 << 20, "period": "50ms"}}}}
     records = [json.loads(text) for text in texts]

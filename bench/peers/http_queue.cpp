@@ -66,12 +66,14 @@ public:
     void create() override {}
     [[nodiscard]] bool stores_messages() const override { return false; }
     std::int64_t size() override { throw std::runtime_error("HTTP has no backlog"); }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope& with) override {
         const std::size_t turn = sent_++ % connections_;
         if (turn == links_.size()) links_.push_back(connect());
         connection& link = links_[turn];
         await_response(link);
-        link.write("POST / HTTP/1.1\r\nhost: bench\r\ncontent-length: " + std::to_string(payload.size()) + "\r\n\r\n" + payload);
+        std::string head = "POST / HTTP/1.1\r\nhost: bench\r\n";
+        for (const auto& [name, value] : with.headers) head.append(name).append(": ").append(value).append("\r\n");
+        link.write(head + "content-length: " + std::to_string(payload.size()) + "\r\n\r\n" + payload);
         link.awaits_response = true;
     }
     void flush() override { std::ranges::for_each(links_, await_response); }

@@ -3,12 +3,29 @@
 
 #include <mongoc/mongoc.h>
 
+#include <algorithm>
 #include <stdexcept>
 #include <utility>
+#include <vector>
 
 namespace mqb::bench {
 
 namespace {
+
+// As real_messages.py writes it: with sorted keys, integers, and strings that need no escapes.
+std::string json_of(const bson_iter_t& value) {
+    if (BSON_ITER_HOLDS_UTF8(&value)) return '"' + std::string(bson_iter_utf8(&value, nullptr)) + '"';
+    const bool is_array = BSON_ITER_HOLDS_ARRAY(&value);
+    if (!is_array && !BSON_ITER_HOLDS_DOCUMENT(&value)) return std::to_string(bson_iter_as_int64(&value));
+    std::vector<std::string> parts;
+    bson_iter_t child;
+    for (bson_iter_recurse(&value, &child); bson_iter_next(&child);)
+        parts.push_back(is_array ? json_of(child) : '"' + std::string(bson_iter_key(&child)) + "\":" + json_of(child));
+    if (!is_array) std::ranges::sort(parts);
+    std::string text;
+    for (const std::string& part : parts) text.append(text.empty() ? "" : ",").append(part);
+    return is_array ? '[' + text + ']' : '{' + text + '}';
+}
 
 class collection final : public queue {
 public:
@@ -28,7 +45,7 @@ public:
         must(count >= 0);
         return count;
     }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope&) override {
         if (!bulk_) bulk_ = mongoc_collection_create_bulk_operation_with_opts(collection_, nullptr);
         bson_t document;
         must(bson_init_from_json(&document, payload.data(), std::ssize(payload), &error_));
@@ -48,13 +65,13 @@ public:
     void receive(const receiver& take) override {
         const bson_t* document = nullptr;
         if (!mongoc_cursor_next(cursor_, &document)) throw std::runtime_error("the collection has too few documents");
-        bson_iter_t id, due, pad;
-        const bool is_complete = bson_iter_init_find(&id, document, "id") && bson_iter_init_find(&due, document, "due") &&
-                                 bson_iter_init_find(&pad, document, "pad");
-        if (!is_complete || !BSON_ITER_HOLDS_UTF8(&pad)) return take("");
-        payload_.assign(R"({"id":)").append(std::to_string(bson_iter_as_int64(&id)));
-        payload_.append(R"(,"due":)").append(std::to_string(bson_iter_as_int64(&due)));
-        payload_.append(R"(,"pad":")").append(bson_iter_utf8(&pad, nullptr)).append(R"("})");
+        payload_.clear();
+        for (const char* const name : {"id", "due", "customer", "items", "note"}) {
+            bson_iter_t field;
+            if (!bson_iter_init_find(&field, document, name)) return take("");
+            payload_.append(payload_.empty() ? "{\"" : ",\"").append(name).append("\":").append(json_of(field));
+        }
+        payload_ += '}';
         take(payload_);
     }
 

@@ -9,7 +9,7 @@
 // The last two print "ready", "first" when they have received a message, and a JSON report, each on a line.
 //
 // A message carries the time at which it was due, so a sender that falls behind adds to the latency (an open loop).
-// Negative ids are warm-up messages.
+// Negative ids are warm-up messages. The rest of a message comes from the file messages-BYTES, which real_messages.py writes.
 #include "queues.hpp"
 
 #include <algorithm>
@@ -17,8 +17,10 @@
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <fstream>
 #include <iostream>
 #include <span>
+#include <stdexcept>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -33,21 +35,45 @@ constexpr std::string_view id_key = R"({"id":)", due_key = R"(,"due":)";
 constexpr std::chrono::seconds patience{15};
 constexpr std::chrono::milliseconds sample_interval{15};
 
-void fill(std::string& payload, std::int64_t id, std::int64_t due, std::size_t bytes) {
-    payload.assign(id_key).append(std::to_string(id)).append(due_key).append(std::to_string(due)).append(R"(,"pad":")");
-    payload.resize(bytes - 2, 'x');
-    payload += R"("})";
-}
+class message_pool {
+public:
+    explicit message_pool(std::size_t bytes) : bytes_(bytes) {
+        const std::string path = "messages-" + std::to_string(bytes);
+        std::ifstream file(path);
+        for (parts one; std::getline(file, one.with.key, '\t'); all_.push_back(one)) {
+            for (auto& [name, value] : one.with.headers) std::getline(std::getline(file, name, '\t'), value, '\t');
+            std::getline(file, one.body);
+        }
+        if (all_.empty()) throw std::runtime_error("cannot read " + path);
+    }
+
+    const mqb::bench::envelope& fill(std::string& payload, std::int64_t id, std::int64_t due) const {
+        const parts& chosen = all_[static_cast<std::size_t>(id) % all_.size()];
+        payload.assign(id_key).append(std::to_string(id)).append(due_key).append(std::to_string(due)).append(",");
+        payload.append(chosen.body, 0, bytes_ - payload.size() - 2).append(R"("})");
+        return chosen.with;
+    }
+
+private:
+    struct parts {
+        mqb::bench::envelope with;
+        std::string body;
+    };
+
+    std::size_t bytes_;
+    std::vector<parts> all_;
+};
 
 void send(queue& to, std::int64_t count, std::size_t bytes, std::int64_t rate, std::int64_t first) {
     if (rate == 0 || rate > 1000) to.expect_load();
+    const message_pool pool(bytes);
     const auto began = steady_clock::now();
     std::string payload;
     for (std::int64_t n = 0; n < count; ++n) {
         const auto due = began + nanoseconds(rate == 0 ? 0 : n * 1'000'000'000 / rate);
         std::this_thread::sleep_until(due);
-        fill(payload, first + n, due.time_since_epoch().count(), bytes);
-        to.send(payload);
+        const auto& with = pool.fill(payload, first + n, due.time_since_epoch().count());
+        to.send(payload, with);
     }
     to.flush();
 }
@@ -55,7 +81,7 @@ void send(queue& to, std::int64_t count, std::size_t bytes, std::int64_t rate, s
 // Verifies and counts the messages that arrive.
 class tally {
 public:
-    tally(std::size_t sent, std::size_t bytes) : latencies_(sent, -1), bytes_(bytes) {}
+    tally(std::size_t sent, std::size_t bytes) : latencies_(sent, -1), bytes_(bytes), pool_(bytes) {}
 
     void operator()(std::string_view payload) {
         last_ = steady_clock::now();
@@ -66,7 +92,7 @@ public:
             const char* const after_id = std::from_chars(payload.data() + id_key.size(), end, id).ptr;
             std::from_chars(after_id + due_key.size(), end, due);
         }
-        fill(expected_, id, due, bytes_);
+        pool_.fill(expected_, id, due);
         if (id < 0) return;
         if (payload != expected_ || std::cmp_greater_equal(id, latencies_.size())) return void(++damaged_);
         std::int64_t& latency = latencies_[static_cast<std::size_t>(id)];
@@ -89,6 +115,7 @@ public:
 private:
     std::vector<std::int64_t> latencies_;  // by id
     std::size_t bytes_;
+    message_pool pool_;
     std::int64_t distinct_ = 0, repeated_ = 0, damaged_ = 0;
     bool has_any_ = false;
     std::string expected_;

@@ -5,6 +5,7 @@ import dataclasses
 import json
 import pathlib
 import subprocess
+import sys
 import uuid
 from collections.abc import Iterator
 from typing import IO, NamedTuple
@@ -12,6 +13,7 @@ from typing import IO, NamedTuple
 from measuring import Figures, Process
 from network import free_port
 
+GENERATOR = pathlib.Path(__file__).resolve().parents[1] / "real_messages.py"
 TIMEOUT = 120
 UNSTORED = ("mqtt", "zeromq", "ipc", "http", "https", "http-crowd")  # these kinds have no backlog
 REREADABLE = ("kafka", "nats", "redis", "postgres", "mongodb", "lines", "rows")
@@ -30,6 +32,9 @@ class Queue:
     name: str
 
     def command(self, *arguments: object) -> list[str]:
+        if arguments[0] in ("send", "receive", "watch") and not (pool := pathlib.Path(f"messages-{arguments[2]}")).exists():
+            # In a child, because the programs that this process starts inherit its peak memory.
+            subprocess.run([sys.executable, GENERATOR, "pool", str(arguments[2]), pool], check=True)
         return [str(word) for word in (self.programs / "bench_probe", self.kind, self.port, self.name, *arguments)]
 
     def do(self, *arguments: object) -> bytes:

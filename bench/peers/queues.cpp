@@ -3,10 +3,12 @@
 #include <amqp_tcp_socket.h>
 #include <librdkafka/rdkafka.h>
 #include <mosquitto.h>
+#include <mqtt_protocol.h>
 #include <nats/nats.h>
 
 #include <stdexcept>
 #include <utility>
+#include <vector>
 
 namespace mqb::bench {
 
@@ -44,11 +46,15 @@ public:
         return sum;
     }
     void expect_load() override { linger_ms_ = "5"; }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope& with) override {
         client(RD_KAFKA_PRODUCER);
         const auto partition = static_cast<std::int32_t>(sent_++ % partitions);
-        must(rd_kafka_produce(topic_, partition, RD_KAFKA_MSG_F_COPY | RD_KAFKA_MSG_F_BLOCK, const_cast<char*>(payload.data()),
-                              payload.size(), nullptr, 0, nullptr));
+        rd_kafka_headers_t* const headers = rd_kafka_headers_new(with.headers.size());
+        for (const auto& [name, value] : with.headers) must(rd_kafka_header_add(headers, name.c_str(), -1, value.c_str(), -1));
+        must(rd_kafka_producev(client_, RD_KAFKA_V_RKT(topic_), RD_KAFKA_V_PARTITION(partition),
+                               RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY | RD_KAFKA_MSG_F_BLOCK),
+                               RD_KAFKA_V_VALUE(const_cast<char*>(payload.data()), payload.size()),
+                               RD_KAFKA_V_KEY(with.key.data(), with.key.size()), RD_KAFKA_V_HEADERS(headers), RD_KAFKA_V_END));
     }
     void flush() override { must(rd_kafka_flush(client_, 60'000)); }
     void subscribe() override {
@@ -128,8 +134,11 @@ public:
         jsStreamInfo_Destroy(info);
         return count;
     }
-    void send(const std::string& payload) override {
-        must(js_PublishAsync(streams_, subject_.c_str(), payload.data(), static_cast<int>(payload.size()), nullptr));
+    void send(const std::string& payload, const envelope& with) override {
+        natsMsg* message = nullptr;
+        must(natsMsg_Create(&message, subject_.c_str(), nullptr, payload.data(), static_cast<int>(payload.size())));
+        for (const auto& [name, value] : with.headers) must(natsMsgHeader_Set(message, name.c_str(), value.c_str()));
+        must(js_PublishMsgAsync(streams_, &message, nullptr));
     }
     void flush() override { must(js_PublishAsyncComplete(streams_, nullptr)); }
     void subscribe() override {
@@ -170,9 +179,13 @@ public:
         if (!declared) throw std::runtime_error("cannot declare the queue");
         return declared->message_count;
     }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope& with) override {
         amqp_basic_properties_t persistent{};
-        persistent._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
+        std::vector<amqp_table_entry_t> headers;
+        for (const auto& [key, value] : with.headers)
+            headers.push_back({amqp_cstring_bytes(key.c_str()), {AMQP_FIELD_KIND_UTF8, {.bytes = amqp_cstring_bytes(value.c_str())}}});
+        persistent._flags = AMQP_BASIC_DELIVERY_MODE_FLAG | AMQP_BASIC_HEADERS_FLAG;
+        persistent.headers = {static_cast<int>(headers.size()), headers.data()};
         persistent.delivery_mode = AMQP_DELIVERY_PERSISTENT;
         must(amqp_basic_publish(connection_, 1, amqp_empty_bytes, name(), 0, 0, &persistent, amqp_cstring_bytes(payload.c_str())));
     }
@@ -200,6 +213,7 @@ public:
     mqtt_topic(int port, std::string name) : name_(std::move(name)) {
         mosquitto_lib_init();
         client_ = mosquitto_new(nullptr, true, this);
+        mosquitto_int_option(client_, MOSQ_OPT_PROTOCOL_VERSION, MQTT_PROTOCOL_V5);
         mosquitto_int_option(client_, MOSQ_OPT_TCP_NODELAY, 1);
         mosquitto_int_option(client_, MOSQ_OPT_SEND_MAXIMUM, window);
         mosquitto_publish_callback_set(client_, [](mosquitto*, void* self, int) { --static_cast<mqtt_topic*>(self)->unconfirmed_; });
@@ -214,9 +228,13 @@ public:
     void create() override {}
     [[nodiscard]] bool stores_messages() const override { return false; }
     std::int64_t size() override { throw std::runtime_error("an MQTT topic has no size"); }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope& with) override {
         ++unconfirmed_;
-        must(mosquitto_publish(client_, nullptr, name_.c_str(), static_cast<int>(payload.size()), payload.data(), 1, false));
+        mosquitto_property* headers = nullptr;
+        for (const auto& [name, value] : with.headers)
+            must(mosquitto_property_add_string_pair(&headers, MQTT_PROP_USER_PROPERTY, name.c_str(), value.c_str()));
+        must(mosquitto_publish_v5(client_, nullptr, name_.c_str(), static_cast<int>(payload.size()), payload.data(), 1, false, headers));
+        mosquitto_property_free_all(&headers);
         while (unconfirmed_ >= window || mosquitto_want_write(client_)) must(mosquitto_loop(client_, 100, 1));
     }
     void flush() override {

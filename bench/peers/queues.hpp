@@ -1,6 +1,7 @@
 // Bare clients for one queue of each broker. They share no code with the programs that are measured.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -8,6 +9,16 @@
 #include <string_view>
 
 namespace mqb::bench {
+
+struct header {
+    std::string name, value;
+};
+
+// What accompanies a payload, as far as the protocol has a place for it.
+struct envelope {
+    std::string key;
+    std::array<header, 5> headers;
+};
 
 // Errors are thrown.
 class queue {
@@ -24,7 +35,7 @@ public:
     virtual std::int64_t size() = 0;
     // Before the first send. A client may then collect messages for a few milliseconds.
     virtual void expect_load() {}
-    virtual void send(const std::string& payload) = 0;
+    virtual void send(const std::string& payload, const envelope& with) = 0;
     virtual void flush() = 0;
     virtual void subscribe() = 0;
     // Waits for at most 100 ms.

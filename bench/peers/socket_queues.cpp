@@ -22,7 +22,7 @@ class zeromq final : public socket_queue {
 public:
     explicit zeromq(int port) : address_("tcp://127.0.0.1:" + std::to_string(port)) { zmq_msg_init(&message_); }
 
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope&) override {
         if (!socket_) {
             socket_ = zmq_socket(context_, ZMQ_PUSH);
             must(zmq_connect(socket_, address_.c_str()));
@@ -91,7 +91,7 @@ public:
     explicit ipc(std::string path) : path_(std::move(path)) {}
 
     void expect_load() override { batch_size_ = 512; }
-    void send(const std::string& payload) override {
+    void send(const std::string& payload, const envelope& with) override {
         if (count_ == 0) frame_.assign("....\xdd....");
         frame_
             .append(
@@ -100,7 +100,10 @@ public:
             .append(std::to_string(next_id_++));
         frame_.append("\xc6....");
         put_number(frame_.size() - 4, payload.size());
-        frame_.append(payload).append("\x80");
+        frame_.append(payload).push_back(static_cast<char>(0x80 + with.headers.size()));
+        for (const auto& [name, value] : with.headers)
+            for (const std::string* text : {&name, &value})
+                frame_.append(1, '\xd9').append(1, static_cast<char>(text->size())).append(*text);
         if (++count_ == batch_size_) flush();
     }
     void flush() override {

@@ -1,14 +1,19 @@
 """Lines from one TCP connection to a file. Bento collects batches and writes each as one block."""
 
 import functools
+import importlib
 import json
 import pathlib
 import socket
+import sys
 import time
 
 import network
 from file_works import TIMEOUT, touch_pages
 from measuring import OURS, Config, Figures, Rounds, Setting, running
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
 
 
 def command(setting: Setting, program: str, port: int) -> list[str]:
@@ -43,5 +48,5 @@ def measure(setting: Setting, program: str, lines: list[bytes]) -> Figures:
 
 
 def compare(setting: Setting) -> Rounds:
-    lines = [b"%0199d\n" % number for number in range(int(1_000_000 * setting.scale))]
+    lines = sorted(real_messages.line(number, 200).encode() for number in range(int(1_000_000 * setting.scale)))
     return setting.compare({program: functools.partial(measure, setting, program, lines) for program in (OURS, "Bento")})

@@ -15,6 +15,9 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
+
 MESSAGES, ROUNDS, LONG_RUN = 300_000, 5, 10_000_000
 HANDLERS: dict[str, Callable[[Any], object]] = {
     "returns the message": lambda message: message,
@@ -40,13 +43,13 @@ def measure(package: str, handler: str) -> float:
             time.sleep(0.01)
             lines += written.read().count(b"\n")
         seconds = time.monotonic() - began
-    if sorted(int(line.split(b":")[1].split(b",")[0]) for line in out.read_bytes().splitlines()) != list(range(MESSAGES)):
+    if sorted(json.loads(line.lower())["id"] for line in out.read_bytes().splitlines()) != list(range(MESSAGES)):
         sys.exit(f"the output of {package} is not what was expected")
     return MESSAGES / seconds
 
 
 def print_memory() -> None:
-    config = {"input": {"static": {"body": "x" * 200}}, "output": {"null": {}}}
+    config = {"input": {"static": {"body": real_messages.payload(1, 200)}}, "output": {"null": {}}}
     with importlib.import_module("mqbridge").Route.from_config(config).with_handler(HANDLERS["returns a new payload"]) as route:
         for count in (LONG_RUN // 10, LONG_RUN // 2, LONG_RUN):
             while route.status()["delivered"] < count:
@@ -57,7 +60,7 @@ def print_memory() -> None:
 
 def main() -> None:
     with tempfile.TemporaryDirectory(prefix="mqb-bench-") as scratch:
-        rows = (json.dumps({"id": n, "pad": "x" * 180}) + "\n" for n in range(MESSAGES))
+        rows = (real_messages.line(n, 200) for n in range(MESSAGES))
         pathlib.Path(scratch, "in").write_text("".join(rows))
         for handler in HANDLERS:
             commands = [[sys.executable, pathlib.Path(__file__).resolve(), package, handler] for package in ("mqbridge", "mq_bridge")]

@@ -15,9 +15,13 @@ import sys
 import tempfile
 import time
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
+real_messages = importlib.import_module("real_messages")
+
 PROGRAM = pathlib.Path(sys.argv[1]).resolve()
 ROWS = int(sys.argv[2]) if len(sys.argv) > 2 else 1_000_000
 PAIRS = 5
+NOTES = 20_000  # different ones
 
 
 def rate(url: str, settings: dict[str, object]) -> float:
@@ -38,10 +42,12 @@ def main() -> None:
     os.environ.update(MQB_TEST_BUILD=str(PROGRAM.parents[1]))
     sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
     rates: dict[bool, list[float]] = {False: [], True: []}
+    notes = ",".join(f"({number}, '{real_messages.payload(number, 200)}')" for number in range(NOTES))
     with importlib.import_module("databases").Postgres() as server:
         server.sql(
             "CREATE TABLE orders (id bigserial PRIMARY KEY, note text)",
-            f"INSERT INTO orders (note) SELECT repeat('x', 100) FROM generate_series(1, {ROWS})",
+            f"INSERT INTO orders (note) SELECT note FROM generate_series(0, {ROWS - 1}) n"
+            f" JOIN (VALUES {notes}) v(i, note) ON i = n % {NOTES}",
             "VACUUM ANALYZE orders",
             "CHECKPOINT",
         )
