@@ -58,6 +58,7 @@ add_library(mqb_engine STATIC
     route/leaf_gate.cpp
     route/message_skipper.cpp
     route/nested_chain.cpp
+    route/request_parts.cpp
     route/operator_requests.cpp
     route/outage_log.cpp
     route/output_inquiry.cpp
@@ -101,6 +102,7 @@ target_link_libraries(mqb_engine PRIVATE Boost::json OpenSSL::Crypto)
 
 # expressions: the expression language and templates.
 add_library(mqb_expressions STATIC
+    expressions/container_notes.cpp
     expressions/date_format.cpp
     expressions/date_methods.cpp
     expressions/date_precision.cpp
@@ -263,6 +265,7 @@ add_library(mqb_builtins STATIC
     stateful/join_consumer.cpp
     stateful/lookup.cpp
     stateful/lookup_stage.cpp
+    stateful/request_key.cpp
     stateful/optional_service.cpp
     stateful/payload_path.cpp
     stateful/stateful_factory.cpp
@@ -330,7 +333,7 @@ mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reco
 mqb_add_test(core_isolating SINGLE_THREADED LABEL unit SOURCES reconnect/isolating_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/near_match_test.cpp text/quotations_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
-    expressions/golden_test.cpp expressions/json_document_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
+    expressions/golden_test.cpp expressions/json_document_test.cpp expressions/large_container_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
 mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
 mqb_add_test(core_route_chain LABEL unit SOURCES route/component_description_test.cpp route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)

@@ -7,8 +7,6 @@
 
 #include <algorithm>
 #include <array>
-#include <unordered_map>
-#include <vector>
 
 namespace mqb::core::expressions {
 
@@ -44,9 +42,7 @@ value contains(const call& c) {
         return value::of(place_of(part, text) != std::string_view::npos);
     }
     if (!c[0].is_list() && c[0].what != kind::range) wrong_type(c, c[0], "an array or a string");
-    const auto all = c.by.elements_of(c.at, c[0]);
-    c.by.spend(c.at, all.size());
-    return value::of(std::ranges::any_of(all, [&](const value& e) { return c.by.are_equal(c.at, e, c[1]); }));
+    return value::of(c.by.find_element(c.at, c[0], c[1]).position.has_value());
 }
 
 value flatten(const call& c) {
@@ -73,7 +69,7 @@ std::span<const member> members(const call& c, const value& v) {
     return collections::fields(c, v);
 }
 
-// The usual merge($root, {…}) needs no hash table, and so no heap allocation.
+// The usual merge($root, {…}) needs no index.
 value merge_few(const call& c) {
     const auto base = members(c, c[0]);
     const auto additions = members(c, c[1]);
@@ -91,53 +87,49 @@ value merge_few(const call& c) {
     return collections::object_value(result.items());
 }
 
-// A key keeps the place where it came first, with what came last.
+// A key keeps the place where it came first, with what came last. If `is_deep`, objects that follow each other under a key are merged.
+value merge_objects(const call& c, std::span<const value> objects, bool is_deep) {
+    const machine::deeper inside{c.by, c.at};
+    collections::builder<std::span<const member>> parts{c, objects.size()};
+    std::size_t total = 0;
+    for (const value& object : objects) {
+        parts.push(members(c, object));
+        total += parts.items().back().size();
+    }
+    collections::builder<member> result{c, total};
+    for (const auto part : parts.items()) std::ranges::copy(part, result.extend(part.size()).begin());
+    const std::span<member> fields = result.items();
+    const auto entries = c.by.memory().array<hash_index::entry>(total);
+    for (std::size_t i = 0; i < total; ++i) entries[i] = hash_index::entry_of(hash_of_text(fields[i].key), i);
+    const hash_index index{entries};
+
+    const auto is_repeat = c.by.memory().array<bool>(total);
+    std::ranges::fill(is_repeat, false);
+    collections::builder<value> latest{c};  // the last value of a key, or its last run of objects
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < total; ++i) {
+        if (is_repeat[i]) continue;
+        latest.clear();
+        for (const std::uint32_t position : index.candidates(hash_of_text(fields[i].key))) {
+            c.by.spend(c.at, 1);
+            if (position < i || fields[position].key != fields[i].key) continue;
+            is_repeat[position] = true;
+            const value& next = fields[position].what;
+            if (!is_deep || !next.is_object() || (latest.size() != 0 && !latest.items().back().is_object())) latest.clear();
+            latest.push(next);
+        }
+        fields[count++] = {fields[i].key, latest.size() == 1 ? latest.items().front() : merge_objects(c, latest.items(), is_deep)};
+    }
+    return collections::object_value(fields.first(count));
+}
+
 value merge(const call& c) {
     constexpr std::size_t max_linear_keys = 16;
     if (c.size() == 2 && c[1].what == kind::object && c[1].entries.size <= max_linear_keys) return merge_few(c);
-    std::vector<member> out;
-    std::unordered_map<std::string_view, std::size_t> places;
-    for (const value& v : merged(c))
-        for (const member& m : members(c, v)) {
-            const auto [place, is_new] = places.try_emplace(m.key, out.size());
-            if (is_new) {
-                out.push_back(m);
-            } else {
-                out[place->second].what = m.what;
-            }
-        }
-    const std::span<member> kept = c.by.memory().array<member>(out.size());
-    std::ranges::copy(out, kept.begin());
-    return value::of(std::span<const member>{kept});
+    return merge_objects(c, merged(c), false);
 }
 
-value deep(const call& c, const value& a, const value& b) {
-    if (!a.is_object() || !b.is_object()) return b;
-    const machine::deeper inside{c.by, c.at};
-    const auto first = members(c, a), second = members(c, b);
-    c.by.spend(c.at, first.size() * second.size() / 8);
-    std::vector<member> out{first.begin(), first.end()};
-    for (const member& m : second) {
-        const auto known = std::ranges::find(out, m.key, &member::key);
-        if (known == out.end()) {
-            out.push_back(m);
-        } else {
-            known->what = deep(c, known->what, m.what);
-        }
-    }
-    const std::span<member> kept = c.by.memory().array<member>(out.size());
-    std::ranges::copy(out, kept.begin());
-    return value::of(std::span<const member>{kept});
-}
-
-value merge_deep(const call& c) {
-    value out = value::of(std::span<const member>{});
-    for (const value& v : merged(c)) {
-        if (!v.is_object()) wrong_type(c, v, "objects");
-        out = deep(c, out, v);
-    }
-    return out;
-}
+value merge_deep(const call& c) { return merge_objects(c, merged(c), true); }
 
 value keys(const call& c) {
     const auto all = members(c, c[0]);

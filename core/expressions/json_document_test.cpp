@@ -299,11 +299,11 @@ TEST_CASE("work that grows with the square of a message is bounded, too") {
         }
     };
     for (const char* expression : {"all(l, l == l)",
-                                   "count(l, o[`k${#}`] == 1)",
+                                   "all(l, o == o)",
                                    "len(flatten(map(l, l)))",
                                    "len(flatMap(l, l))",
-                                   "all(l, contains(l, -1) or true)",
-                                   "all(l, # not in l or true)",
+                                   "all(l, contains(l[#:], -1) or true)",
+                                   "all(l, -1 not in l[#:] or true)",
                                    "count(l, matches(s, 'y'))",
                                    "all(l, s[260000 + # * 0] == 'x')",
                                    "all(l, s[260000:] != '')",
@@ -319,7 +319,7 @@ TEST_CASE("work that grows with the square of a message is bounded, too") {
                                    "all(l, b == 1)",
                                    "all(l, len(`${n}`) < 99)"})
         CHECK_MESSAGE(bounded(expression, purpose::filter) == "the expression takes more than 50000 steps", std::string{expression});
-    CHECK(bounded("m = merge(o); count(l, m[`k${#}`] == -1)", purpose::transform) == "the expression takes more than 50000 steps");
+    CHECK(bounded("count(l, merge(o)[`k${#}`] == -1)", purpose::transform) == "the expression takes more than 50000 steps");
     for (const char* expression : {"all(l, s == s + '')", "len(map(l, upper(s)))", "len(map(l, merge(o, o)))", "len(map(l, `${s}${s}`))",
                                    "len(map(l, string($root)))", "len(map(l, split(t, 'x')))"}) {
         const std::string result = bounded(expression, purpose::filter);

@@ -122,9 +122,14 @@ value machine::call_function(const node& n, const function& f) {
 }
 
 value machine::join(const node& n) {
+    std::string_view start;  // can grow in place
     std::string out;
     for (std::size_t i = 0; i < n.count; ++i) {
         const value v = kid(n, i);
+        if (v.is_text() && start.empty() && out.empty()) {
+            start = text_of(v);
+            continue;
+        }
         const std::size_t size_before = out.size();
         if (v.is_text()) {
             out += text_of(v);
@@ -134,7 +139,7 @@ value machine::join(const node& n) {
         if (out.size() > workspace::most_memory) throw arena::exhausted{};
         spend(n, (out.size() - size_before) / 64);
     }
-    return value::of(memory().copy(out));
+    return add_texts(start, out, kind::text);
 }
 
 value machine::list(const node& n) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/expressions/code.hpp"
+#include "core/expressions/container_notes.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/expressions/metadata_value.hpp"
 #include "core/message.hpp"
@@ -88,6 +89,19 @@ public:
     [[nodiscard]] const node& argument_node(const node& at, std::size_t i) const { return kid_node(at, i); }
     // Null if the member is missing, or if `of` is not an object.
     value member_of(const node& n, const value& of, std::string_view key);
+    // The same, but a member that is null differs from a missing one.
+    [[nodiscard]] std::optional<value> find_member(const node& at, const value& object, std::string_view key);
+    struct element_search {
+        std::optional<std::size_t> position;
+        std::span<const value> samples;  // all elements, or container_index::samples
+    };
+    // The first or the last element of a list or a range that equals `wanted`.
+    [[nodiscard]] element_search find_element(const node& at, const value& list, const value& wanted, bool is_last = false);
+    // Of a list or an object that is not raw. None if an element has a number that cannot be read.
+    [[nodiscard]] std::optional<container_index> build_index(const node& at, const value& container, arena& storage);
+    // `start` and then `count` characters or values for the caller to fill. Extending the result again takes amortised constant time.
+    template <class T>
+    [[nodiscard]] std::span<T> extended(std::span<const T> start, std::size_t count);
     // A string, number, boolean or date as the key of an object.
     [[nodiscard]] std::string_view key_of(const node& at, const value& key);
     // Fails unless the bytes are UTF-8.
@@ -131,6 +145,12 @@ private:
     value metadata(const node& n);
     value follow(const node& n, const path& p);
     std::uint32_t place_of_member(const node& n, std::uint32_t object, std::string_view key);
+    std::uint32_t place_of_element(const node& n, std::uint32_t list, std::uint64_t index);
+    value lifted(const node& at, const value& raw);
+    bool has_scanned_much(std::size_t items) noexcept { return (scanned_ += items) > container_notes::scanned_before_notes; }
+    container_notes& notes();
+    const container_index* index_for_search(const node& at, const value& container);
+    container_note* note_for_raw_search(std::uint32_t container);
     value element_of(const node& n, const value& of, std::uint64_t index);
     value index(const node& n);
     value slice(const node& n);
@@ -143,7 +163,7 @@ private:
     value range(const node& n);
     value negate(const node& n);
     value calculate(const node& n);
-    value add_texts(const value& a, const value& b);
+    value add_texts(std::string_view first, std::string_view second, kind result);
     value compare(const node& n);
     value cast(const node& n, std::size_t i, const value& v, bool is_equality);
     bool is_in(const node& n);
@@ -166,6 +186,8 @@ private:
     // The elements of the list of the payload that was taken apart last: closures in closures ask for the same one again and again.
     std::optional<std::span<const value>> lifted_;
     std::uint32_t lifted_at_ = 0;
+    std::size_t scanned_ = 0;
+    std::unique_ptr<container_notes> notes_;  // null until the evaluation has scanned much
 };
 
 }  // namespace mqb::core::expressions

@@ -107,8 +107,7 @@ value machine::follow(const node& n, const path& p) {
             if (!document.is_object(place)) return {};
             place = place_of_member(n, place, *key);
         } else if (const auto index = std::get<std::uint32_t>(s); document.is_list(place)) {
-            spend(n, document.extent(place) / 64);
-            place = document.place_of_element(place, index);
+            place = place_of_element(n, place, index);
         } else {
             // A character of a text has neither members nor elements but itself.
             value v = element_of(n, document.at(place), index);
@@ -123,27 +122,12 @@ value machine::follow(const node& n, const path& p) {
     return document.at(place);
 }
 
-std::uint32_t machine::place_of_member(const node& n, std::uint32_t object, std::string_view key) {
-    spend(n, work_.document.extent(object) / 64 * (1 + key.size() / 64));
-    return work_.document.place_of_member(object, key);
-}
-
-value machine::member_of(const node& n, const value& of, std::string_view key) {
-    if (of.what == kind::raw_object) {
-        const std::uint32_t place = place_of_member(n, of.at, key);
-        return place == 0 ? value{} : work_.document.at(place);
-    }
-    if (of.what != kind::object) return {};
-    const auto all = of.members_view();
-    spend(n, all.size() / 16 * (1 + key.size() / 64));
-    const auto found = std::ranges::find(all, key, &member::key);
-    return found == all.end() ? value{} : found->what;
-}
+value machine::member_of(const node& n, const value& of, std::string_view key) { return find_member(n, of, key).value_or(value{}); }
 
 value machine::element_of(const node& n, const value& of, std::uint64_t index) {
     if (of.what == kind::raw_list) {
-        spend(n, work_.document.extent(of.at) / 64);
-        return work_.document.element_of(of.at, index);
+        const std::uint32_t place = place_of_element(n, of.at, index);
+        return place == 0 ? value{} : work_.document.at(place);
     }
     if (of.what == kind::list) return index < of.items.size ? of.items.data[index] : value{};
     if (of.is_bytes()) return index < of.text.size ? value::of(decimal::of(static_cast<unsigned char>(of.text.data[index]))) : value{};
@@ -182,9 +166,8 @@ std::span<const value> machine::elements_of(const node& at, const value& list) {
     if (list.what == kind::list) return list.elements_view();
     if (list.what == kind::raw_list) {
         if (lifted_ && lifted_at_ == list.at) return *lifted_;
-        lifted_ = work_.document.elements_of(list.at, memory());
+        lifted_ = lifted(at, list).elements_view();
         lifted_at_ = list.at;
-        spend(at, lifted_->size());
         return *lifted_;
     }
     if (list.what != kind::range)
@@ -204,7 +187,7 @@ std::span<const value> machine::elements_of(const node& at, const value& list) {
 }
 
 std::span<const member> machine::members_of(const value& object) {
-    return object.what == kind::object ? object.members_view() : work_.document.members_of(object.at, memory());
+    return (object.what == kind::object ? object : lifted(code_.nodes[code_.start], object)).members_view();
 }
 
 // 0 for a value that cannot be indexed.

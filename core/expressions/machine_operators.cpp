@@ -55,18 +55,17 @@ value machine::negate(const node& n) {
     return value::of(n.data == 1 ? d : negated(d));
 }
 
-value machine::add_texts(const value& a, const value& b) {
-    const std::string_view first = text_of(a), second = text_of(b);
-    const std::span<char> to = memory().array<char>(first.size() + second.size());
-    std::ranges::copy(second, std::ranges::copy(first, to.begin()).out);
-    return value::of(std::string_view{to.data(), to.size()}, a.is_bytes() ? kind::bytes : kind::text);
+value machine::add_texts(std::string_view first, std::string_view second, kind result) {
+    const std::span<char> to = extended<char>(first, second.size());
+    std::ranges::copy(second, to.last(second.size()).begin());
+    return value::of(std::string_view{to.data(), to.size()}, result);
 }
 
 value machine::calculate(const node& n) {
     const value a = kid(n, 0), b = kid(n, 1);
     if (a.is_null()) return no_value(n, 0);
     if (b.is_null()) return no_value(n, 1);
-    if (n.what == op::add && are_strings(a, b)) return add_texts(a, b);
+    if (n.what == op::add && are_strings(a, b)) return add_texts(text_of(a), text_of(b), a.is_bytes() ? kind::bytes : kind::text);
     if (!a.is_number() || !b.is_number()) {
         const char* const hint = n.what == op::add ? addition_hint(a, b) : "";
         fail(n, "\"" + std::string{sign_of(n.what)} + "\" does not work with the types " + std::string{type_name(a.what)} + " and " +
@@ -116,10 +115,10 @@ bool machine::are_equal(const node& at, const value& a, const value& b) {
         const deeper inside{*this, at};
         const auto x = members_of(a), y = members_of(b);
         if (x.size() != y.size()) return false;
-        for (const member& m : x) {
-            spend(at, y.size() + m.key.size() / 64);
-            const auto other = std::ranges::find(y, m.key, &member::key);
-            if (other == y.end() || !are_equal(at, m.what, other->what)) return false;
+        for (std::size_t i = 0; i < x.size(); ++i) {
+            spend(at, 1 + x[i].key.size() / 64);
+            const std::optional<value> other = x[i].key == y[i].key ? y[i].what : find_member(at, value::of(y), x[i].key);
+            if (!other || !are_equal(at, x[i].what, *other)) return false;
         }
         return true;
     }
@@ -205,21 +204,17 @@ bool machine::is_in(const node& n) {
     if (!all.is_list())
         fail(n, "\"in\" needs an array or a range, not a value of type " + std::string{type_name(all.what)} +
                     (all.is_text() ? "; use contains(string, part) to search a string" : ""));
-    const auto elements = elements_of(n, all);
-    spend(n, elements.size());
-    const auto contains = [&](const value& wanted) {
-        return std::ranges::any_of(elements, [&](const value& e) { return are_equal(n, wanted, e); });
-    };
-    if (contains(v)) return true;
+    const auto [position, samples] = find_element(n, all, v);
+    if (position) return true;
     const auto is_comparable = [&](const value& e) { return e.what == v.what || (e.is_number() && v.is_number()); };
-    if (v.is_null() || std::ranges::any_of(elements, is_comparable) || rule_of(n) == string_rule::as_text) return false;
+    if (v.is_null() || std::ranges::any_of(samples, is_comparable) || rule_of(n) == string_rule::as_text) return false;
     // As `cast` does for `==`.
     const bool reads_number = is_filter() && v.is_text() && is_field(kid_node(n, 0).what) && kid_node(n, 1).what == op::constant;
-    if (reads_number && std::ranges::any_of(elements, &value::is_number)) {
+    if (reads_number && std::ranges::any_of(samples, &value::is_number)) {
         decimal number;
-        return read_number(n, base::trim(text_of(v)), number) == reading::number && contains(value::of(number));
+        return read_number(n, base::trim(text_of(v)), number) == reading::number && find_element(n, all, value::of(number)).position;
     }
-    for (const value& e : elements)
+    for (const value& e : samples)
         if (v.is_text() != e.is_text()) refuse_unconverted(*this, n, v, e);
     return false;
 }

@@ -82,6 +82,32 @@ value kept(code& c, const value& v) {
     }
 }
 
+// An array or an object of constants, which the program owns already. The length of an expression bounds its size.
+value literal_container(code& c, const node& n) {
+    const auto constant = [&](std::size_t i) { return c.constants[c.nodes[c.kids_of(n)[i]].data]; };
+    if (n.what == op::list) {
+        const auto elements = c.memory.array<value>(n.count);
+        for (std::size_t i = 0; i < elements.size(); ++i) elements[i] = constant(i);
+        return value::of(std::span<const value>{elements});
+    }
+    const auto fields = c.memory.array<member>(n.count);
+    for (std::size_t i = 0; i < fields.size(); ++i) fields[i] = {c.memory.copy(c.names[n.data + i]), constant(i)};
+    return value::of(std::span<const member>{fields});
+}
+
+// Indexes a large container once for all messages. Its `at` then holds the position of the index in code::prepared.
+value with_index(code& c, const node& n, value constant) {
+    if (constant.what != kind::list && constant.what != kind::object) return constant;
+    const std::size_t size = constant.is_list() ? constant.items.size : constant.entries.size;
+    if (size < container_notes::fewest_items || constant.at != 0) return constant;
+    workspace work;
+    if (const auto index = machine{c, work, nullptr}.build_index(n, constant, c.memory)) {
+        constant.at = static_cast<std::uint32_t>(c.prepared.size());
+        c.prepared.push_back(std::make_shared<container_index>(*index));
+    }
+    return constant;
+}
+
 }  // namespace
 
 code::code() = default;
@@ -117,7 +143,8 @@ void fold(code& c, std::uint32_t at) {
     constexpr std::uint64_t few_steps = 1'000;
     workspace work{little_memory, few_steps};
     try {
-        c.constants.push_back(kept(c, machine{c, work, nullptr}.run(at)));
+        const bool is_literal = n.what == op::list || n.what == op::object;
+        c.constants.push_back(with_index(c, n, is_literal ? literal_container(c, n) : kept(c, machine{c, work, nullptr}.run(at))));
     } catch (const mistake&) {
         return;  // it may never be evaluated
     } catch (const arena::exhausted&) { return; }

@@ -7,17 +7,30 @@
 
 namespace mqb::core::expressions::collections {
 
+namespace {
+
+// The elements of the first argument, or none if it is null, and then `count` elements for the caller to fill.
+std::span<value> extended_subject(const call& c, std::size_t count) {
+    if (!c[0].is_null() && !c[0].is_list() && c[0].what != kind::range) reject_argument(c, 0, "an array");
+    const auto items = c[0].is_null() ? std::span<const value>{} : c.by.elements_of(c.at, c[0]);
+    const std::span<value> result = c.by.extended(items, count);
+    if (result.data() != items.data()) c.by.spend(c.at, items.size());
+    return result;
+}
+
+}  // namespace
+
 value concatenate(const call& c) {
-    const auto parts = c.by.memory().array<std::span<const value>>(c.size());
-    std::size_t total = 0;
-    for (std::size_t i = 0; i < c.size(); ++i) {
-        parts[i] = array_at(c, i);
-        total += parts[i].size();
+    const auto parts = c.by.memory().array<std::span<const value>>(c.size() - 1);
+    std::size_t added = 0;
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+        parts[i] = array_at(c, i + 1);
+        added += parts[i].size();
     }
-    builder<value> result{c, total};
-    for (const auto part : parts)
-        for (const value& item : part) result.push(item);
-    return array_value(result.items());
+    const std::span<value> result = extended_subject(c, added);
+    auto next = result.last(added).begin();
+    for (const auto part : parts) next = std::ranges::copy(part, next).out;
+    return array_value(result);
 }
 
 namespace {
@@ -26,11 +39,10 @@ namespace {
 std::span<const value> uncharged_subject(const call& c) { return c.by.elements_of(node_at(c, 0), c[0]); }
 
 value append_elements(const call& c) {
-    const auto items = c[0].is_null() ? std::span<const value>{} : array_at(c, 0);
-    builder<value> result{c, items.size() + c.size() - 1};
-    for (const value& item : items) result.push(item);
-    for (const value& item : c.arguments.subspan(1)) result.push(item);
-    return array_value(result.items());
+    const auto added = c.arguments.subspan(1);
+    const std::span<value> result = extended_subject(c, added.size());
+    std::ranges::copy(added, result.last(added.size()).begin());
+    return array_value(result);
 }
 
 value wrap_in_array(const call& c) {

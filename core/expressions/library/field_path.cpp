@@ -44,6 +44,10 @@ path_segment literal_segment(const call& c, const value& key) {
     return {index ? path_segment::form::index : path_segment::form::name, c.by.key_of(c.at, key), index};
 }
 
+std::span<path_segment> segment_storage(std::size_t count, arena& memory, std::span<path_segment> room) {
+    return count <= room.size() ? room.first(count) : memory.array<path_segment>(count);
+}
+
 }  // namespace
 
 std::optional<std::size_t> path_segment::position_in(std::size_t size) const noexcept {
@@ -53,12 +57,12 @@ std::optional<std::size_t> path_segment::position_in(std::size_t size) const noe
     return static_cast<std::size_t>(*index < 0 ? *index + length : *index);
 }
 
-field_path parse_field_path(std::string_view text, arena& memory) {
+field_path parse_field_path(std::string_view text, arena& memory, std::span<path_segment> room) {
     if (text.starts_with("$.")) text.remove_prefix(2);
     if (text.starts_with("$root.")) text.remove_prefix(6);
     const auto separators = static_cast<std::size_t>(std::ranges::count_if(text, [](char sign) { return sign == '.' || sign == '['; }));
     if (text.empty() || separators >= json_document::deepest) return {};
-    const auto segments = memory.array<path_segment>(separators + 1);
+    const auto segments = segment_storage(separators + 1, memory, room);
     std::size_t count = 0;
     while (!text.empty()) {
         const bool is_bracket = text.front() == '[';
@@ -78,19 +82,19 @@ std::string invalid_path_message(std::string_view text) {
     return '"' + abbreviated(text) + R"(" is not a path; write "a.b", "a[0]", "a[*].b", "**.b" or an array of literal keys)";
 }
 
-field_path field_path_of(const call& c, const value& source) {
+field_path field_path_of(const call& c, const value& source, std::span<path_segment> room) {
     if (source.is_text()) {
         c.by.spend(c.at, 1 + source.text.size / 8);
         const std::string_view spelling = c.by.text_of(source);
-        const field_path segments = parse_field_path(spelling, c.by.memory());
+        const field_path segments = parse_field_path(spelling, c.by.memory(), room);
         if (segments.empty()) c.by.fail(c.at, invalid_path_message(spelling));
         return segments;
     }
     const auto parts = source.is_list() ? elements(c, source) : std::span{&source, 1};
     if (parts.empty()) c.by.fail(c.at, "a path must not be empty");
-    builder<path_segment> segments{c, parts.size()};
-    for (const value& part : parts) segments.push(literal_segment(c, part));
-    return segments.items();
+    const auto segments = segment_storage(parts.size(), c.by.memory(), room);
+    for (std::size_t i = 0; i < parts.size(); ++i) segments[i] = literal_segment(c, parts[i]);
+    return segments;
 }
 
 bool has_wildcard(field_path segments) noexcept {

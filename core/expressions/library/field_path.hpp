@@ -20,11 +20,11 @@ struct path_segment {
 // Never empty. `any_depth` is only the first segment, and never the last.
 using field_path = std::span<const path_segment>;
 
-// Empty if the text is malformed. The result points into the text.
-[[nodiscard]] field_path parse_field_path(std::string_view text, arena& memory);
+// Empty if the text is malformed. The result points into the text. Its segments are in `room` if they fit there.
+[[nodiscard]] field_path parse_field_path(std::string_view text, arena& memory, std::span<path_segment> room = {});
 [[nodiscard]] std::string invalid_path_message(std::string_view text);
 // From a string, an index, or an array of literal keys and indexes.
-[[nodiscard]] field_path field_path_of(const call& c, const value& source);
+[[nodiscard]] field_path field_path_of(const call& c, const value& source, std::span<path_segment> room = {});
 [[nodiscard]] bool has_wildcard(field_path segments) noexcept;
 
 }  // namespace mqb::core::expressions::collections

@@ -1,6 +1,8 @@
 // Functions that read, remove and write the values at paths.
 #include "core/expressions/library/field_path.hpp"
 
+#include <array>
+
 namespace mqb::core::expressions::collections {
 
 namespace {
@@ -8,6 +10,54 @@ namespace {
 using segment_form = path_segment::form;
 
 bool is_dotted_key(const path_segment& segment, std::string_view key) noexcept { return !key.empty() && segment.dotted_key == key; }
+
+// Finds the paths that can lead into a child of one container. Where both are many, it uses an index of their first segments.
+class path_candidates {
+public:
+    path_candidates(const call& c, std::span<const field_path> paths, std::size_t child_count, bool is_array)
+        : call_(c), paths_(paths), unindexed_(paths) {
+        if (std::min(paths.size(), child_count) < container_notes::fewest_items) return;
+        c.by.spend(c.at, paths.size());
+        builder<field_path> unindexed{c, 0};
+        builder<hash_index::entry> entries{c, paths.size()};
+        const auto add_key = [&](std::string_view key, std::size_t path) {
+            c.by.spend(c.at, key.size() / 64);
+            entries.push(hash_index::entry_of(hash_of_text(key), path));
+        };
+        for (std::size_t i = 0; i < paths.size(); ++i) {
+            const path_segment& head = paths[i].front();
+            if (has_wildcard(paths[i].first(1)) || (is_array && !head.index)) {
+                unindexed.push(paths[i]);
+            } else if (!is_array) {
+                add_key(head.name, i);
+                if (!head.dotted_key.empty()) add_key(head.dotted_key, i);
+            } else if (const auto position = head.position_in(child_count)) {
+                entries.push(hash_index::entry_of(*position, i));
+            }
+        }
+        unindexed_ = unindexed.items();
+        index_.emplace(entries.items());
+    }
+
+    void for_member(std::string_view key, const auto& visit) const { for_hash(index_ ? hash_of_text(key) : 0, 1 + key.size() / 64, visit); }
+    void for_element(std::size_t position, const auto& visit) const { for_hash(position, 1, visit); }
+
+private:
+    void for_hash(std::size_t hash, std::size_t steps_per_path, const auto& visit) const {
+        call_.by.spend(call_.at, unindexed_.size() * steps_per_path);
+        for (const field_path segments : unindexed_) visit(segments);
+        if (!index_) return;
+        for (const std::uint32_t path : index_->candidates(hash)) {
+            call_.by.spend(call_.at, steps_per_path);
+            visit(paths_[path]);
+        }
+    }
+
+    const call& call_;
+    std::span<const field_path> paths_;
+    std::span<const field_path> unindexed_;
+    std::optional<hash_index> index_;
+};
 
 // Follows any number of paths through a value at once, so that all indexes refer to the original.
 //
@@ -25,20 +75,20 @@ public:
         if (container.is_list()) {
             const auto items = elements(call_, container);
             builder<value> result{call_, items.size()};
+            const path_candidates candidates{call_, paths, items.size(), true};
             for (std::size_t i = 0; i < items.size(); ++i) {
-                call_.by.spend(call_.at, paths.size());
                 remainders.clear();
-                for (const field_path segments : paths) enter_element(segments, i, items.size(), remainders);
+                candidates.for_element(i, [&](field_path segments) { enter_element(segments, i, items.size(), remainders); });
                 if (const auto child = visit_child(items[i], index_value(i), remainders.items())) result.push(*child);
             }
             return array_value(result.items());
         }
         const auto items = fields(call_, container);
         builder<member> result{call_, items.size()};
+        const path_candidates candidates{call_, paths, items.size(), false};
         for (const member& item : items) {
-            call_.by.spend(call_.at, paths.size() * (1 + item.key.size() / 64));
             remainders.clear();
-            for (const field_path segments : paths) enter_member(segments, item.key, remainders);
+            candidates.for_member(item.key, [&](field_path segments) { enter_member(segments, item.key, remainders); });
             if (const auto child = visit_child(item.what, value::of(item.key), remainders.items())) result.push({item.key, *child});
         }
         return object_value(result.items());
@@ -106,10 +156,13 @@ std::size_t take_member(std::span<const member> items, field_path& segments) {
 std::optional<value> value_at_path(const call& c, value current, field_path segments) {
     while (!segments.empty()) {
         if (current.is_object()) {
-            const auto items = fields(c, current);
-            const std::size_t position = take_member(items, segments);
-            if (position == items.size()) return std::nullopt;
-            current = items[position].what;
+            const path_segment& head = segments.front();
+            if (!head.dotted_key.empty())
+                if (const auto whole_key = c.by.find_member(c.at, current, head.dotted_key)) return whole_key;
+            const auto child = c.by.find_member(c.at, current, head.name);
+            if (!child) return std::nullopt;
+            current = *child;
+            segments = segments.subspan(1);
         } else if (current.is_list()) {
             const auto items = c.by.elements_of(c.at, current);
             const auto position = segments.front().position_in(items.size());
@@ -185,10 +238,14 @@ std::span<const value> all_matches(const call& c, field_path segments) {
     return selection.matches();
 }
 
+// Lets a lookup in a loop take no memory of the evaluation.
+using short_path = std::array<path_segment, 4>;
+
 value get_path(const call& c) {
     const value fallback = c.size() > 2 ? c[2] : value{};
     if (c[1].is_null()) return fallback;
-    const field_path segments = field_path_of(c, c[1]);
+    short_path room;
+    const field_path segments = field_path_of(c, c[1], room);
     if (!has_wildcard(segments)) return value_at_path(c, c[0], segments).value_or(fallback);
     const auto matches = all_matches(c, segments);
     return matches.empty() && c.size() > 2 ? fallback : array_value(matches);
@@ -196,7 +253,8 @@ value get_path(const call& c) {
 
 value has_path(const call& c) {
     if (c[1].is_null()) return value::of(false);
-    const field_path segments = field_path_of(c, c[1]);
+    short_path room;
+    const field_path segments = field_path_of(c, c[1], room);
     return value::of(has_wildcard(segments) ? !all_matches(c, segments).empty() : value_at_path(c, c[0], segments).has_value());
 }
 

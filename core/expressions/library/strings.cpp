@@ -147,12 +147,8 @@ std::size_t last_place_of(const call& c, std::string_view part, std::string_view
 value position_in(const call& c, bool is_last) {
     const value not_found = value::of(decimal::of(-1));
     if (c[0].is_list()) {
-        const auto items = read_array(c, 0);
-        for (std::size_t i = 0; i < items.size(); ++i) {
-            const std::size_t position = is_last ? items.size() - 1 - i : i;
-            if (c.by.are_equal(c.at, items[position], c[1])) return count_value(position);
-        }
-        return not_found;
+        const auto position = c.by.find_element(c.at, c[0], c[1], is_last).position;
+        return position ? count_value(*position) : not_found;
     }
     const std::string_view text = read_bytes(c, 0);
     const std::string_view part = read_bytes(c, 1);
