@@ -5,6 +5,7 @@
 #include "core/steps/step_keys.hpp"
 #include "host/loading/disposable_thread.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <mutex>
 #include <utility>
@@ -12,6 +13,9 @@
 namespace mqb::loading {
 
 namespace {
+
+// A plugin that starts another call after each must not delay its close for ever.
+constexpr int max_store_calls_at_close = 16;
 
 // Where instances rest whose plugin may still call them against the rules.
 class resting_place {
@@ -66,7 +70,10 @@ void plugin_instance::collect(operation& op, const mqb_list& outcomes) noexcept 
 }
 
 void plugin_instance::lend(std::string path, std::unique_ptr<lent> what) {
-    what->watch([this] { operations_.release_held(); });
+    what->watch([this, is_store = what->kind() == 0] {
+        operations_.release_held();
+        if (is_store && store_calls_left_ > 0) gate_.post_work([this] { end_calls_after_stores(); });
+    });
     children_.add(std::move(path), std::move(what));
 }
 
@@ -76,12 +83,27 @@ core::status plugin_instance::close(core::call& c, std::function<void()> free_ha
     if (closing_ || is_freed_) return core::status::unsupported;
     closing_ = &c;
     free_handle_ = std::move(free_handle);
+    store_calls_left_ = max_store_calls_at_close;
+    end_calls_after_stores();
+    return core::status::pending;
+}
+
+// A step acknowledges a message when its state is stored, which it can do only while its inner side takes calls. The cancel ends a wait
+// for a store's connection, but not a call that has reached the store.
+void plugin_instance::end_calls_after_stores() {
+    if (store_calls_left_ == 0) return;
+    const auto is_busy_store = [](const lent_child& child) { return child.what->kind() == 0 && !child.what->is_idle(); };
+    if (--store_calls_left_ > 0 && std::ranges::any_of(children_.all(), is_busy_store)) {
+        for (const lent_child& child : children_.all())
+            if (is_busy_store(child)) child.what->cancel_all();
+        return;
+    }
+    store_calls_left_ = 0;
     auto on_idle = [this] { free_if_idle(); };
     timers_.end_all(on_idle);
     children_.end_all(on_idle);
     // By mail, so that what was queued before is delivered before the plugin is freed.
     gate_.post_work(on_idle);
-    return core::status::pending;
 }
 
 void plugin_instance::free_if_idle() {

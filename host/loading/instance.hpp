@@ -40,8 +40,8 @@ public:
     void lend(std::string path, std::unique_ptr<lent> what);
     [[nodiscard]] const std::vector<lent_child>& children() const noexcept { return children_.all(); }
 
-    // Ends timers and inner operations, delivers their completions, then runs `free_handle` on a thread of its own, and answers c:
-    // pending always. Once.
+    // Lets the writes to its stores finish, ends timers and inner operations, delivers their completions, then runs `free_handle` on a
+    // thread of its own, and answers c: pending always. Once.
     core::status close(core::call& c, std::function<void()> free_handle);
     // The adapter ends: nothing reaches the route any more. What was not freed before is abandoned, and this is kept for ever.
     void let_go() noexcept;
@@ -55,6 +55,7 @@ private:
     struct closed_mail : core::mail {
         plugin_instance* self = nullptr;
     };
+    void end_calls_after_stores();
     void free_if_idle();
     [[nodiscard]] bool is_idle() const;
     static void on_closed(core::mail& m) noexcept;
@@ -70,6 +71,7 @@ private:
 
     core::call* closing_ = nullptr;
     std::function<void()> free_handle_;
+    int store_calls_left_ = 0;  // above 0 while the close waits for its stores
     bool is_freeing_ = false;
     bool is_freed_ = false;
     bool is_kept_ = false;  // its free could not be called: what was made stays for ever

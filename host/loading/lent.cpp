@@ -118,10 +118,17 @@ mqb_status lent::forbidden(const char* slot) noexcept {
 
 void lent::end_all(std::function<void()> on_idle) {
     on_idle_ = std::move(on_idle);
-    std::vector<lent_op*> open;
     {
         std::lock_guard lock{mutex_};
         is_ending_ = true;
+    }
+    cancel_all();
+}
+
+void lent::cancel_all() {
+    std::vector<lent_op*> open;
+    {
+        std::lock_guard lock{mutex_};
         std::ranges::copy_if(ops_, std::back_inserter(open), [](const lent_op* o) { return o->is_taken; });
     }
     for (lent_op* op : open) stop(*op);

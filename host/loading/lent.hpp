@@ -71,6 +71,8 @@ public:
     // The route's side. Cancels what is pending, refuses new starts, and calls on_idle after each completion that may have been the
     // last.
     void end_all(std::function<void()> on_idle);
+    // The route's side. Only cancels what is pending.
+    void cancel_all();
     [[nodiscard]] bool is_idle() const;
     // The route's side. Called after the end of each call that did not end in its start.
     void watch(std::function<void()> after_end) { after_end_ = std::move(after_end); }

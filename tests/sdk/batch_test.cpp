@@ -276,3 +276,19 @@ TEST_CASE("lists are walked by their stride and nothing is written between") {
     CHECK(settled[1].result == MQB_SETTLE_GONE);
     CHECK(settled.is_clean());
 }
+
+TEST_CASE("a reused batch has a new state even if that has no clear()") {
+    struct assignable {
+        std::vector<int> receipts;
+    };
+    struct immovable {
+        std::vector<int> receipts;
+        std::mutex mutex;
+    };
+    const auto receipts_after_reuse = [](auto&& pool) {
+        pool.open()->extra.receipts.push_back(1);
+        return pool.open()->extra.receipts.size();
+    };
+    CHECK(receipts_after_reuse(sdk::batch_pool<assignable>()) == 0);
+    CHECK(receipts_after_reuse(sdk::batch_pool<immovable>()) == 0);
+}

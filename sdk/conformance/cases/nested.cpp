@@ -104,7 +104,7 @@ void nested_children(stage& s) {
     }
     if (any) return;
     if (as_string(as_known(s.factory()).schema).find("\"x-mqb-store\"") != std::string::npos)
-        skip("the schema has a nested store, which this case cannot provide");
+        skip("the schema has only a nested store, which the other cases provide");
     skip("the schema has no nested endpoint");
 }
 
