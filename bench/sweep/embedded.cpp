@@ -13,7 +13,7 @@ using namespace mqbridge;
 
 constexpr std::size_t batch_size = 256;
 
-bool handle(bridge& hub, const std::string& path, std::size_t count) {
+bool run_handler(bridge& hub, const std::string& path, std::size_t count) {
     const auto mark = [](message received) {
         received.set_payload("seen: " + std::string{received.payload()});
         return received;
@@ -23,7 +23,7 @@ bool handle(bridge& hub, const std::string& path, std::size_t count) {
     return running.join().totals.delivered == count;
 }
 
-bool publish(bridge& hub, const std::string& path, std::size_t count) {
+bool run_publisher(bridge& hub, const std::string& path, std::size_t count) {
     auto output = hub.open_publisher(endpoint{"null"}).value();
     std::ifstream lines{path};
     for (std::string line; count > 0;) {
@@ -37,7 +37,7 @@ bool publish(bridge& hub, const std::string& path, std::size_t count) {
     return true;
 }
 
-bool consume(bridge& hub, const std::string& path, std::size_t count) {
+bool run_consumer(bridge& hub, const std::string& path, std::size_t count) {
     auto input = hub.open_consumer(endpoint{"file"}.set("path", path).set("resume", false)).value();
     while (count > 0) {
         auto batch = input.receive_batch(batch_size, std::chrono::seconds{10}).value();
@@ -55,7 +55,7 @@ int main(int argc, char** argv) try {
     bridge_options options;
     options.state_dir = "state";
     auto hub = bridge::open(options).value();
-    const auto work = words.at(0) == "handle" ? handle : words[0] == "publish" ? publish : consume;
+    const auto work = words.at(0) == "handle" ? run_handler : words[0] == "publish" ? run_publisher : run_consumer;
     return work(hub, words.at(1), std::stoull(words.at(2))) ? 0 : 1;
 } catch (const std::exception& error) {
     std::cerr << "bench_embedded: " << error.what() << '\n';
