@@ -1,6 +1,7 @@
 #include "connection.hpp"
 
 #include <mqb/sdk/broker/connect_error.hpp>
+#include <mqb/sdk/broker/tls_advice.hpp>
 
 #include <fcntl.h>
 #include <openssl/ssl.h>
@@ -80,16 +81,18 @@ void connection::open_at(const broker::url& server) {
     if (address_ != server.address()) next_size_limit_ = UINT64_MAX;
     size_limit_ = std::exchange(next_size_limit_, UINT64_MAX);
     address_ = server.address();
+    is_encrypted_ = config_.uses_tls(server);
     state_.reset(amqp_new_connection());
-    amqp_socket_t* const made = !state_ ? nullptr : config_.uses_tls(server) ? tls_socket(server.host) : amqp_tcp_socket_new(get());
+    amqp_socket_t* const made = !state_ ? nullptr : is_encrypted_ ? tls_socket(server.host) : amqp_tcp_socket_new(get());
     if (!made) throw std::bad_alloc();
     const timeval timeout = interval_of(config_.connect_timeout_ms);
     if (const int status = amqp_socket_open_noblock(made, server.host.c_str(), server.port, &timeout)) {
         const bool lacks_reason = status == AMQP_STATUS_SOCKET_ERROR || status == AMQP_STATUS_SSL_CONNECTION_FAILED ||
                                   status == AMQP_STATUS_HOSTNAME_RESOLUTION_FAILED;
         const auto reason = lacks_reason ? broker::connect_error(server.host, server.port) : std::nullopt;
+        const std::string advice = !reason && status == AMQP_STATUS_SSL_CONNECTION_FAILED ? broker::plain_scheme_advice("amqp") : "";
         throw sdk::failure(status == AMQP_STATUS_SSL_PEER_VERIFY_FAILED ? sdk::status::bad_config : sdk::status::retry,
-                           sdk::join("cannot connect to ", address_, ": ", reason.value_or(std::string(reason_of(status)))));
+                           sdk::join("cannot connect to ", address_, ": ", reason.value_or(std::string(reason_of(status))), advice));
     }
     {
         std::lock_guard lock(mutex_);
@@ -147,7 +150,7 @@ void connection::require_login(const amqp_rpc_reply_t& reply, bool is_external) 
                               is_external ? "EXTERNAL" : "PLAIN", "; change sasl_mechanism, or the broker's auth_mechanisms");
     if (reply.reply_type == AMQP_RESPONSE_LIBRARY_EXCEPTION)
         throw sdk::disconnected("cannot connect to ", address_, ": the AMQP handshake failed, because ", reason_of(reply.library_error),
-                                "; check the port and the TLS settings");
+                                "; check the port", is_encrypted_ ? " and the option tls" : broker::tls_port_advice());
     try {
         require(reply);
     } catch (const sdk::failure& refused) { throw sdk::failure(refused.answer, sdk::join("cannot connect to ", refused.what())); }

@@ -128,6 +128,7 @@ private:
     const config& config_;
     broker::failover failover_;
     std::string address_;
+    bool is_encrypted_ = false;
     broker::omissions left_out_{host_};
     property_writer writer_{host_, config_, left_out_};
     broker::owned<amqp_connection_state_t_, amqp_destroy_connection> state_;

@@ -31,7 +31,7 @@ std::string_view plain_reason(std::string_view reason) {
     if (reason.starts_with("Connect to ") || reason.starts_with("Failed to connect to ") || reason.starts_with("Failed to resolve "))
         return after_last(reason, field_separator);
     if (reason.starts_with("Connection setup timed out")) return "Connection timed out";
-    if (has("ApiVersion")) return "the server did not respond as a Kafka broker; check the port, and whether it needs TLS";
+    if (has("ApiVersion")) return "the server did not respond as a Kafka broker; check the port";
     if (has("might require SASL authentication")) return "the broker closed the connection; check whether it needs a login";
     if (is_dropped) return "the broker closed the connection";
     return reason;

@@ -1,5 +1,6 @@
 #include "server_failures.hpp"
 
+#include <mqb/sdk/broker/tls_advice.hpp>
 #include <mqb/sdk/text.hpp>
 
 #include <utility>
@@ -17,12 +18,14 @@ std::string_view text_between(std::string_view text, std::string_view before, st
     return end == std::string_view::npos ? std::string_view() : text.substr(0, end);
 }
 
-std::string_view plain_reason(std::string_view cause) {
+std::string plain_reason(std::string_view cause) {
     if (cause.starts_with("connection refused") || cause.starts_with("Failed to connect")) return {};
     if (cause.starts_with("connection timeout")) return "Connection timed out";
     for (const std::string_view start : {"connection closed", "connection error", "socket ", "Failed to read", "Failed to send"})
-        if (cause.starts_with(start)) return "the server did not complete the MongoDB handshake; check the port and the TLS settings";
-    return cause;
+        if (cause.starts_with(start))
+            return "the server did not complete the MongoDB handshake; check the port" + sdk::broker::tls_port_advice();
+    const bool lacks_tls = cause.starts_with("TLS handshake") && !cause.contains("ertificate") && !cause.contains("alert");
+    return std::string(cause) + (lacks_tls ? sdk::broker::plain_port_advice("remove the option tls, and tls=true from url") : "");
 }
 
 // An entry reads "CAUSE", "CAUSE calling hello on 'ADDRESS'", "Failed to resolve 'HOST'" or "Failed to connect to target host: ADDRESS".
@@ -31,8 +34,8 @@ unreachable_server server_in(std::string_view entry) {
     if (entry.starts_with(target)) return {std::string(entry.substr(target.size())), {}};
     if (entry.starts_with("Failed to resolve")) return {std::string(text_between(entry, "'", "'")), "the host name cannot be resolved"};
     const std::size_t call = entry.rfind(" calling ");
-    if (call == std::string_view::npos) return {{}, std::string(plain_reason(entry))};
-    return {std::string(text_between(entry.substr(call), "'", "'")), std::string(plain_reason(entry.substr(0, call)))};
+    if (call == std::string_view::npos) return {{}, plain_reason(entry)};
+    return {std::string(text_between(entry.substr(call), "'", "'")), plain_reason(entry.substr(0, call))};
 }
 
 }  // namespace

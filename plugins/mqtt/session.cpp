@@ -4,6 +4,7 @@
 #include "net/tls.hpp"
 
 #include <mqb/sdk/broker/connect_error.hpp>
+#include <mqb/sdk/broker/tls_advice.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
 #include <fcntl.h>
@@ -317,15 +318,17 @@ sdk::failure session::connect_failure(int error, const std::string& reason) cons
     // Newer versions of libmosquitto look for MQTT 5 properties in the refusal of a 3.1.1 broker.
     if (is_v5_ && error == MOSQ_ERR_MALFORMED_PACKET) return refusal(address_, MQTT_RC_UNSUPPORTED_PROTOCOL_VERSION, config_);
     const std::string start = sdk::join("cannot connect to ", address_, ": ");
+    const bool has_tls = !relay_ && (config_.psk || config_.tls.is_on());
     if (!logged_.empty()) {
         const bool is_final = logged_.find("certificate") != logged_.npos || logged_.find("Unable to load") != logged_.npos;
-        const bool has_tls = !relay_ && (config_.psk || config_.tls.is_on());
-        return {is_final ? sdk::status::bad_config : sdk::status::retry, sdk::join(start, has_tls ? "TLS" : "MQTT", logged_)};
+        const std::string advice = has_tls && broker::suggests_plain_port(logged_) ? broker::plain_scheme_advice("mqtt") : "";
+        return {is_final ? sdk::status::bad_config : sdk::status::retry, sdk::join(start, has_tls ? "TLS" : "MQTT", logged_, advice)};
     }
     if (error == MOSQ_ERR_EAI) return sdk::retry_later(start, broker::connect_error(server_.host, server_.port).value_or("unknown host"));
-    if (error == MOSQ_ERR_CONN_LOST) return sdk::retry_later(start, "the server closed the connection");
-    if (error == MOSQ_ERR_PROTOCOL) return sdk::retry_later(start, "the response is not MQTT");
-    return sdk::retry_later(start, reason);
+    const std::string advice = relay_ ? "" : has_tls ? broker::plain_scheme_advice("mqtt") : broker::tls_port_advice("use mqtts:// in url");
+    if (error == MOSQ_ERR_CONN_LOST) return sdk::retry_later(start, "the server closed the connection", advice);
+    if (error == MOSQ_ERR_PROTOCOL) return sdk::retry_later(start, "the response is not MQTT", advice);
+    return sdk::retry_later(start, reason, reason.contains("reset by peer") ? advice : "");
 }
 
 // A new session has only what this client has asked for, whatever the broker makes of the topics.

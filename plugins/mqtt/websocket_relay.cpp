@@ -3,6 +3,7 @@
 #include "net/stream.hpp"
 
 #include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/tls_advice.hpp>
 #include <mqb/sdk/thread.hpp>
 #include <mqb/sdk/unique_fd.hpp>
 
@@ -149,6 +150,11 @@ private:
              sdk::join("the server refuses the WebSocket with HTTP status ", code, code == 404 ? "; check the path in url" : ""));
     }
 
+    [[nodiscard]] std::string port_advice(std::string_view layer, std::string_view reason) const {
+        if (!server_.tls) return sdk::broker::tls_port_advice("use wss:// in url");
+        return layer == "TLS" && sdk::broker::suggests_plain_port(reason) ? sdk::broker::plain_scheme_advice("ws") : "";
+    }
+
     // With TLS 1.3, the refusal of a client certificate arrives during the WebSocket handshake.
     void fail_handshake(std::string_view layer, const error_code& error) {
         const bool is_of_tls = error.category() == asio::error::get_ssl_category();
@@ -157,9 +163,9 @@ private:
             const bool is_closed = error == asio::error::eof || error == asio::ssl::error::stream_truncated ||
                                    error == beast::http::error::end_of_stream || error == asio::error::connection_reset;
             const std::string reason = is_closed ? "the server closed the connection" : error.message();
-            return fail(sdk::status::retry, sdk::join("the ", layer, " handshake failed: ", reason));
+            return fail(sdk::status::retry, sdk::join("the ", layer, " handshake failed: ", reason, port_advice(layer, reason)));
         }
-        std::string reason = sdk::join("TLS: ", tls_reason);
+        std::string reason = sdk::join("TLS: ", tls_reason, port_advice(layer, tls_reason));
         const SSL* const tls = websocket_.next_layer().tls();
         if (const long verdict = SSL_get_verify_result(tls); verdict != X509_V_OK && SSL_get_verify_mode(tls) != SSL_VERIFY_NONE)
             reason += sdk::join(": ", X509_verify_cert_error_string(verdict));

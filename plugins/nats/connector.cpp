@@ -4,6 +4,7 @@
 #include "trust_store.hpp"
 
 #include <mqb/sdk/broker/connect_error.hpp>
+#include <mqb/sdk/broker/tls_advice.hpp>
 
 #include <future>
 
@@ -96,7 +97,12 @@ sdk::failure failure_of(const attempt& failed, const config& with, const std::st
                               (failed.status == NATS_SSL_ERROR && broker::is_certificate_error(failed.why));
     std::string hint;
     if (failed.status == NATS_SECURE_CONNECTION_WANTED)
-        hint = "; the server does not require TLS, and nats.c 3.7 and earlier cannot use optional TLS";
+        hint =
+            "; the server does not require TLS, and nats.c 3.7 and earlier cannot use optional TLS" + broker::plain_scheme_advice("nats");
+    else if (failed.status == NATS_SECURE_CONNECTION_REQUIRED)
+        hint = "; set tls: true";
+    else if (failed.status == NATS_SSL_ERROR && with.tls_handshake_first && broker::suggests_plain_port(failed.why))
+        hint = "; if the server does not begin with TLS, remove tls_handshake_first";
     else if (with.tls.is_on() && !with.tls_handshake_first && (failed.status == NATS_CONNECTION_CLOSED || failed.status == NATS_TIMEOUT))
         hint = "; a server with handshake_first, or one that is selected by SNI, needs tls_handshake_first and nats.c 3.9";
     return {is_permanent ? sdk::status::bad_config : sdk::status::retry, sdk::join("cannot connect to ", address, ": ", failed.why, hint)};

@@ -8,7 +8,7 @@ stream_socket::stream_socket(const server_settings& with, const server& to, supp
         socket_.connect(to.host, to.port);
     else
         socket_.connect_unix(to.socket_path);
-    if (with.uses_tls(to)) socket_.start_tls(with.tls, to.host);
+    if (with.uses_tls(to)) socket_.start_tls(with.tls, to.host, "redis");
     cancellation_.watch(descriptor());
 }
 

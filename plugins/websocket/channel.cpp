@@ -2,6 +2,7 @@
 
 #include "net/headers.hpp"
 
+#include <mqb/sdk/broker/tls_advice.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <fcntl.h>
@@ -166,8 +167,17 @@ private:
         else if (error == ws::error::closed || peer_close_code() != 0)
             end(describe_close(socket_.reason()), false);
         else
-            end(error.message(), false);
+            end(error.message() + port_advice(error), false);
         return true;
+    }
+
+    // Only for a client that has not had a response yet.
+    std::string port_advice(const net::error_code& error) {
+        if (!opening_ || opening_->remote.host.empty()) return {};
+        const bool is_ended = error == beast::http::error::end_of_stream || sdk::broker::suggests_plain_port(error.message());
+        if (stream().tls() == nullptr)
+            return is_ended || error == beast::http::error::bad_version ? sdk::broker::tls_port_advice("use wss:// in url") : "";
+        return is_ended && SSL_is_init_finished(stream().tls()) == 0 ? sdk::broker::plain_scheme_advice("ws") : "";
     }
 
     void end(std::string_view why, bool needs_operator) {

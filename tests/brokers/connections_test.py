@@ -1,7 +1,9 @@
 """Every client reports a refused connection in the same words, and warns in the same way when TLS is not what its options suggest."""
 
+import contextlib
 import json
 import socket
+import threading
 
 import bridge
 
@@ -30,7 +32,35 @@ WITHOUT_PLAIN_FORM = {"socket", "zeromq"}  # any TLS option of `socket` enables 
 TLS_BY_SCHEME = {"aws", "clickhouse", "http", "object_store", "websocket"}  # they refuse `tls` beside a URL that asks for plain text
 TLS_HANDSHAKE = b"\x16\x03"
 # Where TLS is negotiated: how a server says that it has none, and the client's refusal.
-WITHOUT_TLS_OFFER = {"nats": (b"INFO {}\r\n", "the server does not require TLS"), "sqlx": (b"N", "SSL was required")}
+WITHOUT_TLS_OFFER = {
+    "nats": (b"INFO {}\r\n", "the server does not require TLS.* use nats:// in url"),
+    "sqlx": (b"N", "SSL was required; remove the option tls"),
+}
+# How the error ends if the port has no TLS.
+PLAIN_PORT_ADVICE = {
+    "amqp": "use amqp:// in url",
+    "amqp1": "use amqp:// in url",
+    "aws": "use http:// in the URL",
+    "clickhouse": "use http:// in the URL",
+    "grpc": "use http:// in url",
+    "http": "use http:// in the URL",
+    "kafka": "remove the option tls",
+    "mongodb": "remove the option tls",
+    "mqtt": "use mqtt:// in url",
+    "object_store": "use http:// in the URL",
+    "redis_streams": "use redis:// in url",
+    "socket": "use tcp:// in url",
+    "websocket": "use ws:// in url",
+}
+# The same if the port has TLS.
+TLS_PORT_ADVICE = {
+    "amqp": "set tls: true",
+    "amqp1": "set tls: true",
+    "kafka": "set tls: true",
+    "mongodb": "set tls: true",
+    "mqtt": "use mqtts:// in url",
+    "websocket": "use wss:// in url",
+}
 
 
 class Connections(bridge.Case):
@@ -49,6 +79,33 @@ class Connections(bridge.Case):
             running = self.run_output(name, options)
             self.assertTrue(running.wait_for(pattern), running.text)
             running.close()
+
+    def server_that_hangs_up(self):
+        """It does what most servers do with a client whose first bytes are not their protocol. Returns its address."""
+        server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+
+        def serve():
+            with contextlib.suppress(OSError):
+                while True:
+                    with server.accept()[0] as link, contextlib.suppress(OSError):
+                        link.recv(65536)
+
+        threading.Thread(target=serve, daemon=True).start()
+        self.addCleanup(server.shutdown, socket.SHUT_RDWR)
+        return f"127.0.0.1:{server.getsockname()[1]}"
+
+    def test_tls_at_a_plain_port_names_the_option_to_change(self):
+        address = self.server_that_hangs_up()
+        for name, advice in PLAIN_PORT_ADVICE.items():
+            text = json.dumps(OUTPUTS[name](address) | {"tls": {}}).replace("http://", "https://").replace("ws://", "wss://")
+            self.assert_logged(name, json.loads(text), f"if the server does not use TLS on this port, {advice}")
+        login = OUTPUTS["kafka"](address) | {"username": "app", "password": "secret"}
+        self.assert_logged("kafka", login, "username enables TLS; .* set security.protocol: sasl_plaintext")
+
+    def test_plain_text_at_a_tls_port_names_the_option_to_change(self):
+        address = self.server_that_hangs_up()
+        for name, advice in TLS_PORT_ADVICE.items():
+            self.assert_logged(name, OUTPUTS[name](address), f"if the server uses TLS on this port, {advice}")
 
     def test_a_refused_connection_names_the_address_and_the_reason(self):
         for name, options in OUTPUTS.items():

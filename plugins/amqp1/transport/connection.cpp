@@ -2,6 +2,8 @@
 
 #include "sender.hpp"
 
+#include <mqb/sdk/broker/tls_advice.hpp>
+
 #include <proton/sasl.h>
 
 namespace mqb::amqp1 {
@@ -18,7 +20,7 @@ void free_if_ended(pn_session_t* session) {
 net::client_socket connected_socket(const config& settings, const broker::url& server) {
     net::client_socket socket(server.address(), settings.connect_timeout_ms);
     socket.connect(server.host, server.port);
-    if (settings.uses_tls(server)) socket.start_tls(settings.tls, server.host);
+    if (settings.uses_tls(server)) socket.start_tls(settings.tls, server.host, "amqp");
     return socket;
 }
 
@@ -200,7 +202,8 @@ sdk::failure connection::transport_failure() const {
     if (error.is_overload()) return sdk::disconnected(address_, " sent no heartbeat within idle_timeout");
     if (is_open_) return sdk::disconnected(address_, ": ", error.text());
     if (!error.is_forbidden())
-        return sdk::disconnected(address_, ": ", error.text(), "; check that the port serves AMQP 1.0, and whether it needs TLS");
+        return sdk::disconnected(address_, ": ", error.text(), "; check that the port serves AMQP 1.0",
+                                 socket_ && socket_->has_tls() ? "" : broker::tls_port_advice());
     pn_sasl_t* const sasl = pn_sasl(driver_.transport);
     if (pn_sasl_get_mech(sasl) == nullptr)
         return sdk::bad_config(address_, " does not offer a login by SASL ", mechanism_,

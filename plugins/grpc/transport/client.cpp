@@ -4,6 +4,7 @@
 #include "transport/connection.hpp"
 
 #include <mqb/base/url.hpp>
+#include <mqb/sdk/broker/tls_advice.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <openssl/ssl.h>
@@ -59,7 +60,8 @@ private:
             if (!error) return self->link_->start();
             const long verdict = SSL_get_verify_result(tls);
             const bool is_untrusted = verdict != X509_V_OK && SSL_get_verify_mode(tls) != SSL_VERIFY_NONE;
-            if (!is_untrusted) return self->fail("the TLS handshake failed: " + error.message());
+            const std::string advice = sdk::broker::suggests_plain_port(error.message()) ? sdk::broker::plain_scheme_advice("http") : "";
+            if (!is_untrusted) return self->fail("the TLS handshake failed: " + error.message() + advice);
             self->fail(
                 sdk::join("its certificate is not trusted (", X509_verify_cert_error_string(verdict), "); check url and tls.ca_file"));
         });

@@ -275,7 +275,7 @@ void connection::on_read(const net::error_code& error, std::size_t size) {
 
 std::string connection::loss_reason(std::string_view cause) const {
     if (phase_ != phase::greeting) return "the connection was lost: " + std::string(cause);
-    return "the peer did not answer in HTTP/2 (" + std::string(cause) + "); check the port and the TLS settings";
+    return "the peer did not answer in HTTP/2 (" + std::string(cause) + "); check the port, and whether url needs https://";
 }
 
 void connection::process() {

@@ -3,6 +3,8 @@
 #include "../client.hpp"
 #include "msk_iam.hpp"
 
+#include <mqb/sdk/broker/tls_advice.hpp>
+
 namespace mqb::kafka {
 
 namespace {
@@ -69,6 +71,18 @@ bool is_permanent(rd_kafka_resp_err_t error, std::string_view text) {
     if (mentions(text, "Failed to acquire SASL OAUTHBEARER token"))
         return mentions(text, "invalid_") || mentions(text, "unauthorized_client") || mentions(text, "sasl.oauthbearer.config");
     return !mentions(text, "Disconnected") && !mentions(text, "transport failure");
+}
+
+std::string listener_hint(const config& settings, std::string_view text) {
+    const bool has_login = settings.username || settings.has_token_source();
+    if ((mentions(text, "ApiVersion") || mentions(text, "APIVERSION_QUERY")) && !mentions(text, "ssl://"))
+        return has_login || settings.tls.is_on() ? broker::tls_port_advice("remove security.protocol") : broker::tls_port_advice();
+    if (!mentions(text, "SSL handshake failed") || !(mentions(text, "PLAINTEXT") || broker::suggests_plain_port(text))) return {};
+    if (!has_login) return broker::plain_port_advice(settings.tls.is_on() ? "remove the option tls" : "remove security.protocol");
+    const char* const login = settings.username ? "username" : settings.oauth2 ? "oauth2" : settings.token_file ? "token_file" : "msk_iam";
+    return sdk::join("; ", login, " enables TLS",
+                     broker::plain_port_advice("set security.protocol: sasl_plaintext in consumer_options or producer_options"),
+                     ", or remove ", login, " if the listener needs no login");
 }
 
 std::string login_hint(std::string_view text) {

@@ -15,5 +15,7 @@ void warn_of_login_risks(sdk::host_ref host, const config& settings, rd_kafka_ty
 bool is_permanent(rd_kafka_resp_err_t error, std::string_view text);
 // Advice to append to the text of such an error; it may be empty.
 std::string login_hint(std::string_view text);
+// Names the option to change if the report suggests that the client and the listener disagree on TLS; otherwise empty.
+std::string listener_hint(const config& settings, std::string_view text);
 
 }  // namespace mqb::kafka

@@ -140,6 +140,8 @@ class Connection(mqtt_case.Case):
             ({"url": secured.url(port=secured.port)}, "Not authorized; check username and password"),
             ({"url": secured.url(port=secured.port), "protocol": "v3"}, "Not authorized; check username and password"),
             ({"url": f"mqtts://localhost:{secured.front}"}, "TLS: certificate verify failed"),
+            ({"url": f"mqtts://localhost:{secured.port}"}, ".*if the server does not use TLS on this port, use mqtt:// in url"),
+            ({"url": f"mqtt://localhost:{secured.front}"}, ".*if the server uses TLS on this port, use mqtts:// in url"),
         ):
             with self.subTest(options):
                 self.assert_logs_connect_error(self.server.input(self.name, **options), reason)

@@ -17,6 +17,7 @@ namespace mqb::sqlx {
 namespace {
 
 constexpr broker::scheme mariadb_schemes[] = {{"mysql", 3306}, {"mariadb", 3306}};
+constexpr const char* without_tls = "; remove the option tls, and ssl-mode from url";
 
 struct mariadb_address : broker::url {
     explicit mariadb_address(const std::string& text) : url(text, mariadb_schemes) {
@@ -129,11 +130,11 @@ public:
                 reason += "; if the server requires TLS, set ssl-mode=required in the URL";
             if (mysql_errno(raw()) != CR_SSL_CONNECTION_ERROR) throw sql_error(error.answer, reason);
             if (reason.find("does not support") != std::string::npos)
-                throw sdk::bad_config(server.address(), " does not support TLS: ", error.what());
+                throw sdk::bad_config(server.address(), " does not support TLS: ", error.what(), without_tls);
             throw handshake_error(error.answer, reason);
         }
         if ((with.tls.is_on() || server.requires_tls()) && mysql_get_ssl_cipher(raw()) == nullptr)
-            throw sdk::bad_config(server.address(), " does not support TLS");
+            throw sdk::bad_config(server.address(), " does not support TLS", without_tls);
         cancellation_.watch(static_cast<int>(mysql_get_socket(raw())));
         configure_session();
         const text_rows state = rows(sql("SELECT @@max_allowed_packet, CAST(@@read_only AS CHAR)"));

@@ -124,6 +124,13 @@ std::string describe_failed_connect(const PGconn* connection, std::string_view e
     return sdk::join("cannot connect to ", PQhost(connection), ':', PQport(connection), ": ", reason);
 }
 
+std::string with_tls_advice(std::string error) {
+    if (error.ends_with('\n')) error.pop_back();
+    if (error.contains("does not support SSL")) return error + "; remove the option tls, and sslmode from url";
+    if (error.contains("no encryption")) return error + "; if the server requires TLS, set tls: true";
+    return error;
+}
+
 }  // namespace
 
 void check_postgres_url(const std::string& url) {
@@ -168,7 +175,7 @@ postgres::postgres(const server_settings& with, const std::string& url, role as,
         const std::string_view error = PQerrorMessage(raw());
         if (error.find("unsupported startup parameter: replication") != std::string_view::npos) throw pooled_replication_error();
         const sdk::status answer = needs_operator(error) ? sdk::status::bad_config : sdk::status::disconnected;
-        throw sql_error(answer, describe_failed_connect(raw(), error));
+        throw sql_error(answer, with_tls_advice(describe_failed_connect(raw(), error)));
     }
     PQsetNoticeReceiver(raw(), receive_notice, this);
     require(PQsetnonblocking(raw(), 1) == 0 ? 1 : 0);

@@ -4,6 +4,7 @@
 
 #include <mqb/base/text.hpp>
 #include <mqb/sdk/broker/settings.hpp>
+#include <mqb/sdk/broker/tls_advice.hpp>
 #include <mqb/sdk/status.hpp>
 
 #include <algorithm>
@@ -142,6 +143,8 @@ void transfer::end(CURLcode result) {
         response.error = sdk::join("cannot connect to ", server_of(request.url), ": ", std::generic_category().message(system_error));
     else if (result == CURLE_PEER_FAILED_VERIFICATION)
         response.error = "the server's certificate is not trusted, has expired or names another host; for a private authority, set ca_file";
+    else if (result == CURLE_SSL_CONNECT_ERROR)
+        response.error = "the TLS handshake failed" + sdk::broker::plain_port_advice("use http:// in the URL");
     else
         response.error = curl_easy_strerror(result);
 }

@@ -2,6 +2,8 @@
 
 #include "net/tls.hpp"
 
+#include <mqb/sdk/broker/tls_advice.hpp>
+
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
@@ -52,7 +54,7 @@ int client_socket::connect_to(int family, const sockaddr* address, socklen_t siz
     return ::getsockopt(descriptor(), SOL_SOCKET, SO_ERROR, &error, &error_size) == 0 ? error : errno;
 }
 
-void client_socket::start_tls(const sdk::broker::tls_settings& settings, const std::string& host) {
+void client_socket::start_tls(const sdk::broker::tls_settings& settings, const std::string& host, std::string_view plain_scheme) {
     const tls_context context = make_client_context({settings.required, settings.accept_invalid_certs, settings.ca_file, settings.cert_file,
                                                      settings.key_file, settings.cert_password});
     tls_.reset(SSL_new(context.get()));
@@ -61,8 +63,17 @@ void client_socket::start_tls(const sdk::broker::tls_settings& settings, const s
     SSL_set_read_ahead(tls_.get(), 0);
     if (!expect_server(tls_.get(), host)) throw sdk::bad_config("url: the host name is not valid for TLS");
     ERR_clear_error();
-    for (int result = SSL_connect(tls_.get()); result != 1; result = SSL_connect(tls_.get()))
-        if (!wait_for(events_of_tls(result))) throw sdk::disconnected(name_, " did not complete the TLS handshake within connect_timeout");
+    const std::string advice = sdk::broker::plain_scheme_advice(plain_scheme);
+    for (int result = SSL_connect(tls_.get()); result != 1; result = SSL_connect(tls_.get())) {
+        short events = 0;
+        try {
+            events = events_of_tls(result);
+        } catch (const sdk::failure& failed) {
+            if (!sdk::broker::suggests_plain_port(failed.what())) throw;
+            throw sdk::disconnected(failed.what(), advice);
+        }
+        if (!wait_for(events)) throw sdk::disconnected(name_, " did not complete the TLS handshake within connect_timeout", advice);
+    }
 }
 
 void client_socket::adopt(sdk::unique_fd accepted, SSL_CTX* context) {

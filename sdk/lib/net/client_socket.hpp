@@ -20,7 +20,8 @@ public:
 
     void connect(const std::string& host, std::uint16_t port);
     void connect_unix(const std::string& path);
-    void start_tls(const sdk::broker::tls_settings& settings, const std::string& host);
+    // Errors advise `plain_scheme` if the port seems to have no TLS.
+    void start_tls(const sdk::broker::tls_settings& settings, const std::string& host, std::string_view plain_scheme = "tcp");
     // Instead of connecting: takes an accepted, non-blocking socket. With a context, read() does the server's TLS handshake.
     void adopt(sdk::unique_fd accepted, SSL_CTX* context);
     // Tells the other side that nothing more is written.
