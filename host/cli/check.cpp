@@ -2,6 +2,7 @@
 #include "host/cli/commands.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/env_files.hpp"
+#include "host/server/plans/placeholders.hpp"
 #include "host/server/plans/separate_files.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/state/position_guard.hpp"
@@ -35,13 +36,15 @@ void suggest_env_file(loaded_routes& loaded) {
 loaded_routes load_for_check(const check_options& options, std::vector<refused_file>& refused) {
     load_options request{"", nullptr, env_files::of_process().diagnostics()};
     request.state_dir = options.state_dir;
-    if (!options.has_separate_files) return load_routes_with(options.files, options.plugins, request);
+    const auto load_once = [&] { return load_routes_with(options.files, options.plugins, request); };
+    const auto load = [&] { return options.lacks_secrets ? load_without_secrets(load_once) : load_once(); };
+    if (!options.has_separate_files) return load();
     separate_files separate{options.files, options.state_dir};
     if (!separate.has_directories())
         request.earlier.error({}, "", "--separate-files applies to the files in a directory, but no argument is a directory");
     loaded_routes loaded = separate.select([&] {
         request.texts = separate.texts();
-        return load_routes_with(options.files, options.plugins, request);
+        return load();
     });
     if (!loaded.found.has_errors()) refused = separate.refused();
     return loaded;

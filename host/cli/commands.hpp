@@ -34,6 +34,7 @@ struct check_options {
     bool strict = false;    // a warning fails the check
     std::string state_dir;  // of a running host
     bool has_separate_files = false;
+    bool lacks_secrets = false;  // unset variables and missing secret files get placeholders
 };
 [[nodiscard]] int check(const check_options& options);
 

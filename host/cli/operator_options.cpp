@@ -92,6 +92,8 @@ void add_check_options(CLI::App& command, check_options& into) {
     add_json_flag(command, into.json, "Print the diagnostics, guarantees and connection results as JSON");
     command.add_flag("--connect", into.connect, "Also connect to the endpoints of each enabled route, without reading or sending messages");
     command.add_flag("--strict", into.strict, "Exit with code 2 if there is any warning");
+    command.add_flag("--without-secrets", into.lacks_secrets, "Use placeholders for unset variables and missing secret files")
+        ->excludes("--connect");
     command.add_flag("--separate-files", into.has_separate_files,
                      "Check each file of a directory separately, as run does with this option");
     add_state_dir_option(command, into.state_dir, "State directory of a running host, whose ports and files --connect does not try");

@@ -10,10 +10,12 @@ function(mqb_embed_config_text name file)
 endfunction()
 
 add_library(mqb_config STATIC
+    absent_values.cpp
     change_flow.cpp
     content_warnings.cpp
     cycles.cpp
     declared_ids.cpp
+    distinct_findings.cpp
     document.cpp
     dotenv.cpp
     duration.cpp
@@ -29,9 +31,11 @@ add_library(mqb_config STATIC
     field_effects.cpp
     field_warnings.cpp
     finding.cpp
+    foreign_syntax.cpp
     format_planner.cpp
     forwarding.cpp
     guarantee.cpp
+    home_path.cpp
     default_order.cpp
     isolation.cpp
     json_reader.cpp
@@ -53,6 +57,17 @@ add_library(mqb_config STATIC
     overrides.cpp
     plan.cpp
     references.cpp
+    repeated_routes.cpp
+    repair/fix_text.cpp
+    repair/key_edits.cpp
+    repair/move_edits.cpp
+    repair/place_schema.cpp
+    repair/repair.cpp
+    repair/text_edits.cpp
+    repair/tree_edits.cpp
+    repair/tree_paths.cpp
+    repair/trials.cpp
+    repair/value_edits.cpp
     replicas.cpp
     rotated_secrets.cpp
     route_file.cpp
@@ -60,6 +75,8 @@ add_library(mqb_config STATIC
     route_set.cpp
     route_sources.cpp
     route_text.cpp
+    row_table.cpp
+    row_tokens.cpp
     scalar.cpp
     schema.cpp
     schema_validator.cpp
@@ -72,6 +89,7 @@ add_library(mqb_config STATIC
     stamp_scopes.cpp
     state_placement.cpp
     step_keys.cpp
+    step_lists.cpp
     steps.cpp
     store_shape.cpp
     surface/name_adapter.cpp
@@ -98,6 +116,7 @@ add_library(mqb_config STATIC
     waiting_plan.cpp
     yaml_reader.cpp
     yaml_writer.cpp)
+mqb_embed_config_text(equivalents_json equivalents.json)
 mqb_embed_config_text(mq_bridge_table_json mq_bridge/table.json)
 mqb_embed_config_text(retired_names_json retired_names.json)
 target_compile_features(mqb_config PUBLIC cxx_std_23)

@@ -1,5 +1,6 @@
 #include "host/config/secret_file.hpp"
 
+#include "host/config/home_path.hpp"
 #include "host/config/scalar.hpp"
 
 #include <mqb/base/text_decoding.hpp>
@@ -32,7 +33,10 @@ core::failure failed(const std::string& path, const std::string& why) {
 core::result<std::string> read_small_file(const std::string& path, std::size_t largest) {
     if (const std::string fault = fault_in_name(path); !fault.empty()) return failed(path.substr(0, path.find('\0')) + "…", fault);
     const opened file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)};  // a pipe must not hold us up
-    if (file.number < 0) return failed(path, std::strerror(errno));
+    if (file.number < 0) {
+        const std::string reason = std::strerror(errno);
+        return failed(path, home_path_fault(path).empty() ? reason : R"("~" is not expanded; write the full path)");
+    }
     struct stat about {};
     if (::fstat(file.number, &about) != 0) return failed(path, std::strerror(errno));
     if (!S_ISREG(about.st_mode)) return failed(path, "is not a file");

@@ -1,5 +1,6 @@
 #include "host/config/settings.hpp"
 
+#include "host/config/home_path.hpp"
 #include "host/config/scalar.hpp"
 
 #include <algorithm>
@@ -9,8 +10,8 @@ namespace mqb::config {
 
 namespace {
 
-constexpr std::array used{"plugins", "state_dir",        "log",          "endpoints", "env_vars",
-                          "envVars", "shutdown_timeout", "memory_limit", "replicas",  "permanent_state_dir"};
+constexpr std::array used{"plugins",          "state_dir",    "log",      "endpoints",           "env_vars",        "envVars",
+                          "shutdown_timeout", "memory_limit", "replicas", "permanent_state_dir", "required_plugins"};
 constexpr std::array retired{"log_level",   "logger",          "shutdown_timeout_ms", "history",
                              "default_tab", "config_security", "extract_secrets",     "ui_addr"};
 constexpr std::array services{"admin", "metrics_addr", "coordinator", "journal", "otel", "state"};
@@ -58,17 +59,18 @@ void read_log(const entry& from, const std::string& at, settings& into, findings
             read_text(e, path, into.log_format, to);
             check_format(e, path, into.log_format, to);
         } else {
-            to.error(e.at, path, "unknown key; expected level or format");
+            to.error(e.at, path, "unknown key; expected level or format", finding_code::wrong_shape);
         }
     }
 }
 
 void read_plugins(const entry& from, const std::string& path, settings& into, findings& to) {
     if (from.value->what == shape::null) return;
-    if (from.value->what != shape::list) return to.error(from.at, path, "must be a list of files");
+    if (from.value->what != shape::list) return to.error(from.at, path, "must be a list of files", finding_code::wrong_shape);
     for (const node_ptr& item : from.value->items) {
         if (item->what == shape::scalar) {
             into.plugins.push_back(item->text);
+            if (std::string fault = home_path_fault(item->text); !fault.empty()) to.error(item->at, path, std::move(fault));
             if (std::string fault = fault_in_name(item->text); !fault.empty()) to.error(item->at, path, std::move(fault));
         } else {
             to.error(item->at, path, "must be a list of files");
@@ -92,7 +94,8 @@ void read_tracing(const entry& from, const std::string& path, service_setting& i
 
 // An empty value is an error, so that an unset variable cannot make the state local.
 void read_state_setting(const entry& from, const std::string& path, settings& into, findings& to) {
-    if (from.value->what != shape::map) return to.error(from.at, path, R"(must be a map; write "state: {url: …}")");
+    if (from.value->what != shape::map)
+        return to.error(from.at, path, R"(must be a map; write "state: {url: …}")", finding_code::wrong_shape);
     into.state = {from.value, {.at = from.at, .path = path}};
 }
 
@@ -118,7 +121,7 @@ bool is_setting(std::string_view key) {
 std::vector<std::string> setting_names() {
     std::vector<std::string> out{used.begin(), used.end()};
     out.insert(out.end(), services.begin(), services.end());
-    out.insert(out.end(), {"routes", "input", "output"});
+    out.insert(out.end(), {"routes", "step_lists", "input", "output"});
     return out;
 }
 
@@ -140,6 +143,8 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         read_memory_limit(from, path, into, to);
     } else if (key == "replicas") {
         into.replicas = {from.value, {from.at, path}};
+    } else if (key == "required_plugins") {
+        if (from.value->what != shape::null) into.required_plugins = {from.value, {from.at, path}};
     } else if (key == "plugins") {
         read_plugins(from, path, into, to);
     } else if (key == "log") {
@@ -149,6 +154,7 @@ void read_setting(const entry& from, const std::string& path, settings& into, fi
         if (!into.is_state_dir_permanent) to.error(from.at, path, "must be true or false");
     } else if (key == "state_dir") {
         read_text(from, path, into.state_dir, to);
+        if (std::string fault = home_path_fault(into.state_dir); !fault.empty()) to.error(from.value->at, path, std::move(fault));
     }
 }
 

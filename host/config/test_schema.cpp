@@ -18,6 +18,8 @@ const schema& test_schema() {
         const std::string expected = timed + R"(,
             "at": {"type": "string", "description": "The time of the message as a date, such as 2026-03-27T05:00:00Z."},
             "payload_has": {"type": "object", "additionalProperties": true, "description": "Fields that the JSON payload must contain. It may have more."})";
+        const std::string sent = expected + R"(,
+            "rendered": {"type": "object", "additionalProperties": {"type": ["string", "number", "boolean", "null"]}, "description": "The values of the output's templated options for this message, such as its topic. A null value means that the template has no value."})";
         const std::string input = timed + R"(,
             "id": {"type": "string", "description": "A label from which the message id is derived. Equal labels give equal ids."},
             "metadata_types": {"type": "object", "additionalProperties": {"type": "string", "enum": ["text", "json", "bool", "int64", "double", "bytes"]}, "description": "The types of the metadata entries that are not text. A value of the type `bytes` is written in base64."},
@@ -33,7 +35,7 @@ const schema& test_schema() {
         const std::string expect =
             R"(
             "sent": {"type": "object", "description": "All messages that each output must have accepted, keyed by the output's path.", "additionalProperties": {)" +
-            list(expected) + R"(}},
+            list(sent) + R"(}},
             "replies": {"description": "All replies that the input must have received.", )" +
             list(expected) + R"(},
             "dead_letters": {"description": "All expected dead letters. By default none are expected.", )" +
@@ -43,7 +45,7 @@ const schema& test_schema() {
             "state": {"type": "string", "enum": ["running", "paused", "failed"], "default": "running", "description": "The expected state of the route at the end of the test."})";
         const std::string test = R"(
             "name": {"type": "string", "minLength": 1},
-            "route": {"type": "string", "description": "The route to test. Required if there are several."},
+            "route": {"type": "string", "description": "The route to test, or a pattern such as `orders-*`. Required if there are several."},
             "skip": {"type": "array", "items": {"type": "string"}, "description": "The names or paths of steps that the test leaves out."},
             "start": {"type": "string", "description": "The date at which the simulated clock starts. The default is 2026-01-01T00:00:00Z."},
             "until_ms": {)" + ms +

@@ -4,6 +4,8 @@
 #include "core/templates/text_template.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/equivalents.hpp"
+#include "host/config/foreign_syntax.hpp"
+#include "host/config/home_path.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/secret_file.hpp"
@@ -53,18 +55,6 @@ place inside(const place& where, const schema& around, const entry& given, std::
     return {given.at, joined(where.path, given.name()), where.side, where.is_secret || around.is_secret, step(where.pointer, key)};
 }
 
-// For an unknown key that belongs under the nearest known key above it, as its option or as its missing endpoint or store.
-std::string indentation_hint(const node& map, const entry& given, const schema& against, std::uint32_t side) {
-    const entry* above = nullptr;
-    for (const entry* earlier = map.entries.data(); earlier != &given; ++earlier)
-        if (against.find(earlier->key)) above = earlier;
-    if (!above) return {};
-    const schema& inner = against.find(above->key)->what;
-    const bool lacks_type = above->value->is_omitted && (inner.is_endpoint || !inner.store.empty());
-    const bool is_option = std::ranges::count(preferred_names(inner, side), given.key) != 0 || inner.find(given.key);
-    return lacks_type || is_option ? "; indent it under \"" + above->name() + '"' : "";
-}
-
 void collect_scalars(const node& value, std::vector<std::string>& into) {
     if (value.what == shape::scalar && !value.text.empty()) into.push_back(value.text);
     for (const node_ptr& item : value.items) collect_scalars(*item, into);
@@ -104,6 +94,17 @@ std::string mistyped_token_warning(std::string_view text) {
     return {};
 }
 
+// The text of a variable is not checked, so that any name can be written.
+std::string foreign_syntax_fault(const node& value, const schema& against, const place& where) {
+    if (value.is_external || value.text.find_first_of("{%") == std::string::npos) return {};
+    const bool is_shorthand = where.pointer.empty() && against.appearance;
+    const std::string& option = is_shorthand ? against.appearance->shorthand : where.pointer;
+    const schema& own = is_shorthand && against.find(option) != nullptr ? against.find(option)->what : against;
+    const bool takes_template = own.is_template || own.has_own_tokens || own.takes_field_name || option == "/order_by";
+    if (!takes_template && option.starts_with("/metadata/")) return {};  // an expression
+    return foreign_template_error(value.text, {option, takes_template, against.is_secret || where.is_secret});
+}
+
 std::string number_text(double number) {
     char text[32];
     std::snprintf(text, sizeof text, "%.15g", number);
@@ -120,31 +121,8 @@ bool fits_64_bits(std::string_view integer) {
     return errno == 0;
 }
 
-// Where a setting goes that is written as other clients name it. Empty if that is not known.
-std::string foreign_key_hint(std::string_view key, const schema& against) {
-    constexpr std::array address_keys{"addr",
-                                      "address",
-                                      "addresses",
-                                      "bootstrapserver",
-                                      "bootstrapservers",
-                                      "broker",
-                                      "brokerlist",
-                                      "brokers",
-                                      "brokerurl",
-                                      "connectionstring",
-                                      "dsn",
-                                      "host",
-                                      "hostname",
-                                      "hosts",
-                                      "port",
-                                      "seedbrokers",
-                                      "server",
-                                      "servers",
-                                      "uri",
-                                      "urls"};
-    std::string word = base::lower_case(key);
-    std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == '.'; });
-    if (against.find("url") && std::ranges::find(address_keys, word) != address_keys.end()) return " (the server address goes in \"url\")";
+// Where a property of a client library goes. Empty for a key without a dot.
+std::string client_property_hint(std::string_view key, const schema& against) {
     std::vector<std::string> lists;
     for (const property& p : against.properties)
         if (p.what.is_pair_list()) lists.push_back(p.name);
@@ -189,7 +167,8 @@ static bool is_opened_by_plugin(const node& value, const schema& against) {
 }
 
 std::string validation::check(const node& value, const schema& against, const place& where) {
-    if ((against.sides & where.side) == 0) to_.error(where.at, where.path, against.sides == 1 ? "only for an input" : "only for an output");
+    if ((against.sides & where.side) == 0)
+        to_.error(where.at, where.path, against.sides == 1 ? "only for an input" : "only for an output", finding_code::wrong_shape);
     if (against.is_secret) collect_scalars(value, secrets_);
     if (against.is_deprecated) to_.warning(where.at, where.path, "deprecated");
     if (against.is_endpoint) {
@@ -206,6 +185,10 @@ std::string validation::check(const node& value, const schema& against, const pl
         nested_.push_back({where.pointer, std::make_shared<const node>(value), where.at, where.path, 0, against.store,
                            against.default_table, against.why_durable});
         return against.own_schemes.empty() ? "null" : "{}";
+    }
+    if (std::string fault = foreign_syntax_fault(value, against, where); !fault.empty()) {
+        to_.error(value.at, where.path, std::move(fault));
+        return "null";
     }
     if (against.is_template && value.what == shape::scalar && !is_template(value, against, where)) return "null";
     switch (value.what) {
@@ -277,7 +260,7 @@ std::string validation::object(const node& value, const schema& against, const p
     for (const entry& e : value.entries) {
         if (against.find(e.key)) continue;
         if (!against.takes_others) {
-            unknown_key(value, e, against, where);
+            unknown_key(e, against, where);
         } else {
             append(out, member(e.key,
                                against.others ? check(*e.value, *against.others, inside(where, against, e, e.key)) : free_json(*e.value)));
@@ -286,15 +269,13 @@ std::string validation::object(const node& value, const schema& against, const p
     return '{' + out + '}';
 }
 
-void validation::unknown_key(const node& map, const entry& given, const schema& against, const place& where) {
+void validation::unknown_key(const entry& given, const schema& against, const place& where) {
     const std::vector<std::string> names = preferred_names(against, where.side);
-    std::string hint = indentation_hint(map, given, against, where.side);
-    if (hint.empty()) hint = equivalent_key_hint(given.key, names);
-    if (hint.empty()) hint = did_you_mean(given.key, names);
+    std::string hint = key_hint(given.key, names);
     if (hint.empty()) hint = did_you_mean(given.key, against.names());
-    if (hint.empty()) hint = foreign_key_hint(given.key, against);
+    if (hint.empty()) hint = client_property_hint(given.key, against);
     if (hint.empty()) hint = names.empty() ? "; no keys are allowed here" : "; expected " + candidates(given.key, names);
-    to_.error(given.at, joined(where.path, given.name()), "unknown key" + hint);
+    to_.error(given.at, joined(where.path, given.name()), "unknown key" + hint, finding_code::wrong_shape);
 }
 
 std::string validation::array(const node& value, const schema& against, const place& where) {
@@ -327,6 +308,10 @@ std::string validation::scalar(const node& value, const schema& against, const p
     if (is_option && !against.is_template && !against.has_own_tokens && !value.is_secret && has_tokens(value.text))
         to_.warning(value.at, where.path, "looks like a template, but this field is used as literal text");
     if (std::string fault = fault_in_name(value.text); !fault.empty() && (!against.uri.empty() || !against.exclusive.empty())) {
+        to_.error(value.at, where.path, std::move(fault));
+        return "null";
+    }
+    if (std::string fault = home_path_fault(value.text); !fault.empty() && !value.is_secret && is_path_option(against, where.pointer)) {
         to_.error(value.at, where.path, std::move(fault));
         return "null";
     }
@@ -399,7 +384,8 @@ std::string validation::wrong_type(const node& value, const schema& against, con
                                                     : "";
     std::string text = *given ? given : shown(value, against, where);
     to_.error(value.what == shape::map || value.what == shape::null ? where.at : value.at, where.path,
-              text + "is not valid here; expected " + against.type_text() + (against.types == is_bool ? " (true or false)" : ""));
+              text + "is not valid here; expected " + against.type_text() + (against.types == is_bool ? " (true or false)" : ""),
+              finding_code::wrong_shape);
     return "null";
 }
 

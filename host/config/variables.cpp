@@ -1,6 +1,9 @@
 #include "host/config/variables.hpp"
 
 #include "core/templates/expression_token.hpp"
+#include "host/config/absent_values.hpp"
+#include "host/config/equivalents.hpp"
+#include "host/config/foreign_syntax.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/config/secret_file.hpp"
@@ -11,6 +14,8 @@
 #include <simdjson.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <format>
 #include <optional>
 #include <unordered_map>
 
@@ -65,28 +70,28 @@ reference read_reference(std::string_view inside) {
     return out;
 }
 
-// What to write in place of `${…}` that is neither a variable nor a token.
-std::string reference_advice(std::string_view written) {
-    std::string_view inside = base::trim(written.substr(2, written.size() - 3));
-    const bool is_bloblang = inside.starts_with('!');
-    if (is_bloblang) inside = base::trim(inside.substr(1));
-    const auto is_path_part = [](char c) { return is_name_part(c) || c == '.' || c == '-' || c == '[' || c == ']'; };
-    constexpr std::pair<std::string_view, std::string_view> prefixes[] = {
-        {"payload.", "payload"}, {"this.", "payload"}, {"metadata.", "metadata"}, {"meta.", "metadata"}, {"@", "metadata"},
-        {"message.", "message"}, {"env.", "env"}};
-    for (const auto& [prefix, space] : prefixes) {
-        if (!inside.starts_with(prefix)) continue;
-        const std::string_view selector = inside.substr(prefix.size());
-        if (std::ranges::all_of(selector, is_path_part))
-            return std::string{"write \"${"}.append(space).append(":").append(selector).append("}\"");
-    }
-    if (is_bloblang) return R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}" in place of Bloblang)";
+// What to write in place of `text`, whose token `written` is neither a variable nor one of a template.
+std::string reference_advice(std::string_view text, std::string_view written, bool may_show_text) {
+    const std::string_view name = name_at(written.substr(2));
+    if (!name.empty() && std::ranges::none_of(name, base::is_lower) && written.substr(2 + name.size()).starts_with('-'))
+        return std::format(R"(write "${{{}:-…}}" for a variable with a default)", name);
+    std::string ours = may_show_text ? as_our_template(text) : std::string{};
+    if (ours.empty()) ours = as_our_template(written);
+    if (!ours.empty()) return "write \"" + ours + '"';
+    if (written.starts_with("${!")) return R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}" in place of Bloblang)";
     return R"(write "$${" for a literal "${")";
+}
+
+// The key of the option at the path.
+std::string_view option_of(std::string_view path) {
+    const std::string_view key = path.substr(path.rfind('.') + 1);
+    return key == "static" ? "body" : key;
 }
 
 class expander {
 public:
-    expander(const environment& from, findings& to, std::vector<std::string>& secrets) : from_(from), to_(to), secrets_(secrets) {}
+    expander(const environment& from, findings& to, std::vector<std::string>& secrets, severity of_foreign_syntax)
+        : from_(from), to_(to), secrets_(secrets), of_foreign_syntax_(of_foreign_syntax) {}
 
     node_ptr all(const node_ptr& root, std::string_view path) {
         if (root->what == shape::map)
@@ -100,7 +105,7 @@ private:
     void read_own(const entry& from, const std::string& at) {
         sources_.push_back(from.value.get());
         if (from.value->what == shape::null) return;
-        if (from.value->what != shape::map) return to_.error(from.at, at, "must be a map of names to strings");
+        if (from.value->what != shape::map) return to_.error(from.at, at, "must be a map of names to strings", finding_code::wrong_shape);
         std::vector<std::pair<std::string, node_ptr>> values;
         for (const entry& e : from.value->entries) {
             const std::string path = joined(at, e.key);
@@ -145,6 +150,7 @@ private:
     // One text. It is left as it was after an error.
     node_ptr scalar(const node_ptr& from, const std::string& path) {
         const std::string_view text = from->text;
+        written_ = text;
         auto made = std::make_shared<node>(*from);
         made->text.clear();
         bool is_good = true;
@@ -175,15 +181,21 @@ private:
                 }
                 at = dollar + end + 1;
                 const reference named = read_reference(rest.substr(2, end - 2));
-                if (may_be_in_password(text, dollar) && would_reveal_password(named, text.substr(0, dollar), text.substr(at)))
+                if (may_be_in_password(text, dollar) && would_reveal_password(named, text.substr(0, dollar), text.substr(at)) &&
+                    !has_hidden_placeholder(named))
                     is_good = fail(*from, path,
                                    "the password in the URL refers to a variable that is not set; export it, or write a literal $ as %24");
                 else
                     is_good &= put(named, rest.substr(0, end + 1), *made, path);
             } else {
                 made->text += '$';
-                warn_of(name_at(rest.substr(1)), *from, path);
+                check_bare_name(*from, dollar, path);
             }
+        }
+        // The validation cannot tell the text of the file from that of the variables.
+        if (is_good && made->is_external && !text.contains("$$")) {
+            const std::string_view option = option_of(path);
+            report_foreign(*from, path, foreign_template_error(text, {option, true, has_listed_word("secret_key", option)}));
         }
         return is_good ? node_ptr{made} : from;
     }
@@ -195,6 +207,12 @@ private:
         return !is_whole || !what.is_valid || what.name.find_first_of("abcdefghijklmnopqrstuvwxyz") != std::string_view::npos;
     }
 
+    static bool has_hidden_placeholder(const reference& what) {
+        absent_value* const absent = what.is_valid ? absent_values::find(std::string{what.name}) : nullptr;
+        if (absent != nullptr) absent->is_in_password = true;
+        return absent != nullptr;
+    }
+
     // False: an error was told.
     bool put(const reference& what, std::string_view as_written, node& into, const std::string& path) {
         into.is_external |= what.space.empty() || what.space == "env" || what.space == "file";
@@ -204,15 +222,17 @@ private:
             return true;
         }
         if (!what.space.empty() && what.space != "env") {
-            warn_of_default_without_dash(what.space, into, path);
+            check_unknown_space(what, into, path);
             into.text += as_written;
             return true;
         }
         if (!what.is_valid && as_written.starts_with("${!") && path.find(".bento.") != std::string::npos)
             return fail(into, path, R"(write "$${!" in place of "${!" to pass an interpolation to Bento)");
         if (!what.is_valid)
-            return fail(into, path,
-                        '"' + std::string{as_written} + "\" is not a valid variable reference; " + reference_advice(as_written));
+            return fail(
+                into, path,
+                '"' + std::string{as_written} + "\" is not a valid variable reference; " +
+                    reference_advice(written_, as_written, !written_.contains('@') && !has_listed_word("secret_key", option_of(path))));
         if (what.standard && what.standard->find("${") != std::string_view::npos)
             return fail(into, path, "the default of a variable cannot contain another variable");
         if (as_written.starts_with("${expr:-") && !is_set("expr"))
@@ -230,10 +250,14 @@ private:
             if (!found.empty())
                 for (const file_span& one : own->second->files) into.files.push_back({one.path, into.text.size() + one.offset, one.size});
         } else if (!what.standard) {
+            if (const auto placeholder = absent_values::placeholder_for(name, {path, into.at, into.text}))
+                return add(*placeholder, into, path);
             const bool is_in_backticks = std::ranges::count(into.text, '`') % 2 == 1;
             std::string hint =
                 is_in_backticks ? "; to read a field in a template string, write \"$" + std::string{as_written} + '"' : near(name);
+            const bool may_be_field = hint.empty() && std::ranges::none_of(name, base::is_upper);
             if (hint.empty()) hint = "; export it, or write ${" + name + ":-DEFAULT}";
+            if (may_be_field) hint += "; a template reads a field with ${payload:" + name + '}';
             to_.error(into.at, path, "the variable " + name + " is not set and has no default" + hint, finding_code::unset_variable);
             return false;
         }
@@ -246,6 +270,13 @@ private:
             at = files_.emplace(name, read_secret_file(name, largest_secret_file)).first;
             if (at->second && !at->second->empty()) secrets_.push_back(*at->second);
             if (at->second) rotated_secrets::of_process().watch(name, *at->second);
+        }
+        if (std::error_code denied; !at->second && !name.starts_with('~') && !std::filesystem::exists(name, denied)) {
+            if (const auto placeholder = absent_values::placeholder_for("file:" + name, {path, into.at, into.text})) {
+                into.is_quoted = true;
+                into.is_secret = true;
+                return add(*placeholder, into, path);
+            }
         }
         if (!at->second) return fail(into, path, at->second.error().text);
         into.is_quoted = true;
@@ -280,24 +311,40 @@ private:
         }
     }
 
-    // The default is not shown, because it may be a password.
-    void warn_of_default_without_dash(std::string_view name, const node& value, const std::string& path) {
-        const bool is_token = name == "payload" || name == "metadata" || name == "message" || name == "gen" || name == "expr";
-        const bool is_upper_case = std::ranges::none_of(name, [](char c) { return c >= 'a' && c <= 'z'; });
-        if (is_token || (!is_upper_case && !is_set(name))) return;
-        to_.warning(value.at, path,
-                    std::string{"\"${"}
-                        .append(name)
-                        .append(R"(:…}" is not expanded; write "${)")
-                        .append(name)
-                        .append(R"(:-…}" for a variable with a default)"));
+    void report_foreign(const node& value, const std::string& path, std::string text) {
+        if (text.empty() || path.starts_with("env_vars.") || path.starts_with("envVars.")) return;
+        if (of_foreign_syntax_ == severity::error)
+            to_.error(value.at, path, std::move(text));
+        else
+            to_.warning(value.at, path, std::move(text));
     }
 
-    void warn_of(std::string_view name, const node& at, const std::string& path) {
-        if (name.empty() || !is_set(name)) return;
-        const std::string word{name};
-        to_.warning(at.at, path,
-                    "\"$" + word + "\" is not expanded, although " + word + " is set; write \"${" + word + "}\" to use the variable");
+    // For `${NAME:…}`. The rest is not shown, because it may be a password.
+    void check_unknown_space(const reference& what, const node& value, const std::string& path) {
+        const std::string_view name = what.space;
+        const bool is_token = name == "payload" || name == "metadata" || name == "message" || name == "gen" || name == "expr";
+        const bool is_variable = std::ranges::none_of(name, base::is_lower) || is_set(name);
+        if (is_token || (!is_variable && !is_listed("secret_store", name))) return;
+        std::string text = std::format(R"("${{{}:…}}" is not expanded; )", name);
+        if (is_variable && what.name.starts_with('?'))
+            text += std::format(R"(write "${{{}}}", which is an error if the variable is not set)", name);
+        else if (is_variable)
+            text += std::format(R"(write "${{{}:-…}}" for a variable with a default)", name);
+        else
+            text += R"(put the secret into a file or a variable, and write "${file:PATH}" or "${NAME}")";
+        if (has_listed_word("free_text", option_of(path))) return to_.warning(value.at, path, std::move(text));
+        report_foreign(value, path, text + R"(, or "$${" for a literal "${")");
+    }
+
+    // For a `$` without braces.
+    void check_bare_name(const node& value, std::size_t dollar, const std::string& path) {
+        const std::string name{name_at(std::string_view{value.text}.substr(dollar + 1))};
+        if (name.empty()) return;
+        std::string error = bare_variable_error(value.text, dollar, is_set(name), option_of(path));
+        if (!error.empty() && of_foreign_syntax_ == severity::error) return report_foreign(value, path, std::move(error));
+        if (!is_set(name)) return;
+        to_.warning(value.at, path,
+                    "\"$" + name + "\" is not expanded, although " + name + " is set; write \"${" + name + "}\" to use the variable");
     }
 
     std::string near(const std::string& name) const {
@@ -310,6 +357,8 @@ private:
     const environment& from_;
     findings& to_;
     std::vector<std::string>& secrets_;
+    severity of_foreign_syntax_;
+    std::string_view written_;  // the text that is being expanded
     std::unordered_map<std::string, node_ptr> own_;
     std::unordered_map<std::string, core::result<std::string>> files_;
     std::vector<const node*> sources_;
@@ -320,8 +369,8 @@ private:
 }  // namespace
 
 node_ptr expand_variables(const node_ptr& root, std::string_view path, const environment& from, findings& to,
-                          std::vector<std::string>& secrets) {
-    return expander{from, to, secrets}.all(root, path);
+                          std::vector<std::string>& secrets, severity of_foreign_syntax) {
+    return expander{from, to, secrets, of_foreign_syntax}.all(root, path);
 }
 
 }  // namespace mqb::config

@@ -32,10 +32,13 @@ add_library(mqb_server STATIC
     logs/line_logger.cpp
     logs/patient_write.cpp
     plans/env_files.cpp
+    plans/error_fixes.cpp
     plans/file_record.cpp
     plans/loaded_routes.cpp
     plans/local_files.cpp
     plans/memory_budget.cpp
+    plans/option_place.cpp
+    plans/placeholders.cpp
     plans/position_record.cpp
     plans/route_files.cpp
     plans/route_naming.cpp

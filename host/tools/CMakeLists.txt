@@ -56,7 +56,7 @@ function(mqb_add_tool name)
 endfunction()
 
 mqb_add_tool(authoring USES describe SOURCES new_route.cpp schema.cpp)
-mqb_add_tool(common SOURCES check_report.cpp command_tree.cpp files.cpp state_place.cpp terminal.cpp)
+mqb_add_tool(common SOURCES check_report.cpp command_tree.cpp files.cpp route_selection.cpp state_place.cpp terminal.cpp)
 mqb_add_tool(completion SOURCES bash.cpp completion.cpp fish.cpp man_page.cpp markdown.cpp zsh.cpp)
 mqb_add_tool(control USES dlq SOURCES deployment.cpp pause.cpp reload.cpp skip.cpp snapshot.cpp status.cpp)
 mqb_add_tool(copy SOURCES
@@ -66,12 +66,14 @@ mqb_add_tool(dlq SOURCES dlq.cpp dlq_edit.cpp dlq_replay.cpp dlq_selection.cpp d
 mqb_add_tool(eval SOURCES eval.cpp)
 mqb_add_tool(explain SOURCES drawing.cpp explain_resolved.cpp explanation.cpp outline.cpp resolved_options.cpp svg.cpp)
 mqb_add_tool(import SOURCES import.cpp)
+mqb_add_tool(install SOURCES archive_file.cpp install.cpp locked_plugin_directory.cpp staged_plugin.cpp tar_reader.cpp unpacking.cpp)
 mqb_add_tool(new-plugin SOURCES new_plugin.cpp)
 mqb_add_tool(peek USES copy SOURCES command.cpp printer.cpp rules.cpp unsettled_input.cpp)
 mqb_add_tool(state SOURCES
     backup.cpp backup_file.cpp borrowed_files.cpp checkpoint.cpp command.cpp endpoint_checkpoints.cpp entry_table.cpp idle_route.cpp
     list.cpp move.cpp parked_files.cpp rename_check.cpp route_access.cpp workspace.cpp)
-mqb_add_tool(test SOURCES clock_inputs.cpp differences.cpp mocks.cpp run_tests.cpp test_case.cpp trial.cpp written_message.cpp)
+mqb_add_tool(test SOURCES clock_inputs.cpp differences.cpp mocks.cpp output_templates.cpp run_tests.cpp test_case.cpp trial.cpp
+    written_message.cpp)
 mqb_add_tool(try USES test SOURCES
     case_printer.cpp case_saver.cpp command.cpp field_notes.cpp message_changes.cpp message_forms.cpp report_printer.cpp sample_case.cpp
     sample_file.cpp sample_parser.cpp step_recorder.cpp template_notes.cpp)
@@ -81,6 +83,13 @@ mqb_add_tool(watch USES control SOURCES tap.cpp top.cpp trace_command.cpp)
 
 if(NOT MQB_QUICK_START)
     target_compile_definitions(mqb_tool_completion PRIVATE MQB_VERSION="${PROJECT_VERSION}")
+    # The static library adds only its tar reader. The shared one would load libxml2 and ICU at each start.
+    find_path(MQB_ARCHIVE_INCLUDE archive_entry.h REQUIRED)
+    find_library(MQB_ARCHIVE_LIBRARY NAMES libarchive.a archive REQUIRED)
+    mark_as_advanced(MQB_ARCHIVE_INCLUDE MQB_ARCHIVE_LIBRARY)
+    find_package(ZLIB REQUIRED)
+    target_include_directories(mqb_tool_install SYSTEM PRIVATE "${MQB_ARCHIVE_INCLUDE}")
+    target_link_libraries(mqb_tool_install PRIVATE mqb_dropin "${MQB_ARCHIVE_LIBRARY}" ZLIB::ZLIB)
 endif()
 
 mqb_add_test(host_copy_test LABEL unit LIBS mqb_tool_copy mqb_core SOURCES copy/copy_progress_test.cpp copy/uri_reader_test.cpp

@@ -9,6 +9,7 @@ foreach(entry IN ITEMS
         broken_plugins
         buffer
         builtin_defaults:json_schema
+        ci_checks:mqtt,nats
         command_forms:all
         command_line
         command_line_check
@@ -26,6 +27,7 @@ foreach(entry IN ITEMS
         dead_letters_store
         describe:redis_streams
         dialect:all
+        error_fixes:mqtt,nats
         eval
         expression_places
         fanout
@@ -51,6 +53,7 @@ foreach(entry IN ITEMS
         route_warnings:all
         schema:all
         security_page:all
+        seeded_mistakes:mqtt,nats,memory,sqlite
         sequence
         shape_faults
         shape_routes
@@ -81,6 +84,7 @@ foreach(entry IN ITEMS
     mqb_add_python_test(e2e.${name} end-to-end/${name}_test.py PLUGINS ${plugins})
 endforeach()
 
+mqb_add_python_test(e2e.repeated_routes end-to-end/repeated_routes_test.py)
 mqb_add_python_test(e2e.transfer end-to-end/transfer_test.py Files)
 mqb_add_python_test(e2e.stale_values end-to-end/stale_values_test.py PLUGINS clickhouse command http http_bulk mongodb mqtt nats object_store sqlx)
 mqb_add_python_test(e2e.transfer_http end-to-end/transfer_test.py Http PLUGINS http)

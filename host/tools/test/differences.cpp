@@ -76,6 +76,8 @@ private:
             differ(part.at, path, expected.text, json::date_text(time_ms, nullptr));
         if (part.key == "error" && seen.error.find(expected.text) == std::string::npos)
             differ(part.at, path, "…" + expected.text + "…", seen.error);
+        if (part.key == "rendered")
+            for (const config::entry& option : expected.entries) rendered(option, config::joined(path, option.key), seen);
         if (part.key != "metadata") return;
         for (const config::entry& one : expected.entries) {
             const core::metadata_entry found = core::last_entry(seen.what.get().metadata, one.key);
@@ -84,6 +86,20 @@ private:
             const std::string& wanted = one.value->what == config::shape::null ? nothing : one.value->text;
             if (text != wanted) differ(one.at, config::joined(path, one.key), wanted, text);
         }
+    }
+
+    void rendered(const config::entry& option, const std::string& path, const seen_message& seen) {
+        const bool expects_value = option.value->what != config::shape::null;
+        const std::string& wanted = expects_value ? option.value->text : nothing;
+        std::string names;
+        for (const rendered_option& one : seen.rendered) {
+            names += (names.empty() ? "; it has: " : ", ") + one.source->option;
+            if (one.source->option != option.key) continue;
+            if (one.text != (expects_value ? std::optional{wanted} : std::nullopt))
+                differ(option.at, path, wanted, one.text.value_or('(' + one.error + ')'));
+            return;
+        }
+        differ(option.at, path, wanted, "(the output has no such template" + names + ')');
     }
 
     void payload(const config::node& expected, const std::string& path, const core::buffer& seen, bool is_whole) {
@@ -127,6 +143,24 @@ private:
     json::arena memory_{SIZE_MAX};
 };
 
+// Only the plugin knows whether it refuses such a message, so the test must say that the template has no value.
+std::vector<std::string> unexpected_missing_values(const test_case& test, const observations& seen, const config::findings& places) {
+    std::vector<std::string> lines;
+    for (const auto& [path, messages] : seen.sent) {
+        const std::vector<config::node_ptr>& expected = field_of(field_of(*test.expect, "sent"), path).items;
+        for (std::size_t i = 0; i < messages.size() && lines.size() < max_unexpected_shown; ++i) {
+            for (const rendered_option& one : messages[i].rendered) {
+                if (one.text || !one.source->needs_value) continue;
+                if (i < expected.size() && field_of(*expected[i], "rendered").find(one.source->option) != nullptr) continue;
+                lines.push_back(places.place_text(test.expect->at) + ": sent." + path + '[' + std::to_string(i) + "]: " + one.error);
+                lines.push_back("  the real output may refuse this message; if it does not, expect \"rendered: {" + one.source->option +
+                                ": null}\"");
+            }
+        }
+    }
+    return lines;
+}
+
 }  // namespace
 
 std::vector<std::string> differences(const test_case& test, const observations& seen, const config::findings& places) {
@@ -140,6 +174,7 @@ std::vector<std::string> differences(const test_case& test, const observations& 
     static const std::vector<seen_message> none;
     for (const config::entry& one : field_of(expect, "sent").entries)
         all.messages(*one.value, one.at, "sent." + one.key, seen.sent.contains(one.key) ? seen.sent.at(one.key) : none);
+    all.lines.append_range(unexpected_missing_values(test, seen, places));
     if (const config::entry* replies = expect.find("replies")) all.messages(*replies->value, replies->at, "replies", seen.replies);
     const config::node& settled = field_of(expect, "settled");
     if (expect.find("dead_letters") || settled.items.empty())

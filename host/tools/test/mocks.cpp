@@ -113,11 +113,12 @@ private:
     }
 
     void tell(core::send_call& c, std::uint32_t i, const mock_answer& answer) {
-        const std::string refusal = stage_.test.refusal ? stage_.test.refusal(path_, c.messages[i]) : std::string{};
-        c.outcomes[i].set(refusal.empty() ? answer.result : core::send_result::refused);
-        if (!refusal.empty()) return c.texts.set(i, refusal);
+        std::vector<rendered_option> rendered = render_options(*stage_.test.templates, path_, c.messages[i]);
+        const auto refusal = std::ranges::find_if(rendered, [](const auto& one) { return one.source->is_destination && !one.text; });
+        c.outcomes[i].set(refusal == rendered.end() ? answer.result : core::send_result::refused);
+        if (refusal != rendered.end()) return c.texts.set(i, refusal->error);
         if (answer.result != core::send_result::done) return c.texts.set(i, answer.error);
-        stage_.seen.sent[path_].push_back({core::owned_message{c.messages.copy(i)}, stage_.clock.elapsed_ms()});
+        stage_.seen.sent[path_].push_back({core::owned_message{c.messages.copy(i)}, stage_.clock.elapsed_ms(), {}, std::move(rendered)});
         if (responds_ && c.answer) c.answer(c, i, (answer.reply ? to_message(*answer.reply) : core::owned_message{""}).get());
     }
 

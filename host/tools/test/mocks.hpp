@@ -10,6 +10,7 @@ struct seen_message {
     core::owned_message what;
     std::uint64_t at_ms = 0;
     std::string error = {};
+    std::vector<rendered_option> rendered = {};  // by the output that has accepted it
 };
 
 struct observations {

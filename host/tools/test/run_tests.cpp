@@ -3,7 +3,7 @@
 #include "host/config/route_sources.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/exit_code.hpp"
-#include "host/server/plans/loaded_routes.hpp"
+#include "host/server/plans/placeholders.hpp"
 #include "host/tools/common/files.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/common/xml_text.hpp"
@@ -36,16 +36,19 @@ public:
             if (config::read_document_file(file, told_by_loading)) read(file, false);
             if (const std::string other = file_beside(file); !other.empty()) read(other, true);
         }
-        loaded_ = load_routes({name_}, plugins, {variables_, add_stand_ins});
+        loaded_ = load_without_mocked_secrets([&] { return load_routes({name_}, plugins, {variables_, add_stand_ins}); });
         if (!loaded_.found.has_errors() && has_test_without_input()) {
             const config::known_types real = find_clock_inputs(loaded_.routes, loaded_.types, plugins);
-            loaded_ = load_routes_with({name_}, plugins, {{}, &real}, {variables_, add_stand_ins});
+            loaded_ = load_without_mocked_secrets([&] {
+                return load_routes_with({name_}, plugins, {{}, &real}, {variables_, add_stand_ins});
+            });
         }
         for (const config::planned_route& one : loaded_.routes)
             if (!one.broken.empty()) loaded_.found.error({}, one.definition.name, one.broken);
         if (!tell_findings(loaded_)) return;
         for (const config::entry& list : lists_)
             for (test_case& one : read_tests(list, loaded_.routes, loaded_.types, found_)) tests_.push_back(std::move(one));
+        add_templates();
         found_.in_file(name_);
         if (tests_.empty() && !found_.has_errors())
             found_.error({}, "", "has no tests; add a \"tests\" list to the route file NAME.yaml, or to NAME.test.yaml next to it");
@@ -81,6 +84,18 @@ public:
     }
 
 private:
+    void add_templates() {
+        std::map<const config::planned_route*, std::shared_ptr<const output_templates>> of_route;
+        for (test_case& one : tests_) {
+            if (one.route == nullptr) continue;
+            std::shared_ptr<const output_templates>& templates = of_route[one.route];
+            if (!templates)
+                templates = std::make_shared<const output_templates>(
+                    find_output_templates(one.route->definition, loaded_.types, loaded_.plugin_search));
+            one.templates = templates;
+        }
+    }
+
     [[nodiscard]] bool has_test_without_input() const {
         for (const config::entry& list : lists_)
             for (const config::node_ptr& test : list.value->items)

@@ -3,6 +3,7 @@
 
 #include "core/expressions/program.hpp"
 #include "host/config/plan.hpp"
+#include "host/tools/test/output_templates.hpp"
 #include "host/tools/test/written_message.hpp"
 
 #include <filesystem>
@@ -39,8 +40,8 @@ struct test_case {
     std::optional<std::uint64_t> start_ns;   // of the wall clock; none: the default, and expressions read the real clock
     bool runs_clock_inputs = false;          // instead of mocking them
     std::vector<std::string> skipped_steps;  // names or paths
-    // Why the output at this path would refuse a message, or an empty string. Only `try` has one.
-    std::function<std::string(const std::string& path, const core::message&)> refusal;
+    // What a trial has seen points into them.
+    std::shared_ptr<const output_templates> templates = std::make_shared<const output_templates>();
 
     [[nodiscard]] std::int64_t start_ms() const noexcept;
 };

@@ -86,11 +86,22 @@ yaml_lines common_parts(const written_message& first, const written_message& sec
     return lines;
 }
 
+// The texts of the other templates are not saved, because their variables can differ between hosts or hold credentials.
+yaml_lines missing_values(const seen_message& message) {
+    yaml_lines options;
+    for (const rendered_option& one : message.rendered)
+        if (!one.text && one.source->needs_value) options.push_back(yaml_string(one.source->option) + ": null");
+    return options;
+}
+
 // Only one side is masked, so that a part with a secret differs.
 yaml_lines expected_messages(const std::vector<seen_message>& first, const std::vector<seen_message>& second, const scrubber& secrets) {
     yaml_lines lines;
-    for (std::size_t i = 0; i < std::min(first.size(), second.size()); ++i)
-        add_item(lines, common_parts(masked_form(first[i].what.get(), secrets), written_form(second[i].what.get())));
+    for (std::size_t i = 0; i < std::min(first.size(), second.size()); ++i) {
+        yaml_lines parts = common_parts(masked_form(first[i].what.get(), secrets), written_form(second[i].what.get()));
+        add_flow_map(parts, "rendered", missing_values(first[i]));
+        add_item(lines, parts);
+    }
     return lines;
 }
 

@@ -64,7 +64,7 @@ void mask_inputs(test_case& test, const scrubber& secrets) {
     for (auto& mock : test.mocks) mask(*mock.second.front().reply);
 }
 
-void verify_last_test(const std::string& path, const std::string& text, const loaded_routes& loaded,
+void verify_last_test(const std::string& path, const std::string& text, const test_case& original, const loaded_routes& loaded,
                       const std::shared_ptr<core::store_factory>& memory) {
     if (text.size() > max_test_file_bytes) throw std::invalid_argument("it would be larger than 4 MiB; lower --limit");
     config::findings found;
@@ -73,8 +73,9 @@ void verify_last_test(const std::string& path, const std::string& text, const lo
     const auto list = std::make_shared<config::node>(field_of(*root, "tests"));
     if (list->items.empty()) throw std::invalid_argument(cannot_append);
     list->items.erase(list->items.begin(), list->items.end() - 1);
-    const std::vector<test_case> tests = read_tests({"tests", {}, list}, loaded.routes, loaded.types, found);
+    std::vector<test_case> tests = read_tests({"tests", {}, list}, loaded.routes, loaded.types, found);
     if (found.has_errors()) throw std::invalid_argument("it would be invalid: " + found.sorted().back().text);
+    tests.front().templates = original.templates;
     if (!differences(tests.front(), run_trial(tests.front(), loaded.types, memory), found).empty())
         throw std::invalid_argument("the route gives another result each time; leave out the random step with --skip");
 }
@@ -103,7 +104,7 @@ void save_case(test_case test, const std::string& path, const loaded_routes& loa
         throw std::invalid_argument("an outcome depends on chance, or on a secret, which a test must not contain");
     const observations second = run_trial(test, loaded.types, memory);
     const std::string addition = file.lead + case_yaml(test, first, second, secrets, file.indentation);
-    verify_last_test(path, file.text + addition, loaded, memory);
+    verify_last_test(path, file.text + addition, test, loaded, memory);
     append_to(path, file, addition);
 } catch (const std::invalid_argument& error) { throw std::invalid_argument(path + ": the test was not saved: " + error.what()); }
 

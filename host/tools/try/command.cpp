@@ -6,7 +6,9 @@
 #include "host/config/expression_file.hpp"
 #include "host/config/route_sources.hpp"
 #include "host/config/scalar.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/exit_code.hpp"
+#include "host/server/plans/placeholders.hpp"
 #include "host/server/plans/route_files.hpp"
 #include "host/tools/common/file_extension.hpp"
 #include "host/tools/common/terminal.hpp"
@@ -74,7 +76,9 @@ loaded_routes load_for_trial(const try_options& options) {
     for (const std::string& path : test_files_of(options.file))
         if (const config::node_ptr root = config::read_document_file(path, ignored))
             for (const config::entry& variable : field_of(*root, "env_vars").entries) variables[variable.key] = variable.value->text;
-    loaded_routes loaded = load_routes({options.file}, options.plugins, {variables, add_stand_ins});
+    loaded_routes loaded = load_without_mocked_secrets([&] {
+        return load_routes({options.file}, options.plugins, {variables, add_stand_ins});
+    });
     add_credential_variables(loaded);
     return loaded;
 }
@@ -84,7 +88,7 @@ const config::planned_route& route_to_try(const loaded_routes& loaded, const std
     std::vector<std::string> names;
     for (const config::planned_route& route : loaded.routes) {
         names.push_back(route.definition.name);
-        if (name.empty() ? written > 1 || !route.feeder.empty() : name != names.back()) continue;
+        if (name.empty() ? written > 1 || !route.feeder.empty() : !selects_route(name, names.back())) continue;
         if (!route.broken.empty()) throw std::invalid_argument(route.broken);
         return route;
     }
@@ -171,6 +175,7 @@ private:
         if (is_unread || is_rereadable(options_.sample)) sample_ = read_sample(options_, route);
         std::vector<std::string> warnings = sample_.warnings;
         test_case test = sample_case(sample_.messages, options_, route, loaded.types, warnings);
+        test.templates = std::make_shared<const output_templates>(find_output_templates(route.definition, loaded.types, options_.plugins));
         try_report report = trial_report(test, loaded.types, secrets);
         insert_malformed(sample_, route.definition.input, secrets, report);
         for (const std::string& warning : warnings) report.warnings.push_back(secrets.clean(warning));
@@ -180,16 +185,14 @@ private:
         return exit_done;
     }
 
-    [[nodiscard]] try_report trial_report(test_case test, const config::known_types& types, const scrubber& secrets) const {
+    [[nodiscard]] try_report trial_report(const test_case& test, const config::known_types& types, const scrubber& secrets) const {
         const core::route_definition& route = test.route->definition;
         if (test.input.empty()) return {route.name, {}, {}, {}};
-        const output_templates templates = find_output_templates(route, types, options_.plugins);
-        test.refusal = std::bind_front(destination_error, templates);
         const auto recorder = std::make_shared<step_recorder>(test, secrets);
         try_report report = recorder->finish(run_trial(test, types, memory_, recorder));
         add_field_notes(route.input, secrets, report);
         add_field_notes(route.output, secrets, report);
-        add_template_notes(templates, secrets, report);
+        add_template_notes(*test.templates, secrets, report);
         return report;
     }
 
