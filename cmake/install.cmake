@@ -31,7 +31,8 @@ endfunction()
 # Installs the sources that sdk/cmake/mqb_sdk_components.cmake compiles. Of net, these are only the files that the components use.
 function(mqb_install_sdk_components)
     set(root "${PROJECT_SOURCE_DIR}/sdk/lib")
-    set(patterns codec/* conversion/* formats/* formats/*/* http_client/* http_sink/* json/* payload/* tcp/* types/*
+    set(patterns codec/* conversion/* formats/* formats/*/* http_client/* http_sink/* json/* payload/* step/* tcp/* types/*
+        stateful/input_middleware stateful/store_client
         net/client_socket net/credential_names net/file_watch net/headers net/revocation net/secret_watch net/settings net/tls)
     list(TRANSFORM patterns PREPEND "${root}/")
     list(TRANSFORM patterns APPEND ".[ch]pp")
@@ -90,7 +91,7 @@ if(TARGET mqb_plugin_api AND TARGET mqb_sdk)
     mqb_install_package(mqbridge-sdk ARCH_INDEPENDENT)
 
     if(TARGET mqb_core AND TARGET mqb_loading)
-        mqb_export(mqbridge mqb_asio mqb_re2 mqb_yaml mqb_type_model mqb_engine mqb_expressions mqb_builtins mqb_core mqb_dropin mqb_loading mqb_state mqb_config mqb_running mqb_embedding)
+        mqb_export(mqbridge mqb_asio mqb_re2 mqb_yaml mqb_type_model mqb_engine mqb_expressions mqb_builtins mqb_core mqb_crash mqb_dropin mqb_loading mqb_state mqb_config mqb_running mqb_embedding)
         foreach(target IN ITEMS mqb_core mqb_loading mqb_state mqb_embedding)
             if(TARGET ${target})
                 target_include_directories(${target} INTERFACE "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/mqbridge>")

@@ -2,6 +2,7 @@
 add_library(mqb_loading STATIC
     catalogue.cpp
     checking.cpp
+    child_answer.cpp
     crash_naming.cpp
     create.cpp
     describe.cpp
@@ -26,7 +27,6 @@ add_library(mqb_loading STATIC
     library.cpp
     library_file.cpp
     library_memory.cpp
-    library_ranges.cpp
     load_error.cpp
     message_fault.cpp
     nested_fields.cpp
@@ -34,6 +34,7 @@ add_library(mqb_loading STATIC
     offer.cpp
     operation.cpp
     plugin_calls.cpp
+    plugin_checksum.cpp
     plugin_consumer.cpp
     plugin_format.cpp
     format_state.cpp
@@ -41,6 +42,7 @@ add_library(mqb_loading STATIC
     plugin_store.cpp
     promise.cpp
     regular_file.cpp
+    rehearsal.cpp
     schema_fault.cpp
     sha256.cpp
     sidecar.cpp
@@ -53,7 +55,7 @@ add_library(mqb_loading STATIC
     watchdog.cpp)
 add_library(mqb::loading ALIAS mqb_loading)
 target_compile_features(mqb_loading PUBLIC cxx_std_23)
-target_link_libraries(mqb_loading PUBLIC mqb_core mqb_plugin_api PRIVATE mqb_dropin Boost::json ${CMAKE_DL_LIBS})
+target_link_libraries(mqb_loading PUBLIC mqb_core mqb_plugin_api PRIVATE mqb_crash mqb_dropin Boost::json ${CMAKE_DL_LIBS})
 set_target_properties(mqb_loading PROPERTIES EXPORT_NAME loading)
 
 mqb_add_test(loading_test LABEL unit
@@ -62,6 +64,7 @@ mqb_add_test(loading_test LABEL unit
         descriptor_test.cpp
         disposable_thread_test.cpp
         load_error_test.cpp
+        rehearsal_test.cpp
         sha256_test.cpp
         sidecar_test.cpp
         watchdog_test.cpp

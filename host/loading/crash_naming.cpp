@@ -1,18 +1,15 @@
 #include "host/loading/crash_naming.hpp"
 
-#include "host/loading/library_ranges.hpp"
 #include "host/loading/thread_entry.hpp"
+#include "sdk/crash/crash_site.hpp"
 
 #include <signal.h>
 #include <sys/mman.h>
-#include <sys/uio.h>
-#include <ucontext.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -22,12 +19,7 @@ namespace mqb::loading {
 namespace {
 
 constexpr std::size_t stack_size = 64 * 1024;
-#if defined(__aarch64__)
-// __builtin_trap raises SIGTRAP here, and SIGILL on x86-64.
-constexpr std::array handled{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
-#else
-constexpr std::array handled{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
-#endif
+constexpr auto handled = crash::signals;
 std::atomic<bool> is_installed{false};
 
 // What runs after our handler of each signal.
@@ -38,11 +30,6 @@ class line {
 public:
     line& operator<<(const char* text) noexcept { return add(text, std::strlen(text)); }
     line& operator<<(const std::string& text) noexcept { return add(text.data(), text.size()); }
-    line& add_hex(std::uintptr_t number) noexcept {
-        std::array<char, 2 * sizeof number> digits{};
-        const char* const end = std::to_chars(digits.data(), digits.data() + digits.size(), number, 16).ptr;
-        return add(digits.data(), static_cast<std::size_t>(end - digits.data()));
-    }
     void write() noexcept {
         bytes_[size_++] = '\n';
         [[maybe_unused]] const ssize_t n = ::write(crash_report_descriptor, bytes_.data(), size_);
@@ -72,58 +59,21 @@ const char* signal_name(int signal) noexcept {
     }
 }
 
-struct registers {
-    std::uintptr_t code = 0;
-    std::uintptr_t stack = 0;
-    std::uintptr_t link = 0;  // on arm64, the return address of a leaf function such as memcpy is not on the stack
-};
-
-registers registers_of(const void* context) noexcept {
-    const auto& c = static_cast<const ucontext_t*>(context)->uc_mcontext;
-#if defined(__x86_64__)
-    return {static_cast<std::uintptr_t>(c.gregs[REG_RIP]), static_cast<std::uintptr_t>(c.gregs[REG_RSP])};
-#elif defined(__aarch64__)
-    return {c.pc, c.sp, c.regs[30]};
-#else
-    static_cast<void>(c);
-    return {};
-#endif
-}
-
-// The plugin library in which the thread is: by where it runs, else by the first return address on its stack that lies in one. The
-// stack is read by a system call that fails where memory ends, instead of faulting.
-code_location library_of(const registers& r) noexcept {
-    if (library_at(r.code)) return locate_code(r.code);
-    if (library_at(r.link)) return locate_code(r.link);
-    std::array<std::uintptr_t, 512> words;
-    for (std::size_t part = 0; part < 16; ++part) {
-        iovec to{words.data(), sizeof words};
-        iovec from{reinterpret_cast<void*>(r.stack + part * sizeof words), sizeof words};
-        const ssize_t n = ::process_vm_readv(::getpid(), &to, 1, &from, 1, 0);
-        if (n <= 0) return {};
-        for (std::size_t i = 0; i < static_cast<std::size_t>(n) / sizeof(std::uintptr_t); ++i)
-            if (library_at(words[i])) return locate_code(words[i]);
-    }
-    return {};
-}
-
 void say(int signal, const void* context) noexcept {
     line l;
     l << crash_report_prefix.load() << "mqbridge: " << signal_name(signal);
-    const registers state = registers_of(context);
-    const code_location location = library_of(state);
+    const crash::crash_site site = crash::site_of(context);
     if (const plugin_function running = current_function(); running.place) {
         l << " in plugin " << running.place->plugin << "." << running.name;
         if (!running.place->route.empty()) l << " (route " << running.place->route << ")";
         if (!running.place->file.empty()) l << " of " << running.place->file;
-    } else if (location.name) {
-        l << " in a thread of plugin " << location.name;
+    } else if (site.plugin) {
+        l << " in a thread of plugin " << site.plugin;
     }
     l.write();
-    if (!location.name) return;
+    if (!site.plugin) return;
     line where;
-    where << crash_report_prefix.load() << "mqbridge: " << (library_at(state.code) ? "at" : "called from") << " offset 0x";
-    where.add_hex(location.offset) << " of " << location.label;
+    where << crash_report_prefix.load() << "mqbridge: " << site.text.data();
     where.write();
 }
 

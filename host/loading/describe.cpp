@@ -1,13 +1,13 @@
 #include "host/loading/describe.hpp"
 
 #include "host/loading/abi_v1.hpp"
+#include "host/loading/child_answer.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/exit_guard.hpp"
 #include "host/loading/library.hpp"
 #include "host/loading/plugin_format.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -28,8 +28,6 @@ namespace mqb::loading {
 
 namespace {
 
-constexpr std::size_t longest_answer = 1u << 20;
-
 core::failure fault(const std::filesystem::path& file, std::string why) {
     return {core::status::bad_config, file.string() + ": " + std::move(why)};
 }
@@ -49,34 +47,6 @@ core::failure fault(const std::filesystem::path& file, std::string why) {
     if (!command) describe_main(file);
     ::execv(command[0], command);
     ::_exit(127);
-}
-
-// What the child writes until it ends or the limit passes. False: it did not end.
-bool read_answer(int from, std::chrono::steady_clock::time_point until, std::string& answer) {
-    char part[4096];
-    for (;;) {
-        const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(until - std::chrono::steady_clock::now()).count();
-        if (left <= 0) return false;
-        pollfd p{from, POLLIN, 0};
-        const int ready = ::poll(&p, 1, static_cast<int>(left));
-        if (ready < 0 && errno == EINTR) continue;
-        if (ready <= 0) return false;
-        const ssize_t n = ::read(from, part, sizeof part);
-        if (n < 0 && errno == EINTR) continue;
-        if (n <= 0) return true;
-        if (answer.size() < longest_answer) answer.append(part, static_cast<std::size_t>(n));
-    }
-}
-
-// Waits for the end of the child, which may come long after that of its answer. False: the time is over.
-bool await_end(pid_t child, std::chrono::steady_clock::time_point until, int& how) {
-    for (;;) {
-        const pid_t ended = ::waitpid(child, &how, WNOHANG);
-        if (ended == child) return true;
-        if (ended < 0 && errno != EINTR) return false;
-        if (std::chrono::steady_clock::now() >= until) return false;
-        ::poll(nullptr, 0, 2);
-    }
 }
 
 description with_needs(const library& of) {
@@ -104,15 +74,7 @@ core::result<description> describer::describe(const std::filesystem::path& file)
     }
     if (child == 0) run_child(pipe[1], command_.empty() ? nullptr : words.data(), file.c_str());
     ::close(pipe[1]);
-    std::string answer;
-    const auto until = std::chrono::steady_clock::now() + limit_;
-    int how = 0;
-    const bool ended = read_answer(pipe[0], until, answer) && await_end(child, until, how);
-    ::close(pipe[0]);
-    if (!ended) {
-        ::kill(child, SIGKILL);
-        while (::waitpid(child, &how, 0) < 0 && errno == EINTR) {}
-    }
+    const auto [answer, ended, how] = await_child(child, pipe[0], limit_);
     if (!ended) return fault(file, "did not return within " + limit_text(limit_) + " when it was opened");
     if (WIFSIGNALED(how)) {
         const char* name = ::sigabbrev_np(WTERMSIG(how));

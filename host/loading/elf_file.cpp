@@ -1,9 +1,10 @@
 #include "host/loading/elf_file.hpp"
 
+#include "sdk/crash/build_id.hpp"
+
 #include "host/loading/abi_text.hpp"
 #include "host/unique_fd.hpp"
 
-#include <mqb/base/hex.hpp>
 
 #include <elf.h>
 #include <fcntl.h>
@@ -88,23 +89,6 @@ std::string cut_text(std::uint64_t needed, std::uint64_t size) {
     return "is truncated: it should have " + std::to_string(needed) + " bytes and has " + std::to_string(size);
 }
 
-// The GNU build id among the notes of one segment.
-std::string build_id_in(const std::vector<unsigned char>& notes) {
-    std::size_t at = 0;
-    while (at + sizeof(Elf64_Nhdr) <= notes.size()) {
-        Elf64_Nhdr note;
-        std::memcpy(&note, notes.data() + at, sizeof note);
-        const std::size_t name = at + sizeof note;
-        const std::size_t text = name + ((std::size_t{note.n_namesz} + 3) & ~std::size_t{3});
-        const std::size_t end = text + ((std::size_t{note.n_descsz} + 3) & ~std::size_t{3});
-        if (text > notes.size() || text + note.n_descsz > notes.size() || end <= at) break;
-        if (note.n_type == NT_GNU_BUILD_ID && note.n_namesz == 4 && std::memcmp(notes.data() + name, "GNU", 4) == 0)
-            return base::to_hex(std::span{notes}.subspan(text, note.n_descsz));
-        at = end;
-    }
-    return {};
-}
-
 // The segments: all of them must be in the file, since the loader maps them and a missing page is a SIGBUS.
 std::string read_segments(const open_file& in, const Elf64_Ehdr& head, elf_facts& facts) {
     if (head.e_phentsize != sizeof(Elf64_Phdr) || head.e_phnum == 0) return "is a damaged ELF file: it has no segments";
@@ -122,9 +106,14 @@ std::string read_segments(const open_file& in, const Elf64_Ehdr& head, elf_facts
     for (const Elf64_Phdr& s : segments) {
         if (s.p_type != PT_NOTE || s.p_filesz > 65536 || !facts.build_id.empty()) continue;
         std::vector<unsigned char> notes(s.p_filesz);
-        if (in.read(notes.data(), notes.size(), s.p_offset)) facts.build_id = build_id_in(notes);
+        if (in.read(notes.data(), notes.size(), s.p_offset)) facts.build_id = crash::build_id_in(notes);
     }
     return {};
+}
+
+std::string fault_in_machine(const Elf64_Ehdr& head) {
+    if (head.e_ident[EI_CLASS] == ELFCLASS64 && head.e_ident[EI_DATA] == our_data && head.e_machine == our_machine) return {};
+    return "is built for another architecture: " + machine_name(head.e_machine) + ", this is " + machine_name(our_machine);
 }
 
 std::string read_head(const open_file& in, elf_facts& facts) {
@@ -134,8 +123,7 @@ std::string read_head(const open_file& in, elf_facts& facts) {
     const bool begins_like_elf = std::memcmp(head.e_ident, ELFMAG, std::min<std::size_t>(size, SELFMAG)) == 0;
     if (!begins_like_elf || size < SELFMAG) return "is not a shared library: it is not an ELF file";
     if (size < sizeof head) return cut_text(sizeof head, facts.size);
-    if (head.e_ident[EI_CLASS] != ELFCLASS64 || head.e_ident[EI_DATA] != our_data || head.e_machine != our_machine)
-        return "is built for another architecture: " + machine_name(head.e_machine) + ", this is " + machine_name(our_machine);
+    if (std::string fault = fault_in_machine(head); !fault.empty()) return fault;
     if (head.e_type != ET_DYN) return "is not a shared library: it is another kind of ELF file";
     return read_segments(in, head, facts);
 }
@@ -176,6 +164,12 @@ std::string fault_in_file(const std::filesystem::path& file, elf_facts& facts) {
     const open_file in{file};
     if (in.fd() < 0) return std::string{"cannot be read: "} + std::strerror(errno);
     return read_head(in, facts);
+}
+
+std::string fault_in_architecture(const std::filesystem::path& file) {
+    Elf64_Ehdr head{};
+    const bool is_elf = open_file{file}.read(&head, sizeof head, 0) && std::memcmp(head.e_ident, ELFMAG, SELFMAG) == 0;
+    return is_elf ? fault_in_machine(head) : std::string{};
 }
 
 std::string fault_in_symbols(const std::filesystem::path& file) {

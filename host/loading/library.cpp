@@ -8,9 +8,9 @@
 #include "host/loading/enter.hpp"
 #include "host/loading/file_copy.hpp"
 #include "host/loading/library_file.hpp"
-#include "host/loading/library_ranges.hpp"
 #include "host/loading/plugin_format.hpp"
 #include "host/loading/surface_table.hpp"
+#include "sdk/crash/library_ranges.hpp"
 
 #include <mqb/reloadable.h>
 
@@ -51,7 +51,7 @@ std::unique_lock<std::mutex> wait_for_turn_to_open() {
 template <class Predicate>
 std::shared_ptr<const library> find_open(Predicate matches) {
     const std::lock_guard lock{all_open().mutex};
-    const auto found = std::ranges::find_if(all_open().all, [&](const auto& one) { return matches(one->version().main); });
+    const auto found = std::ranges::find_if(all_open().all, [&](const auto& one) { return matches(one->version()); });
     return found == all_open().all.end() ? nullptr : *found;
 }
 
@@ -95,8 +95,7 @@ void name_in_crash_reports(const opening& o) {
     const std::string telling = name_in_file_name(real);
     std::string label = real.filename().string();
     if (!o.version.about.version.empty()) label += ", version " + o.version.about.version;
-    if (!o.version.main.build_id.empty()) label += ", build id " + o.version.main.build_id;
-    note_library_ranges(o.loaded.loader_name, telling.empty() ? real.filename().string() : telling, label);
+    crash::note_library_ranges(o.loaded.loader_name, telling.empty() ? real.filename().string() : telling, label);
 }
 
 }  // namespace
@@ -109,8 +108,11 @@ core::result<std::shared_ptr<const library>> library::open(const fs::path& file,
     const fs::path real = fs::canonical(file, e);
     if (e) return fault(file, e.message());
     const auto turn = wait_for_turn_to_open();
-    if (auto known = find_open([&](const loaded_file& one) { return one.path == real.string() || one.identity == facts.identity; }))
-        return known;
+    // `plugins install` changes where a link leads, so the path as it was found counts too.
+    const auto is_same_file = [&](const plugin_version& one) {
+        return one.main.path == real.string() || one.main.identity == facts.identity || (file.is_absolute() && one.file == file.string());
+    };
+    if (auto known = find_open(is_same_file)) return known;
 
     if (identity_of(real) != (as_checked ? *as_checked : facts.identity)) return fault(file, changed_after_check);
     return put_to_use(load({.file = file.string(), .main = {real.string(), facts.identity, facts.build_id}}, limit, false));
@@ -118,13 +120,13 @@ core::result<std::shared_ptr<const library>> library::open(const fs::path& file,
 
 core::result<std::shared_ptr<const library>> library::open_version(const plugin_version& version) {
     const auto turn = wait_for_turn_to_open();
-    if (auto known = find_open([&](const loaded_file& one) { return one.identity == version.main.identity; })) return known;
+    if (auto known = find_open([&](const plugin_version& one) { return one.main.identity == version.main.identity; })) return known;
     return put_to_use(load(version, opening_limit, false));
 }
 
 core::result<std::shared_ptr<const library>> library::open_new_version(const plugin_version& installed) {
     const auto turn = wait_for_turn_to_open();
-    if (auto known = find_open([&](const loaded_file& one) { return one.identity == installed.main.identity; })) return known;
+    if (auto known = find_open([&](const plugin_version& one) { return one.main.identity == installed.main.identity; })) return known;
     const fs::path real = installed.main.path;
     const read_lease without_writers{real};
     plugin_version version = installed;

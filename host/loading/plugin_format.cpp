@@ -4,6 +4,7 @@
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/enter.hpp"
 #include "host/loading/null_fill.hpp"
+#include "host/loading/rehearsal.hpp"
 #include "host/loading/schema_fault.hpp"
 
 namespace mqb::loading {
@@ -54,7 +55,9 @@ core::result<void> plugin_format::check(const std::string& options, const std::s
     constexpr std::chrono::seconds limit{30};
     const call_site& site = from->place()[entry_point::create];
     const auto trial = std::make_shared<format_trial>(format_trial{table, options, compression, side});
-    const work_end end = run_with_limit([trial, &site] { trial->run(site); }, limit);
+    const auto question = [trial, &site] { trial->run(site); };
+    if (const core::result<void> rehearsed = rehearse(site, question, limit); !rehearsed) return rehearsed.error();
+    const work_end end = run_with_limit(question, limit);
     if (end != work_end::in_time) return core::failure{core::status::rejected, site.text() + " " + to_text(end, limit)};
     if (trial->status == MQB_OK) return {};
     if (trial->reason.empty()) trial->reason = site.text() + " failed without a reason";

@@ -6,6 +6,7 @@
 #include "host/loading/enter.hpp"
 #include "host/loading/layout.hpp"
 #include "host/loading/null_fill.hpp"
+#include "host/loading/rehearsal.hpp"
 
 #include <mqb/support.h>
 
@@ -90,7 +91,9 @@ core::result<core::promises> ask_promises(const offered& what, std::string_view 
     base.config = text_of(a->config);
     base.side = side;
     base.promises = reinterpret_cast<mqb_promises*>(&a->answer);
-    const work_end end = run_with_limit([a, &site] { call_promises(*a, site); }, limit);
+    const auto question = [a, &site] { call_promises(*a, site); };
+    if (const core::result<void> rehearsed = rehearse(site, question, limit); !rehearsed) return rehearsed.error();
+    const work_end end = run_with_limit(question, limit);
     if (end != work_end::in_time)
         return core::failure{end == work_end::late ? core::status::rejected : core::status::retry, site.text() + " " + to_text(end, limit)};
     if (!a->thrown.empty()) return core::failure{core::status::rejected, std::move(a->thrown)};

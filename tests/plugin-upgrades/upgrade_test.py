@@ -374,6 +374,7 @@ class Refusals(Case):
             (self.bare_plugin("inline int shared; int* use = &shared;"), "exports the unique symbol shared"),
             (self.bare_plugin(), 'no plugin offers the endpoint "versioned"'),
             (version("2.00-deny"), "this version takes no route"),
+            (version("2.00-dies"), f"versioned.promises crashes with SIGABRT, called from offset 0x.* of {LIBRARY}, version 2.00-dies"),
         ):
             with self.subTest(pattern):
                 self.overwrite(content)
@@ -479,6 +480,13 @@ class OwnThreads(Case):
         self.assertNotEqual(running.end(), 0)
         self.assertRegex(running.text, r"mqbridge: SIG(SEGV|ILL) in plugin versioned\.send \(route r\)\n")
         location = re.search(f"mqbridge: at offset (0x[0-9a-f]+) of {LIBRARY}, version {SECOND}, build id [0-9a-f]{{40}}\n", running.text)
+        self.assertIn("write_through_null", self.function_at(location[1]))
+
+    def test_the_conformance_suite_names_them_too(self):
+        config = self.write("conformance.json", json.dumps({"config": {"path": "out"}, "quirks": {"payload": "segfault"}}))
+        report = self.bridge("conformance", BUILT / LIBRARY, "--config", config, "--case", "send").stdout
+        location = re.search(rf"in publisher\.send, at offset (0x[0-9a-f]+) of {LIBRARY}, build id [0-9a-f]{{40}}\n", report)
+        self.assertIsNotNone(location, report)
         self.assertIn("write_through_null", self.function_at(location[1]))
 
     def test_an_isolated_route_names_them_too(self):

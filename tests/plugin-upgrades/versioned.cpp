@@ -1,5 +1,6 @@
 // An output that appends each payload to a file, with its version. Tests make other versions by editing that text in the library.
 // A version that ends in "-deny" refuses every configuration, and one that ends in "-fail" cannot connect.
+// One that ends in "-dies" crashes when it is asked about a route.
 #include "helper.hpp"
 
 #include <mqb/sdk.hpp>
@@ -52,6 +53,7 @@ public:
 
     static sdk::promises promise(const config& /*unused*/) {
         if (version().ends_with("-deny")) throw sdk::bad_config("this version takes no route");
+        if (version().ends_with("-dies")) std::abort();
         return sdk::promises().ordered();
     }
 

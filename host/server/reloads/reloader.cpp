@@ -1,6 +1,9 @@
 #include "host/server/reloads/reloader.hpp"
 
+#include "host/config/distinct_findings.hpp"
 #include "host/config/env_file.hpp"
+#include "host/loading/rehearsal.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/plans/env_files.hpp"
 #include "host/server/reloads/route_exchange.hpp"
 #include "host/server/timers.hpp"
@@ -204,6 +207,7 @@ void reloader::review_plugins(attempt& one) const {
     if (!one.plugins.errors.empty() || one.plugins.affected.empty()) return;
     std::vector<std::string> defects = one.files.defects(current_.files);
     if (source_.separate) source_.separate->read(defects, one.request.files);
+    const loading::rehearsal_scope rehearsal;
     one.loaded = source_.select(one.plugins.unaffected_types(*current_.types), one.plugins.versions);
 }
 
@@ -252,7 +256,7 @@ void reloader::check(attempt& one) {
     clean_.add(one.loaded.secrets);
     warnings = one.loaded.warnings;
     warnings.insert(warnings.end(), one.plugins.warnings.begin(), one.plugins.warnings.end());
-    for (config::finding& found : one.loaded.found.sorted()) {
+    for (config::finding& found : config::distinct_findings(one.loaded.found)) {
         const bool is_error = std::exchange(found.how, config::severity::error) == config::severity::error;  // only warnings have a label
         (is_error ? errors : warnings).push_back(found.line());
     }
@@ -268,10 +272,13 @@ void reloader::check(attempt& one) {
         for (const deployed_route* route : running) one.previous.push_back(*route);
     std::vector<deployed_route> loaded = take_routes(one);
     std::set<std::string>& restarted = one.restarted;
-    restarted = one.request.restarted;
-    for (const std::string& name : restarted)
-        if (std::ranges::count(loaded, name, &deployed_route::name) == 0)
-            errors.push_back(fmt::format("--restart: there is no enabled route \"{}\"", name));
+    restarted.clear();
+    for (const std::string& name : one.request.restarted) {
+        const auto is_selected = [&](const deployed_route& route) { return selects_route(name, route.name()); };
+        if (std::ranges::none_of(loaded, is_selected)) errors.push_back(fmt::format("--restart: there is no enabled route \"{}\"", name));
+        for (const deployed_route& route : loaded)
+            if (is_selected(route)) restarted.insert(route.name());
+    }
     for (const deployed_route& route : loaded)
         for (const std::string& name : one.changed_variables)
             if (reads_variable(route.plan, name)) restarted.insert(route.name());

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <string_view>
 
-namespace mqb::loading {
+namespace mqb::crash {
 
-// Called once after a library was opened. name: what a crash line says. label: which build it is.
-void note_library_ranges(const std::filesystem::path& real_path, std::string_view name, std::string_view label = {});
+// Called once after a library was opened. name: what a crash line says. label: which file it is; its build id is appended.
+void note_library_ranges(const std::filesystem::path& real_path, std::string_view name, std::string_view label);
 
 // The name of the plugin library that has code at the address; null when it is none. Async-signal-safe.
 [[nodiscard]] const char* library_at(std::uintptr_t address) noexcept;
@@ -21,4 +21,4 @@ struct code_location {
 };
 [[nodiscard]] code_location locate_code(std::uintptr_t address) noexcept;
 
-}  // namespace mqb::loading
+}  // namespace mqb::crash
