@@ -21,6 +21,7 @@ enum about : unsigned {
 enum class case_id {
     load,
     exported_symbols,
+    search_path,
     descriptor,
     schema,
     promises_pure,
@@ -57,6 +58,7 @@ enum class case_id {
     send_cancel,
     send_concurrent,
     send_then_free,
+    send_unusual,
     owners_balanced,
     round_trip,
     round_trip_null,
@@ -66,6 +68,8 @@ enum class case_id {
     idempotent,
     responds,
     reconnect,
+    kill_consumer,
+    kill_publisher,
     ordered_retry,
     transactional,
     stamps_given,
@@ -112,6 +116,7 @@ std::string catalog_as_table();
 namespace cases {
 void load(stage&);
 void exported_symbols(stage&);
+void search_path(stage&);
 void descriptor(stage&);
 void schema(stage&);
 void promises_pure(stage&);
@@ -148,6 +153,7 @@ void send_empty(stage&);
 void send_cancel(stage&);
 void send_concurrent(stage&);
 void send_then_free(stage&);
+void send_unusual(stage&);
 void owners_balanced(stage&);
 void round_trip(stage&);
 void round_trip_null(stage&);
@@ -157,6 +163,8 @@ void ordered(stage&);
 void idempotent(stage&);
 void responds(stage&);
 void reconnect(stage&);
+void kill_consumer(stage&);
+void kill_publisher(stage&);
 void ordered_retry(stage&);
 void transactional(stage&);
 void stamps_given(stage&);

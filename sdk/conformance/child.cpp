@@ -1,5 +1,6 @@
 #include "child.hpp"
 
+#include "crash_trail.hpp"
 #include "entered.hpp"
 
 #include <boost/json/array.hpp>
@@ -17,14 +18,6 @@
 #include <cstring>
 #include <stdexcept>
 #include <thread>
-
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define MQB_SANITIZED
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
-#define MQB_SANITIZED
-#endif
-#endif
 
 namespace mqb::conformance {
 namespace {
@@ -88,13 +81,11 @@ void write_all(int fd, const std::string& text) {
 [[noreturn]] void be_the_child(const std::function<std::string()>& work, int answers, int output, trail* where) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     signal(SIGPIPE, SIG_IGN);
-#ifndef MQB_SANITIZED                                                             // a sanitizer's handlers say more than ours
-    for (int s : {SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL}) signal(s, SIG_DFL);  // not the crash report of the program around us
-#endif
     dup2(output, STDOUT_FILENO);
     dup2(output, STDERR_FILENO);
     output_now = output;
     use_trail(where);
+    trail_crashes();
     std::string answer;
     const result r = in_this_process(work, &answer);
     write_all(answers, packed(r, answer));
@@ -121,12 +112,28 @@ std::string sanitizer_line(const std::string& output) {
     }
     return {};
 }
+void add_remarks(const trail& left, result& r) {
+    if (r.found == verdict::pass || r.found == verdict::skip) return;
+    for (const std::string& text : left.said.latest())
+        if (!printable(r.reason).contains(printable(text))) r.said.push_back(printable(text));
+}
+std::string place_of_end(const trail& left) {
+    const std::string function = left.crashed_in[0] ? left.crashed_in.data() : left.where;
+    return (function.empty() ? "" : " in " + function) + (left.crash_site[0] ? ", " + printable(left.crash_site.data()) : "");
+}
 }  // namespace
 
 int output_of_child() { return output_now; }
 
+void die() {
+    checkpoint();
+    current_trail().is_killed_by_case = true;
+    for (;;) kill(getpid(), SIGKILL);
+}
+
 result in_this_process(const std::function<std::string()>& work, std::string* answer) {
     result r;
+    current_trail().said = {};
     try {
         const std::string text = work();
         if (answer) *answer = text;
@@ -151,13 +158,14 @@ result in_this_process(const std::function<std::string()>& work, std::string* an
         r.rule = left.broken[0].rule;
         r.reason = left.broken[0].reason;
     }
+    add_remarks(current_trail(), r);
     return r;
 }
 
 result in_child(const std::function<std::string()>& work, std::chrono::milliseconds limit, std::string* answer) {
     result r;
     static trail* where = make_trail();
-    where->where[0] = 0;
+    *where = {};
     const int answers = memfd_create("answers", MFD_CLOEXEC), output = memfd_create("output", MFD_CLOEXEC);
     const auto begin = std::chrono::steady_clock::now();
     std::fflush(nullptr);
@@ -171,10 +179,12 @@ result in_child(const std::function<std::string()>& work, std::chrono::milliseco
     const std::string text = contents(answers);
     close(answers);
     close(output);
-    const std::string place = where->where[0] ? std::string(" in ") + where->where : std::string();
+    const std::string place = place_of_end(*where);
     if (!in_time) {
         r.found = verdict::timeout;
         r.reason = "did not finish within " + std::to_string(limit.count()) + " ms" + place;
+    } else if (where->is_killed_by_case) {
+        r.found = verdict::pass;
     } else if (WIFSIGNALED(status)) {
         r.found = verdict::crash;
         r.reason = std::string(strsignal(WTERMSIG(status))) + " (signal " + std::to_string(WTERMSIG(status)) + ")" + place +
@@ -186,6 +196,7 @@ result in_child(const std::function<std::string()>& work, std::chrono::milliseco
         unpack(text, r, answer);
     }
     r.output = printable(r.output);
+    add_remarks(*where, r);
     return r;
 }
 

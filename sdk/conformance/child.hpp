@@ -13,6 +13,9 @@ result in_child(const std::function<std::string()>& work, std::chrono::milliseco
 // The same without a child.
 result in_this_process(const std::function<std::string()>& work, std::string* answer = nullptr);
 
+// Ends the child with SIGKILL. Its work counts as passed.
+[[noreturn]] void die();
+
 // The descriptor to which the child's standard output and error go; -1 outside a child.
 int output_of_child();
 

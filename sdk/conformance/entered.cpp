@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 
 #include <cstddef>
+#include <mutex>
 
 namespace mqb::conformance {
 namespace {
@@ -16,6 +17,12 @@ trail* make_trail() {
     return p == MAP_FAILED ? &own : static_cast<trail*>(p);
 }
 void use_trail(trail* t) { current = t; }
+trail& current_trail() noexcept { return *current; }
+void hear(std::string_view text) noexcept {
+    static std::mutex guard;
+    const std::lock_guard lock(guard);
+    current->said.add(text);
+}
 // Several threads may be inside the plugin: any of them may win, so the race is meant.
 __attribute__((no_sanitize("thread"))) void mark(const char* where) noexcept {
     std::size_t i = 0;

@@ -1,7 +1,9 @@
 // Entered: which function of the plugin runs, kept where the parent process can read it after a crash, and the edge at which an
 // exception of the plugin becomes a failure of the case.
 #pragma once
+#include "remarks.hpp"
 #include "rules.hpp"
+#include "sdk/crash/crash_site.hpp"
 
 #include <exception>
 
@@ -9,10 +11,17 @@ namespace mqb::conformance {
 
 // Shared between the process that runs a case and its parent.
 struct trail {
-    char where[96];
+    char where[96] = {};
+    std::array<char, 96> crashed_in{};  // the function, if a thread of the plugin has crashed and had reported one
+    decltype(crash::crash_site::text) crash_site{};
+    remarks said;
+    bool is_killed_by_case = false;
 };
 trail* make_trail();
 void use_trail(trail*);
+trail& current_trail() noexcept;
+// [any] Notes a reason or a warning of the plugin.
+void hear(std::string_view text) noexcept;
 // [any] Says what is going on now. Null: nothing of the plugin's.
 void mark(const char* where) noexcept;
 

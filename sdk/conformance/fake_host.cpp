@@ -1,7 +1,9 @@
 #include "fake_host.hpp"
 
+#include "crash_trail.hpp"
 #include "library.hpp"
 
+#include <mqb/activity.h>
 #include <mqb/stateless.h>
 
 #include <algorithm>
@@ -54,6 +56,7 @@ void fake_host::on_log(mqb_host* h, std::int32_t level, mqb_text text) {
     fake_host& self = of(h);
     self.called("log", true, true);
     check_text("a log line", text);
+    if (level >= MQB_LOG_WARNING && text.data) hear({text.data, text.size});
     std::lock_guard lock(self.guard_);
     self.log_.push_back(std::to_string(level) + " " + (text.size ? std::string(text.data, std::min<std::size_t>(text.size, 4096)) : ""));
 }
@@ -141,10 +144,13 @@ mqb_status fake_host::on_run(mqb_host* h, std::uint32_t count, void (*work)(void
         });
     return MQB_OK;
 }
+void fake_host::on_activity(mqb_host* h, const char* function) { note_activity(of(h).kind_, function); }
 const void* fake_host::on_table_of(mqb_host* h, mqb_text plugin, mqb_text id) {
     fake_host& self = of(h);
     self.called("table_of", true, false);
     if (self.state_ != state::creating) note(rules::create_calls, "host.table_of was called outside create");
+    static constexpr mqb_activity activity{sizeof(mqb_activity), 0, on_activity};
+    if (plugin.size == 0 && std::string_view(id.data, id.size) == MQB_ACTIVITY_ID) return &activity;
     if (plugin.size != 0 || std::string_view(id.data, id.size) != MQB_STATELESS_ID) return nullptr;
     static constexpr mqb_stateless workers{sizeof(mqb_stateless), 0, [](mqb_host*) { return offered_workers; }, on_run};
     self.is_declared_stateless_ = true;

@@ -45,6 +45,8 @@ public:
     std::vector<std::string> log();
     int calls() const { return calls_; }
 
+    // Before create. The noun for the instance in the report of a crash, a literal.
+    void serve(const char* kind) { kind_ = kind; }
     // Before create. The host then deals the messages of every `run` to several threads in turn.
     void offer_workers() { offers_workers_ = true; }
     bool is_declared_stateless() const { return is_declared_stateless_; }
@@ -74,9 +76,11 @@ private:
     static mqb_status on_render(mqb_host*, std::uint32_t, const mqb_message*, char*, std::size_t*);
     static const void* on_table_of(mqb_host*, mqb_text, mqb_text);
     static mqb_status on_run(mqb_host*, std::uint32_t, void (*)(void*, std::uint32_t, std::uint32_t, std::uint32_t), void*);
+    static void on_activity(mqb_host*, const char*);
     static const mqb_host_table table_;
 
     face face_;
+    const char* kind_ = "instance";
     std::recursive_mutex serial_;
     std::atomic<state> state_{state::creating};
     std::atomic<std::thread::id> caller_;  // the thread that set the state

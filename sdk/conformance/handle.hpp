@@ -108,6 +108,7 @@ protected:
     // kind: the noun in reports, a literal.
     handle(recipe r, const char* kind) : host_(fake_host::make()), recipe_(std::move(r)), kind_(kind) {
         promises_ = promises_of(recipe_);
+        host_.serve(kind);
         if (recipe_.offers_workers) host_.offer_workers();
         creation c = create(recipe_, host_);
         if (c.call->status() != MQB_OK) {

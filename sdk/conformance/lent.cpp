@@ -151,6 +151,8 @@ mqb_status lent_consumer::on_settle(mqb_consumer* c, mqb_settle* s) {
         if (e.disposition == MQB_REPLY_MORE) continue;
         if (l->settled[e.index]) note(rules::settle_outcome, "a middleware settled index " + std::to_string(e.index) + " twice");
         l->settled[e.index] = true;
+        hear(as_string(e.reason));
+        if (e.disposition == MQB_REJECT) ++self.rejected_;
         if (e.disposition == MQB_NACK)
             self.queue_.push_back(l->letters[e.index]);
         else
@@ -179,6 +181,10 @@ void lent_consumer::on_cancel(mqb_consumer* c, std::uint64_t operation) {
 std::size_t lent_consumer::acknowledged() {
     const std::lock_guard lock(guard_);
     return acknowledged_;
+}
+std::size_t lent_consumer::rejected() {
+    const std::lock_guard lock(guard_);
+    return rejected_;
 }
 std::size_t lent_consumer::given() {
     const std::lock_guard lock(guard_);

@@ -18,6 +18,7 @@ public:
     void end();  // nothing more will come
 
     std::size_t acknowledged();
+    std::size_t rejected();  // among the acknowledged ones
     std::size_t given();
     std::size_t batches_out();
     std::size_t waiting();
@@ -55,7 +56,7 @@ private:
     mqb_receive* asked_ = nullptr;
     bool is_receiving_ = false;  // until its completion begins, which is later than asked_ is taken
     bool cancelled_ = false, ended_ = false;
-    std::size_t acknowledged_ = 0, given_ = 0;
+    std::size_t acknowledged_ = 0, rejected_ = 0, given_ = 0;
 };
 
 class lent_publisher {

@@ -1,5 +1,6 @@
 #include "library.hpp"
 
+#include "crash_trail.hpp"
 #include "sdk/dropin/file_name.hpp"
 #include "sdk/dropin/preset.hpp"
 
@@ -63,6 +64,7 @@ const mqb_plugin* (*library::door() const)(void) {
     std::error_code error;
     const boost::dll::shared_library& file = loaded->emplace_back(path, boost::dll::load_mode::rtld_now, error);
     if (error) fail(rules::loadable, dlerror());  // the code is the same for every cause
+    name_in_crashes(path);
     const bool has_symbol = file.has("mqb_plugin_v1");
     mark(nullptr);
     if (!has_symbol) fail(rules::symbol, path + " has no symbol mqb_plugin_v1: " + dlerror());

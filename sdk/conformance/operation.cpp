@@ -121,6 +121,7 @@ void operation::on_explain(mqb_call* call, std::uint32_t entry, mqb_text text) {
         note(rules::explain,
              std::string("explain of ") + self->what_ + " names entry " + std::to_string(entry) + " of " + std::to_string(self->entries));
     self->texts_.push_back({entry, text.size ? std::string(text.data, text.size < 4096 ? text.size : 4096) : std::string()});
+    hear(self->texts_.back().text);
 }
 
 void operation::close() {

@@ -28,6 +28,11 @@ std::string escaped(const std::string& text) {
 }
 bool bad(const result& r) { return r.found != verdict::pass && r.found != verdict::skip; }
 std::string label(const result& r) { return r.factory.empty() ? r.name : r.factory + "/" + r.name; }
+std::string remark_lines(const result& r) {
+    std::string out;
+    for (const std::string& text : r.said) out += "plugin: " + text + '\n';
+    return out;
+}
 std::string claim_lines(const result& r) {
     std::string out;
     for (claim c : r.claims) {
@@ -64,6 +69,7 @@ void report::add(result r) {
 void report::line(const result& r) {
     to_ << std::left << std::setw(8) << name_of(r.found) << std::setw(40) << label(r);
     if (!r.reason.empty()) to_ << ' ' << r.reason;
+    for (const std::string& text : r.said) to_ << "\n        plugin: " << text;
     if (!r.rule.empty()) to_ << "\n        rule: " << r.rule;
     if (!r.hint.empty()) to_ << "\n        hint: " << r.hint;
     to_ << '\n';
@@ -80,6 +86,7 @@ void report::write_json() {
         json::object o{{"case", r.name}, {"factory", r.factory}, {"result", name_of(r.found)}, {"reason", r.reason},
                        {"rule", r.rule}, {"seconds", r.seconds}, {"warnings", warnings}};
         if (bad(r)) o["output"] = r.output.substr(0, 4000);
+        if (bad(r)) o["plugin_said"] = json::array(r.said.begin(), r.said.end());
         if (!r.hint.empty()) o["hint"] = r.hint;
         cases.push_back(o);
         for (const claim& c : r.claims)
@@ -100,11 +107,11 @@ void report::write_junit() {
             << "\" time=\"" << r.seconds << "\">";
         if (r.found == verdict::skip) to_ << "<skipped message=\"" << escaped(r.reason) << "\"/>";
         if (r.found == verdict::fail)
-            to_ << "<failure message=\"" << escaped(r.reason) << "\">" << escaped(r.rule + (r.hint.empty() ? "" : "\nhint: " + r.hint))
-                << "</failure>";
+            to_ << "<failure message=\"" << escaped(r.reason) << "\">"
+                << escaped(remark_lines(r) + r.rule + (r.hint.empty() ? "" : "\nhint: " + r.hint)) << "</failure>";
         if (r.found == verdict::crash || r.found == verdict::timeout)
             to_ << "<error type=\"" << name_of(r.found) << "\" message=\"" << escaped(r.reason) << "\">"
-                << escaped(r.output.substr(0, 4000)) << "</error>";
+                << escaped(remark_lines(r) + r.output.substr(0, 4000)) << "</error>";
         if (!r.claims.empty()) to_ << "<system-out>" << escaped(claim_lines(r)) << "</system-out>";
         to_ << "</testcase>\n";
     }

@@ -69,6 +69,9 @@ inline constexpr rule reconnect{
     "consumer.h", "After DISCONNECTED, connect is called again on the same handle when nothing is in flight. Earlier batches stay valid."};
 inline constexpr rule send_cancelled{
     "publisher.h", "A cancelled send completes promptly. Messages sent but not confirmed are UNCERTAIN, and the rest are UNSENT."};
+inline constexpr rule final_outcome{"call.h", "A message that can never be sent is REFUSED. Any other outcome but DONE sends it again."};
+inline constexpr rule confirmed{"call.h", "DONE means that the other side has the message, unless UNCONFIRMED is declared."};
+inline constexpr rule after_kill{"plugin.h", "ACKNOWLEDGES: what is not settled comes again, also after a crash."};
 inline constexpr rule send_empty{"call.h", "A send with count 0 flushes buffered messages and completes when none are left."};
 
 inline constexpr rule store_slots{"store.h", "Required slots: apply, cancel, free."};

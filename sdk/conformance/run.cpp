@@ -27,9 +27,12 @@ namespace {
 namespace json = boost::json;
 constexpr int patience_with_timeouts = 3;  // after that many the rest is skipped: somebody waits for an answer
 
-// The case `reconnect` waits for each side to recover, and for several deliveries that it compares with.
+bool kills(const test_case& c) { return c.id == case_id::kill_consumer || c.id == case_id::kill_publisher; }
+constexpr unsigned processes_of_a_kill = 3;  // see cases/kills.cpp
+
+// These cases wait for each side to recover, and for several deliveries that they compare with.
 std::chrono::milliseconds extra_time_for(const test_case& c, const quirks& q) {
-    return c.id == case_id::reconnect ? 2 * q.reconnect + 8 * q.patience : 0ms;
+    return c.id == case_id::reconnect || kills(c) ? 2 * q.reconnect + 8 * q.patience : 0ms;
 }
 
 class runner {
@@ -46,7 +49,7 @@ public:
         for (const test_case& c : catalog())
             if (c.about & about_library) one(c, nobody_, 0);
         std::string text;
-        const result described = do_it([this] { return describe(); }, &text);
+        const result described = do_it([this](unsigned) { return describe(); }, &text);
         if (described.found != verdict::pass) return without_factories(described);
         const json::value known = json::parse(text);
         for (const json::value& each : known.as_array()) subjects_.push_back(face_of(each));
@@ -76,14 +79,21 @@ private:
         report_.finish();
         return 1;
     }
-    // Runs it in a directory of its own, which is gone afterwards, whatever happened.
-    result do_it(const std::function<std::string()>& work, std::string* answer = nullptr, std::chrono::milliseconds extra_time = {}) {
+    // Runs it in a directory of its own, which is gone afterwards, whatever happened. Each process starts if the one before has passed.
+    result do_it(const std::function<std::string(unsigned process)>& work, std::string* answer = nullptr,
+                 std::chrono::milliseconds extra_time = {}, unsigned processes = 1) {
         scratch_ = base_ + "/" + std::to_string(++case_number_);
-        const auto there = [&] {
-            const workplace here(scratch_ + "/here");
-            return work();
-        };
-        result r = options_.in_process ? in_this_process(there, answer) : in_child(there, options_.limit + extra_time, answer);
+        result r;
+        for (unsigned process = 0; process < processes && r.found == verdict::pass; ++process) {
+            const auto there = [&] {
+                const workplace here(scratch_ + "/here");
+                return work(process);
+            };
+            const double earlier_seconds = r.seconds;
+            const bool needs_child = !options_.in_process || process + 1 < processes;
+            r = needs_child ? in_child(there, options_.limit + extra_time, answer) : in_this_process(there, answer);
+            r.seconds += earlier_seconds;
+        }
         remove(scratch_);
         return r;
     }
@@ -130,7 +140,8 @@ private:
         else if (!broken_.empty())
             r.found = verdict::skip, r.reason = broken_;
         else
-            r = do_it([&] { return play(c, index); }, nullptr, extra_time_for(c, face.q));
+            r = do_it([&](unsigned process) { return play(c, index, process); }, nullptr, extra_time_for(c, face.q),
+                      kills(c) ? processes_of_a_kill : 1);
         r.name = c.name;
         r.factory = face.factory;
         const bool door = c.id == case_id::create || c.id == case_id::connect;
@@ -141,16 +152,18 @@ private:
         report_.add(std::move(r));
         if (report_.timeouts() >= patience_with_timeouts && broken_.empty()) broken_ = "three earlier cases timed out";
     }
-    std::string play(const test_case& c, std::size_t index) {
+    std::string play(const test_case& c, std::size_t index, unsigned process) {
         std::thread(this_thread_is_the_kits).join();  // a sanitizer starts a thread of its own with the first one
         subject about;
         if (!(c.about & about_library)) {
             stage door(lib_, nobody_, {});
             about = subjects_of_plugin(door.plugin(), from_file_).at(index);
         }
-        place where{scratch_, "kit" + std::to_string(getpid()) + c.name + std::to_string(case_number_)};
+        if (c.id == case_id::kill_consumer)
+            for (const auto& [option, value] : about.short_lease) about.consumer[option] = value;
+        place where{scratch_, "kit" + std::to_string(pid_) + c.name + std::to_string(case_number_)};
         std::ranges::replace(where.topic, '_', 'x');
-        stage s(lib_, about, where);
+        stage s(lib_, about, where, process);
         try {
             c.body(s);
             s.finish();
@@ -161,6 +174,7 @@ private:
         return {};
     }
     const subject nobody_{};
+    const pid_t pid_ = getpid();
     const library& lib_;
     const options& options_;
     report report_;

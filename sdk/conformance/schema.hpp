@@ -21,4 +21,7 @@ boost::json::object smallest(const boost::json::object& schema, std::string_view
 // Configurations that break the schema or make no sense: wrong types, extremes, unknown keys. Each with what it is.
 std::vector<std::pair<std::string, std::string>> garbage(const boost::json::object& schema, const boost::json::object& good);
 
+// Whether this side, "consumer" or "publisher", has the option with this schema.
+bool has_side(const boost::json::object& property, std::string_view side);
+
 }  // namespace mqb::conformance

@@ -13,13 +13,6 @@ namespace mqb::conformance {
 namespace {
 namespace json = boost::json;
 
-bool has_side(const json::object& s, std::string_view side) {
-    const json::value* sides = s.if_contains("x-mqb-sides");
-    if (!sides || !sides->is_array() || side.empty()) return true;
-    for (const json::value& each : sides->get_array())
-        if (each.is_string() && each.get_string() == side) return true;
-    return false;
-}
 // `64 MiB` as the number of bytes, which a host writes for x-mqb-size.
 json::value size_of(const json::value& v) {
     if (!v.is_string()) return v;
@@ -47,6 +40,8 @@ json::value joined_list(const json::value& v) {
 }
 // The form in which a host passes the value of this property.
 json::value as_passed(const json::object& property, const json::value& v) {
+    if (const json::value* kind = property.if_contains("x-mqb-template"); kind && *kind == true && v.is_string())
+        return 0;  // the number of a template of the fake host
     if (property.contains("x-mqb-size")) return size_of(v);
     if (property.contains("x-mqb-duration")) return milliseconds_of(v);
     return property.contains("x-mqb-comma-list") ? joined_list(v) : v;
@@ -85,6 +80,14 @@ json::value value_for(const json::object& s, std::string_view side) {
     return "${TOPIC}";
 }
 }  // namespace
+
+bool has_side(const json::object& s, std::string_view side) {
+    const json::value* sides = s.if_contains("x-mqb-sides");
+    if (!sides || !sides->is_array() || side.empty()) return true;
+    for (const json::value& each : sides->get_array())
+        if (each.is_string() && each.get_string() == side) return true;
+    return false;
+}
 
 void fill_defaults(const json::object& schema, json::object& config, std::string_view side) {
     const json::value* p = schema.if_contains("properties");

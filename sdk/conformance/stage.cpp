@@ -1,5 +1,6 @@
 #include "stage.hpp"
 
+#include "lent_store.hpp"
 #include "nested.hpp"
 #include "workplace.hpp"
 
@@ -8,13 +9,16 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
 
 namespace mqb::conformance {
 
 namespace {
+
+constexpr std::uint64_t numbers_per_process = 1000;
+// Payloads have the same size and sort by number, and JSON allows no leading zeros.
+constexpr std::uint64_t first_payload_number = 100000;
 
 bool loads_messages(const preparation& prepare) { return prepare.command.find("${MESSAGES}") != std::string::npos; }
 
@@ -25,7 +29,8 @@ void run_preparation(const preparation& prepare, const place& where, const std::
 
 }  // namespace
 
-stage::stage(const library& l, const subject& s, place p) : lib(l), about(s), where(std::move(p)) {}
+stage::stage(const library& l, const subject& s, place p, unsigned process)
+    : lib(l), about(s), where(std::move(p)), process_(process), number_(process * numbers_per_process), prepared_(process != 0) {}
 
 const mqb_plugin* stage::plugin() {
     const mqb_plugin* p = lib.open();
@@ -56,6 +61,7 @@ recipe stage::recipe_for(std::uint32_t side, bool drain) {
         for (const lent_part& one :
              lend_for(nested_places(schema.get_object(), side == MQB_SIDE_CONSUMER ? about.consumer : about.publisher, side), r))
             if (one.input) one.input->end();  // it has nothing to give
+    if (!ec && schema.is_object()) lend_stores(schema.get_object(), side == MQB_SIDE_CONSUMER ? about.consumer : about.publisher, r);
     return r;
 }
 
@@ -95,9 +101,7 @@ publisher& stage::open_publisher() {
 
 letter stage::next_letter() {
     std::string text = q().json_payload && q().payload == quirks{}.payload ? "{\"n\":${N}}" : where.fill(q().payload);
-    char number[32];
-    std::snprintf(number, sizeof number, q().json_payload ? "%llu" : "%06llu", static_cast<unsigned long long>(++number_));
-    if (const std::size_t at = text.find("${N}"); at != std::string::npos) text.replace(at, 4, number);
+    boost::algorithm::replace_all(text, "${N}", std::to_string(first_payload_number + ++number_));
     return {text, common_metadata() + (q().keeps_metadata ? meta_text("kit_number", std::to_string(number_)) : ""), uuid_of(number_)};
 }
 

@@ -6,7 +6,8 @@ namespace mqb::conformance {
 
 class stage {
 public:
-    stage(const library&, const subject&, place);
+    // `process` counts the earlier processes of the case, which have had the same place.
+    stage(const library&, const subject&, place, unsigned process = 0);
     // Closes what is left in reverse order, and looks for rules broken afterwards. The case may then make new instances.
     void finish();
 
@@ -14,6 +15,7 @@ public:
     const subject& about;
     const place where;
     const quirks& q() const { return about.q; }
+    unsigned process() const { return process_; }
     const mqb_plugin* plugin();
     const mqb_factory* factory();
 
@@ -77,8 +79,9 @@ private:
     publisher* feeder_ = nullptr;
     std::unique_ptr<feeder> beside_;                         // for sends that wait for the consumer
     std::map<std::uint32_t, std::uint32_t> required_flags_;  // by side
-    std::uint64_t number_ = 0;
-    bool prepared_ = false;
+    unsigned process_;
+    std::uint64_t number_;
+    bool prepared_;
 };
 
 std::vector<std::string> payloads_of(const std::vector<batch>&);

@@ -5,6 +5,10 @@
 
 #include <doctest/doctest.h>
 
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
 #include <sstream>
 #include <stdexcept>
 #include <utility>
@@ -15,7 +19,17 @@ namespace stateless_sample {
 namespace payload = mqb::payload;
 namespace sdk = mqb::sdk;
 
-enum class behaviour : std::uint8_t { plain, warns_once, helpers_throw, no_helpers, expands, numbers, drops_repeats, marks_first };
+enum class behaviour : std::uint8_t {
+    plain,
+    warns_once,
+    helpers_throw,
+    no_helpers,
+    expands,
+    numbers,
+    drops_repeats,
+    marks_first,
+    needs_json
+};
 behaviour selected = behaviour::plain;
 
 class step final : public payload::stateless_step {
@@ -28,6 +42,10 @@ public:
         std::string text{sdk::view(message.payload)};
         const bool is_repeat = std::exchange(previous_, text) == text;
         ++count_;
+        if (selected == behaviour::needs_json) {
+            if (!text.starts_with(R"({"k":1)")) result.error = "the payload is not JSON";
+            return;
+        }
         if (text.ends_with('7') || (selected == behaviour::drops_repeats && is_repeat)) {
             result.error = "invalid " + text;
             return;
@@ -81,6 +99,30 @@ TEST_CASE("a step that declares itself stateless and is not fails") {
     expect(behaviour::numbers, "other messages on several threads");
     expect(behaviour::drops_repeats, "other messages on several threads");
     expect(behaviour::marks_first, "in reverse order");
+}
+
+std::string report_on_json_step(const std::string& quirks) {
+    selected = behaviour::needs_json;
+    const mqb_factory* const factory = &sdk::offer_middleware<"sample", sdk::no_config, side<payload::stateless_consumer>>::factory;
+    const mqb_plugin plugin{sizeof(mqb_plugin), MQB_ABI_DRAFT, {"sample", 6}, {"1", 1}, {"MIT", 3}, &factory, 1, 0, nullptr};
+    std::ostringstream report;
+    mqb::conformance::options settings;
+    settings.config = (std::filesystem::temp_directory_path() / ("mqb-step-" + std::to_string(::getpid()) + ".json")).string();
+    std::ofstream(settings.config) << R"({"quirks": {)" << quirks << "}}";
+    settings.only = "middleware_consumer";
+    settings.to = &report;
+    mqb::conformance::run_linked(&plugin, settings);
+    std::filesystem::remove(settings.config);
+    return report.str();
+}
+
+TEST_CASE("a step that rejects the samples has its reason shown, and passes only with samples that it takes") {
+    const std::string report = report_on_json_step("");
+    for (const char* const part : {"0 of 30 messages were forwarded, and 30 were rejected", "the payload is not JSON", "json_payload"})
+        CHECK_MESSAGE(report.contains(part), report);
+    CHECK_FALSE(report.contains("\"passes\""));
+    CHECK(report_on_json_step(R"("passes": false)").starts_with("skip "));
+    CHECK(report_on_json_step(R"("payload": "{\"k\":${N}}")").starts_with("pass "));
 }
 
 }  // namespace stateless_sample

@@ -1,6 +1,7 @@
 #include "subject.hpp"
 
 #include "schema.hpp"
+#include "surface.hpp"
 #include "workplace.hpp"
 
 #include <boost/json/parse.hpp>
@@ -74,6 +75,17 @@ subject read(const json::object& o) {
     }
     if (!s.q.unknown.empty()) throw std::runtime_error("unknown quirk \"" + s.q.unknown.front() + "\"");
     return s;
+}
+
+void complete_configurations(subject& s, const json::object& schema, const json::object& surface) {
+    for (auto [config, side] : {std::pair<json::object*, const char*>{&s.consumer, "consumer"}, {&s.publisher, "publisher"}}) {
+        if (s.derived)
+            *config = smallest(schema, side);
+        else
+            fill_defaults(schema, *config, side);
+        fill_route_names(surface, schema, *config, side);
+    }
+    s.short_lease = short_lease_of(surface, schema, s.consumer);
 }
 
 subject format_subject(const mqb_plugin* plugin, subject given) {
@@ -152,13 +164,7 @@ std::vector<subject> subjects_of_plugin(const mqb_plugin* p, std::vector<subject
         s.sides = s.sides ? s.sides & factory.sides : factory.sides;
         boost::system::error_code ec;
         const json::value schema = json::parse(as_string(factory.schema), ec);
-        if (!ec && schema.is_object())
-            for (auto [config, side] : {std::pair<json::object*, const char*>{&s.consumer, "consumer"}, {&s.publisher, "publisher"}}) {
-                if (s.derived)
-                    *config = smallest(schema.get_object(), side);
-                else
-                    fill_defaults(schema.get_object(), *config, side);
-            }
+        if (!ec && schema.is_object()) complete_configurations(s, schema.get_object(), surface_of(p, s.factory, schema.get_object()));
         out.push_back(std::move(s));
     }
     return out;

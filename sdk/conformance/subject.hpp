@@ -32,6 +32,7 @@ struct subject {
     std::string factory;  // its name; empty for the cases of the library
     std::uint32_t kind = 0, sides = 0;
     boost::json::object consumer, publisher;  // configurations; handlers and stores use `publisher`
+    boost::json::object short_lease;          // the options of the consumer that differ when it is killed
     std::optional<preparation> prepare;
     std::map<std::string, provocation> provoke;  // what → how
     quirks q;

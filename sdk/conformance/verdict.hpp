@@ -58,6 +58,7 @@ struct result {
     std::string rule, reason, hint, output;
     std::vector<claim> claims;
     std::vector<std::string> warnings;
+    std::vector<std::string> said;  // of a case that went wrong: the plugin's last texts, unless the reason has them
     double seconds = 0;
 };
 

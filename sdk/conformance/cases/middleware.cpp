@@ -28,6 +28,10 @@ void put(stage& s, lent_consumer& inner) {
         inner.put(l);
     }
 }
+std::string forwarded_text(std::size_t got, lent_consumer& inner) {
+    const std::string text = std::to_string(got) + " of " + std::to_string(n) + " messages were forwarded";
+    return inner.rejected() == 0 ? text : text + ", and " + std::to_string(inner.rejected()) + " were rejected";
+}
 void closed_well(lent_consumer& inner) {
     require(inner.batches_out() == 0, rules::free_batch,
             std::to_string(inner.batches_out()) + " inner batches were not freed when free had returned");
@@ -42,6 +46,7 @@ void nothing_lost(lent_consumer& inner, std::size_t settled) {
 }  // namespace
 
 void middleware_consumer(stage& s) {
+    bool has_rejected_all = false;
     for (answering how : {answering::at_once, answering::later}) {
         s.fed.clear();
         auto [inner, outer] = consumer_over(s, how);
@@ -58,12 +63,14 @@ void middleware_consumer(stage& s) {
             outer->free_batch(*b);
         }
         require(ended, rules::receive, "END of the inner side was not forwarded");
-        if (s.q().passes) require(got == n, rules::receive, std::to_string(got) + " of " + std::to_string(n) + " messages were forwarded");
+        if (s.q().passes) require(got == n, rules::receive, forwarded_text(got, inner));
         outer->close();
         closed_well(inner);
         nothing_lost(inner, s.q().passes ? got : 0);
         checkpoint();
+        has_rejected_all = inner.rejected() == n;
     }
+    if (has_rejected_all) skip("not verified, because every message was rejected; set the quirk payload to one that the step accepts");
 }
 
 void middleware_publisher(stage& s) {
@@ -125,9 +132,7 @@ void middleware_cancel(stage& s) {
         outer->settle_all(*b);
         outer->free_batch(*b);
     }
-    require(got == n, rules::receive,
-            std::to_string(got) + " of " + std::to_string(n) + " messages were forwarded, " + std::to_string(cancelled) +
-                " receives were cancelled");
+    require(got == n, rules::receive, forwarded_text(got, inner) + "; " + std::to_string(cancelled) + " receives were cancelled");
     // Nothing is there: only the cancel can end it.
     operation& idle = outer->start_receive();
     outer->cancel(idle.id());
