@@ -44,6 +44,9 @@ core::result<deployment> start_one(const std::shared_ptr<engine>& in, core::resu
     return std::move(started->front());
 }
 
+// Nothing on a server may be named after a generated name.
+bool has_lasting_name(const open_options& options) { return !options.name.empty() && !options.has_temporary_name; }
+
 // The route that an endpoint stands in for its checks.
 route around(const endpoint& what, const open_options& options) {
     static std::atomic<std::uint64_t> opened{0};
@@ -143,7 +146,7 @@ core::result<core::route_snapshot> bridge::run(const route& what) {
 }
 
 core::result<publisher> bridge::open_publisher(const endpoint& to, const open_options& options) {
-    auto checked = engine_->check_publisher(around(to, options).input(endpoint{"static", "\"\""}).output(to));
+    auto checked = engine_->check_publisher(around(to, options).input(endpoint{"static", "\"\""}).output(to), has_lasting_name(options));
     if (!checked) return checked.error();
     if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
     const bool has_own_ack = sets_ack(to.json());
@@ -156,11 +159,10 @@ core::result<publisher> bridge::open_publisher(const endpoint& to, const open_op
 
 core::result<consumer> bridge::open_consumer(const endpoint& from, const open_options& options) {
     if (options.most_uncommitted == 0) return core::failure{core::status::bad_config, "most_uncommitted: must be at least 1"};
-    const bool has_lasting_name = !options.name.empty() && !options.has_temporary_name;
-    auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}), has_lasting_name);
+    auto checked = engine_->check(around(from, options).input(from).output(endpoint{"null"}), has_lasting_name(options));
     if (!checked) return checked.error();
     if (const auto allowed = engine_->check_origins(*checked); !allowed) return allowed.error();
-    const std::string state_name = has_lasting_name ? "" : state_name_of_group(checked->routes.front());
+    const std::string state_name = has_lasting_name(options) ? "" : state_name_of_group(checked->routes.front());
     const auto slot = endpoint_slot::open(engine_, [plan = std::move(*checked), options, state_name](const std::shared_ptr<engine>& owner) {
         const config::planned_route& planned = plan.routes.front();
         return std::make_shared<embedding::open_consumer>(planned.definition, plan.types, owner, options.most_uncommitted, options.timeout,

@@ -296,3 +296,38 @@ TEST_CASE("a send after a failure opens the output again, unless the publisher i
     CHECK(output.send(message{"late"}).text == "the endpoint is closed");
     CHECK(std::filesystem::file_size(path) == 2);
 }
+
+TEST_CASE("a generated name is no default for an option of a publisher") {
+    struct named_after_route final : core::endpoint_factory {
+        own::shelf_factory shelves{std::make_shared<own::shelf>()};
+
+        [[nodiscard]] std::uint32_t sides() const noexcept override { return core::publisher_side; }
+        [[nodiscard]] std::string_view schema() const noexcept override {
+            return R"({"type": "object", "properties": {"queue": {"type": "string"}},
+                "x-mqb-surface": {"rules": [{"option": "queue", "expression": "route.name", "needs_route_name": true}]}})";
+        }
+        [[nodiscard]] core::result<core::promises> promise(std::string_view, core::side) const override { return core::promises{}; }
+        boost::asio::awaitable<core::result<std::unique_ptr<core::consumer>>> make_consumer(core::instance_context context,
+                                                                                            std::string config) override {
+            return shelves.make_consumer(std::move(context), std::move(config));
+        }
+        boost::asio::awaitable<core::result<std::unique_ptr<core::publisher>>> make_publisher(core::instance_context context,
+                                                                                              std::string config) override {
+            return shelves.make_publisher(std::move(context), std::move(config));
+        }
+    };
+    bridge hub = opened(alone());
+    REQUIRE(hub.add_endpoint("jobs", std::make_shared<named_after_route>()).has_value());
+    const auto refusal = [&](const endpoint& target, const open_options& options) {
+        const auto made = hub.open_publisher(target, options);
+        return made ? std::string{} : made.error().text;
+    };
+    open_options options;
+    CHECK(refusal(endpoint{"jobs"}, options).contains("queue: is missing; set it"));
+    CHECK(refusal(endpoint{"jobs", R"({"queue": "orders"})"}, options).empty());
+    options.name = "orders";
+    CHECK(refusal(endpoint{"jobs"}, options).empty());
+    options.name = "publisher 1";
+    options.has_temporary_name = true;
+    CHECK(refusal(endpoint{"jobs"}, options).contains("queue: is missing; set it"));
+}

@@ -49,7 +49,7 @@ public:
                                                          const std::shared_ptr<core::handler_factory>& own);
     [[nodiscard]] core::result<checked_routes> check(const route& what, bool has_lasting_name = true);
     // For a route whose output an application opens as a publisher.
-    [[nodiscard]] core::result<checked_routes> check_publisher(const route& what);
+    [[nodiscard]] core::result<checked_routes> check_publisher(const route& what, bool has_lasting_name);
     // Replaces the one route with the replay of its dead letters.
     [[nodiscard]] core::result<checked_routes> replay_of(checked_routes checked);
 
@@ -76,7 +76,7 @@ public:
     [[nodiscard]] std::string instance_directory(std::string_view route, std::string_view path);
 
 private:
-    enum class origin : std::uint8_t { code, unnamed_code, publisher, text };
+    enum class origin : std::uint8_t { code, unnamed_code, publisher, unnamed_publisher, text };
     explicit engine(bridge_options options);
     [[nodiscard]] core::result<void> open_state(const std::filesystem::path& path);
     [[nodiscard]] core::result<checked_routes> check_code(origin from, const route& what);

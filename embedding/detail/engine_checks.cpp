@@ -1,8 +1,10 @@
 // engine_checks: from what an application has written to routes that can run, through the checks of a route file.
 #include "embedding/detail/engine.hpp"
 #include "embedding/route.hpp"
+#include "host/config/distinct_findings.hpp"
 #include "host/config/mq_bridge/advice.hpp"
 #include "host/config/route_set.hpp"
+#include "host/runtime/required_plugins.hpp"
 #include "host/runtime/type_lookup.hpp"
 
 #include <algorithm>
@@ -104,7 +106,9 @@ result<checked_routes> engine::check(const route& what, bool has_lasting_name) {
     return check_code(has_lasting_name ? origin::code : origin::unnamed_code, what);
 }
 
-result<checked_routes> engine::check_publisher(const route& what) { return check_code(origin::publisher, what); }
+result<checked_routes> engine::check_publisher(const route& what, bool has_lasting_name) {
+    return check_code(has_lasting_name ? origin::publisher : origin::unnamed_publisher, what);
+}
 
 result<checked_routes> engine::check_code(origin from, const route& what) {
     const std::vector<std::string> faults = what.faults();
@@ -128,8 +132,8 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
     for (config::route_file& file : set.files)
         for (config::route_shape& each : file.routes) {
             each.states_edition |= states_edition_ && !file.is_translated;
-            each.is_named &= from != origin::unnamed_code;
-            each.is_publisher = from == origin::publisher;
+            each.is_named &= from != origin::unnamed_code && from != origin::unnamed_publisher;
+            each.is_publisher = from == origin::publisher || from == origin::unnamed_publisher;
         }
     if (only && !found.has_errors() && !set.files.empty()) select_route(set.files.front(), *only, own != nullptr, found);
     if (from == origin::text) refuse_settings(set.all_settings(), file_name, spellings_, found);
@@ -140,6 +144,7 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
         std::lock_guard lock{types_mutex_};
         *types = own_types_;
         if (own) types->handlers.add(route::own_handler_name, own);
+        if (!host::check_required_plugins(set, catalogue_, found)) set.files.clear();  // no plugin may be loaded
         // Each round knows the types of one more level of endpoints in endpoints.
         for (auto unknown = set.unknown_names(*types); !unknown.empty(); unknown = set.unknown_names(*types))
             host::look_up(unknown, catalogue_, *types);
@@ -157,7 +162,7 @@ result<checked_routes> engine::check(origin from, const std::string& file_name, 
         for (config::planned_route& planned : out.routes) clear_step_lines(planned.definition);
     log_.add_secrets(secrets);
     std::vector<std::string> errors;
-    for (config::finding& f : found.sorted()) {
+    for (config::finding& f : config::distinct_findings(found)) {
         if (from != origin::text) f.file.clear(), f.at = {};  // no place that somebody has written
         if (f.how == config::severity::error)
             errors.push_back(log_.without_secrets(f.line()));
