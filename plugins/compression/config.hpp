@@ -15,10 +15,13 @@ struct config {
     std::uint64_t max_decompressed_bytes = 0;
     on_error policy = on_error::fail;
 
+    static constexpr auto about = sdk::about("Compresses each payload on an output, and decompresses it on an input.");
+
     static constexpr auto options() {
         return sdk::options(
             sdk::option("algorithm", &config::algorithm)
                 .by_default("zstd")
+                .example("zstd")
                 .value("none", codec::compression::none)
                 .value("gzip", codec::compression::gzip)
                 .value("lz4", codec::compression::lz4)
@@ -31,6 +34,7 @@ struct config {
                 .doc("The maximum size of a payload after an input has decompressed it. A larger one is handled by `on_error`."),
             sdk::option("on_error", &config::policy)
                 .by_default("fail")
+                .common()
                 .value("fail", on_error::fail)
                 .value("drop", on_error::drop)
                 .doc("What an input does with a payload that is corrupt, too large or not compressed. `fail` applies the route's error "

@@ -5,7 +5,6 @@
 #include "payload/replayable.hpp"
 
 #include <mqb/sdk.hpp>
-#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -15,5 +14,4 @@ constexpr mqb::sdk::fixed_text step_traits = R"({"sides_differ":"decompresses on
 
 MQB_PLUGIN("compression", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::with_traits<mqb::sdk::offer_middleware<"compression", config, consumer, publisher>, step_traits>,
-           mqb::sdk::offer_table<"mqb.support.compression", mqb::payload::keeps_stamps>, mqb::sdk::offer_surface,
-           mqb::sdk::offer_reloadable);
+           mqb::sdk::offer_table<"mqb.support.compression", mqb::payload::keeps_stamps>, mqb::sdk::offer_reloadable);

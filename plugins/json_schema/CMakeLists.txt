@@ -5,4 +5,4 @@ mqb_plugin_needs(json_schema valijson_FOUND "Valijson 1.0 or later (Debian: libv
 mqb_plugin_needs(json_schema nlohmann_json_FOUND "nlohmann/json (Debian: nlohmann-json3-dev)")
 mqb_add_room(sdk/lib/json_schema)
 
-mqb_add_plugin(json_schema SURFACE surface.json SOURCES config.cpp plugin.cpp LIBS json_schema_parts mqb::payload CONFORMANCE conformance.json)
+mqb_add_plugin(json_schema SOURCES config.cpp plugin.cpp LIBS json_schema_parts mqb::payload CONFORMANCE conformance.json)

@@ -16,13 +16,17 @@ struct config {
     bool decoded_content;
     payload::on_error policy;
 
+    static constexpr auto about = sdk::about("Rejects messages that do not match a JSON Schema.");
+
     static constexpr auto options() {
         using sdk::option;
         return sdk::options(
             option("schema", &config::schema)
                 .schema(R"("type":"object","additionalProperties":{})")
+                .example(R"({"type": "object", "required": ["id"]})")
                 .doc("The JSON Schema that each payload must match."),
             option("schema_file", &config::schema_file)
+                .common()
                 .doc("The path of a JSON file that contains the schema. It cannot be combined with `schema`."),
             option("decoded_content", &config::decoded_content)
                 .by_default(false)
@@ -30,6 +34,7 @@ struct config {
                      "the JSON that they contain. That JSON must then match `contentSchema`."),
             option("on_error", &config::policy)
                 .by_default("fail")
+                .common()
                 .value("fail", payload::on_error::fail)
                 .value("drop", payload::on_error::drop)
                 .doc("What happens to an invalid message. `fail` applies the route's error policy. `drop` discards and counts it."));

@@ -13,10 +13,13 @@ struct config {
     sdk::name_field id;
     std::string retention;
 
+    static constexpr auto about = sdk::about("Declares the value that identifies a message in an exactly-once route.");
+
     static constexpr auto options() {
         return sdk::options(
             sdk::option("id", &config::id)
                 .required()
+                .example("${payload:order_id}")
                 .warns(
                     R"([{"stamps":true,"refuses":true,"matches":"*${gen:*",)"
                     R"("text":"does not identify a message: a generated value changes at each delivery; use a value that )"
@@ -34,6 +37,7 @@ struct config {
                      "between messages, and be the same at each delivery of one message."),
             sdk::option("retention", &config::retention)
                 .by_default("7d")
+                .common()
                 .warns(R"([{"limit":true,"stamps":true,"text":"ids are kept for {}; a message that is repeated later is written again"}])")
                 .doc("How long the output remembers an id to recognize duplicates, such as `90m`, `12h` or `30d`."));
     }

@@ -7,7 +7,6 @@
 #include <mqb/support.h>
 #include <mqb/sdk.hpp>
 #include <mqb/sdk/stamp_verdict.hpp>
-#include <mqb/sdk/surface.hpp>
 #include <mqb/sdk/traits.hpp>
 #include <mqb/sdk/version.hpp>
 
@@ -86,4 +85,4 @@ constexpr mqb_support support{sizeof(mqb_support), MQB_GIVES_STAMPS, 0, 0};
 MQB_PLUGIN("unique_id", MQB_SDK_VERSION, "Apache-2.0",
            mqb::sdk::with_traits<mqb::sdk::offer_middleware<"unique_id", mqb::unique_id::config, mqb::unique_id::consumer, mqb::sdk::none>,
                                  R"({"id_option":"id","in_comparison":"omit"})">,
-           mqb::sdk::offer_table<"mqb.support.unique_id", mqb::unique_id::support>, mqb::sdk::offer_surface, mqb::sdk::offer_reloadable);
+           mqb::sdk::offer_table<"mqb.support.unique_id", mqb::unique_id::support>, mqb::sdk::offer_reloadable);

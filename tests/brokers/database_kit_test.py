@@ -105,6 +105,7 @@ class Kit(bridge.Case):
         front = self.enterContext(Stub(lambda call: (server.create_queue(call.path[1:]), call.reply())))
         subject["prepare"] = {"command": f"curl -fsS --noproxy '*' {front.url}/${{TOPIC}}"}
         subject["publisher"]["binary_payload_mode"] = True
+        subject["skip"] = {"kill_consumer": "it would wait 30 s for the queue's visibility timeout; the guarantee suite has kills"}
         self.run_kit("aws", [subject], 30)
 
 

@@ -233,6 +233,43 @@ TEST_CASE("an option declares its other forms to the host, and takes a duration 
     CHECK(sdk::parse_config<timeouts>(R"({"lease":5000})").lease.count() == 5);
 }
 
+namespace {
+
+struct surfaced_login {
+    std::string user;
+    static constexpr auto options() { return sdk::options(option("user", &surfaced_login::user).example("app")); }
+};
+
+struct surfaced {
+    std::string url, queue, separator;
+    int depth = 0;
+    std::vector<std::string> tags;
+    std::optional<surfaced_login> login;
+    bool is_rare = false;
+
+    static constexpr auto about = sdk::about("Reads jobs.").payload_only().with("peek", R"([{"settle":true}])");
+    static constexpr auto options() {
+        return sdk::options(option("url", &surfaced::url).required().shorthand()).example("url", "h:1") +
+               sdk::options(option("queue", &surfaced::queue).by_default_route_name(),
+                            option("separator", &surfaced::separator).example("\t", "5"), option("depth", &surfaced::depth).example("5"),
+                            option("tags", &surfaced::tags).consumer_only().example(R"(["a"])"), option("login", &surfaced::login),
+                            option("rare", &surfaced::is_rare));
+    }
+};
+
+}  // namespace
+
+TEST_CASE("the options and the about of a configuration make its surface") {
+    const std::string_view schema = sdk::schema_of<surfaced>();
+    CHECK_NOTHROW(sdk::parse_json(schema));
+    CHECK(schema.substr(schema.find(R"("x-mqb-surface")")) ==
+          R"("x-mqb-surface":{"common":["url","queue","separator","depth","tags","login.user"],"examples":[)"
+          R"({"side":"input","options":{"url":"h:1","separator":"\u0009","depth":5,"tags":["a"],"login":{"user":"app"}}},)"
+          R"({"side":"output","options":{"url":"h:1","separator":"5","depth":5,"login":{"user":"app"}}}],)"
+          R"("rules":[{"option":"queue","expression":"route.name","needs_route_name":true,"replaces_null":true},)"
+          R"({"side":"output","fact":"payload_only"}],"shorthand":"url","summary":"Reads jobs.","peek":[{"settle":true}]}})");
+}
+
 TEST_CASE("a duration without a unit, out of range or finer than its member is refused") {
     for (const char* text : {R"({"timeout":"5"})", R"({"timeout":"-5s"})", R"({"timeout":"1.5s"})", R"({"timeout":true})"})
         CHECK_THROWS_WITH(sdk::parse_config<timeouts>(text),

@@ -74,6 +74,8 @@ TEST_CASE("metadata are written as text, the earlier values of a key under numbe
         .put(MQB_META_BOOL, "b", "\1");
     CHECK(written(record_format::envelope, "x", m) ==
           R"("payload":"x","metadata":{"mq_bridge.repeated.0.k":"old","none":"","k":"v\"","b":"true"}})");
+    CHECK(written(record_format::envelope, "x", metadata_block{}.text("b", "1").text("a", "2").text("b", "3").text("b", "4")) ==
+          R"("payload":"x","metadata":{"mq_bridge.repeated.0.b":"1","a":"2","mq_bridge.repeated.1.b":"3","b":"4"}})");
     CHECK(written(record_format::envelope, "x", metadata_block{}.text("mq_bridge.repeated.7.k", "v")) ==
           R"("payload":"x","metadata":{"mq_bridge.repeated.0.mq_bridge.repeated.7.k":"v"}})");
     CHECK(written(record_format::envelope_json, "hi", metadata_block{}.text("k", "v")) ==
