@@ -35,7 +35,7 @@ struct config {
                 .by_default(32 << 20)
                 .at_least(65536)
                 .at_most(1e12)
-                .doc("The size of the page cache in memory."),
+                .doc("The memory for cached pages and for writes that are not merged yet."),
             option("mode", &config::mode)
                 .value("rwc")
                 .value("rw")

@@ -1,10 +1,14 @@
 #include "entries.hpp"
 
-#include <map>
-
 namespace mqb::sqlite {
 
+void entries::committed() {
+    ended_leases_.clear();
+    log_.committed();
+}
+
 void entries::rolled_back() {
+    log_.rolled_back();
     for (auto& one : std::exchange(ended_leases_, {})) leases_.insert(std::move(one));
     first_expiry_ = 0;
 }
@@ -20,10 +24,10 @@ void entries::apply(const std::string& prefix, const sdk::store_entry& entry) {
     const std::uint64_t version = version_now(lease);
     if (!entry.is_admitted(version)) return;
     if (entry.verb() == MQB_DELETE) {
-        lease ? ended_leases_.push_back(leases_.extract(at)) : void(remove_(key_));
+        lease ? ended_leases_.push_back(leases_.extract(at)) : log_.write(key_, 0, 0, {});
         entry.ok();
     } else if (entry.verb() == MQB_RENEW) {
-        lease ? void(lease->expires = entry.expiry_ns() ? expiry_of(entry) : UINT64_MAX) : void(renew_(key_, noted(expiry_of(entry))));
+        lease ? void(lease->expires = entry.expiry_ns() ? expiry_of(entry) : UINT64_MAX) : renew(noted(expiry_of(entry)));
         entry.ok(version);
     }
 }
@@ -37,10 +41,28 @@ std::uint64_t entries::noted(std::uint64_t expiry) noexcept {
     return expiry;
 }
 
+bool entries::read(const auto& use) {
+    if (const stored* const logged = log_.find(key_)) {
+        if (logged->is_live_at(now_)) use(logged->version, logged->expires, logged->value);
+        return logged->is_live_at(now_);
+    }
+    const auto row = get_(key_, now_);
+    if (row) use(row.number(0), row.number(1), row.bytes(2));
+    return bool(row);
+}
+
+void entries::renew(std::uint64_t expiry) {
+    if (!log_.is_active()) return void(renew_(key_, expiry));
+    stored present;
+    if (read([&](std::uint64_t version, std::uint64_t, std::string_view value) { present = {std::string(value), version, expiry}; }))
+        log_.write(key_, present.version, present.expires, present.value);
+}
+
 std::uint64_t entries::version_now(const stored* lease) {
     if (lease) return lease->version;
-    const auto row = get_(key_, now_);
-    return row ? row.number(0) : 0;
+    std::uint64_t found = 0;
+    read([&](std::uint64_t version, std::uint64_t, std::string_view) { found = version; });
+    return found;
 }
 
 void entries::get(const sdk::store_entry& entry, const stored* lease) {
@@ -49,15 +71,14 @@ void entries::get(const sdk::store_entry& entry, const stored* lease) {
         entry.ok(version);
     };
     if (lease) return tell(lease->version, lease->expires, lease->value);
-    const auto row = get_(key_, now_);
-    row ? tell(row.number(0), row.number(1), row.bytes(2)) : entry.absent();
+    if (!read(tell)) entry.absent();
 }
 
 void entries::put(const sdk::store_entry& entry, lease_map::iterator lease) {
     const std::string_view value = sdk::view(entry.value());
     const std::uint64_t expiry = expiry_of(entry);
     const bool is_leased = lease != leases_.end();
-    if (entry.condition() == MQB_IF_VERSION && !is_leased) {
+    if (entry.condition() == MQB_IF_VERSION && !is_leased && !log_.is_active()) {
         replace_(key_, version_, noted(expiry), value, entry.version(), now_);
         if (sqlite3_changes(in_.get()) != 0) return entry.ok(version_);
     }
@@ -66,16 +87,18 @@ void entries::put(const sdk::store_entry& entry, lease_map::iterator lease) {
         leases_.emplace(key_, stored{std::string(value), ++lease_version_, expiry});
         return entry.ok(lease_version_);
     }
-    put_(key_, version_, noted(expiry), value);
+    log_.write(key_, version_, noted(expiry), value);
     if (is_leased) ended_leases_.push_back(leases_.extract(lease));
     entry.ok(version_);
 }
 
 void entries::scan(std::size_t prefix, const sdk::store_entry& entry) {
     const std::string from = std::max(key_, key_.substr(0, prefix).append(sdk::view(entry.value())) + '\0');
-    std::map<std::string, stored> all;
+    write_log::entry_map all;
     for (auto row = scan_(from, now_); row && row.bytes(3).starts_with(key_) && all.size() < entry.limit(); row.next())
-        all.emplace(row.bytes(3), stored{std::string(row.bytes(2)), row.number(0), row.number(1)});
+        if (!log_.find(row.bytes(3))) all.emplace(row.bytes(3), stored{std::string(row.bytes(2)), row.number(0), row.number(1)});
+    log_.collect(from, now_, entry.limit(), all);
+    std::erase_if(all, [this](const auto& one) { return !one.first.starts_with(key_); });
     for (const auto& one : leases_)
         if (one.first >= from && one.first.starts_with(key_) && one.second.expires > now_) all.insert(one);
     while (all.size() > entry.limit()) all.erase(std::prev(all.end()));
@@ -86,7 +109,7 @@ void entries::scan(std::size_t prefix, const sdk::store_entry& entry) {
 
 void entries::sweep(std::uint64_t count) {
     if (count == 0 || !may_have_expired(now_)) return;
-    if (swept_.empty()) first_expiry_ = UINT64_MAX;
+    if (swept_.empty()) first_expiry_ = log_.first_expiry();
     std::string last;
     bool is_at_end = true, has_expired = false;
     if (const auto ahead = look_ahead_(swept_, now_, count)) {

@@ -1,7 +1,7 @@
 // entries: the keys of one file, inside a transaction. Times are ms of the store's own clock; an expiry of 0 is none.
 #pragma once
 
-#include "connection.hpp"
+#include "write_log.hpp"
 
 #include <mqb/sdk/store.hpp>
 
@@ -13,13 +13,13 @@ namespace mqb::sqlite {
 class entries {
 public:
     // is_alone: no other process has the file, so leases stay in memory and end with this one.
-    entries(const connection& in, bool is_alone) : in_(in), is_alone_(is_alone) {}
+    entries(const connection& in, write_log& log, bool is_alone) : in_(in), log_(log), is_alone_(is_alone) {}
 
     // version: of all that is written until the next begin.
     void begin(std::uint64_t now, std::uint64_t version) noexcept { now_ = now, version_ = version; }
     // prefix: of all keys of its table.
     void apply(const std::string& prefix, const sdk::store_entry& entry);
-    void committed() noexcept { ended_leases_.clear(); }
+    void committed();
     void rolled_back();
 
     bool may_have_expired(std::uint64_t now) const noexcept { return !swept_.empty() || first_expiry_ <= now; }
@@ -28,21 +28,22 @@ public:
     void forget_leases(std::uint64_t now);
 
 private:
-    struct stored {
-        std::string value;
-        std::uint64_t version = 0, expires = 0;
-    };
+    using stored = stored_entry;
     using lease_map = std::unordered_map<std::string, stored>;
 
     void get(const sdk::store_entry& entry, const stored* lease);
     void put(const sdk::store_entry& entry, lease_map::iterator lease);
     void scan(std::size_t prefix, const sdk::store_entry& entry);
+    // Calls `use` with the version, the expiry and the value of the key at hand. False if it has none.
+    bool read(const auto& use);
+    void renew(std::uint64_t expiry);
     std::uint64_t version_now(const stored* lease);
     std::uint64_t expiry_of(const sdk::store_entry& entry) const noexcept;
     std::uint64_t noted(std::uint64_t expiry) noexcept;
     std::uint64_t ns_until(std::uint64_t expiry) const noexcept { return expiry == 0 ? 0 : (expiry - now_) * 1'000'000; }
 
     const connection& in_;
+    write_log& log_;
     const bool is_alone_;
     std::uint64_t now_ = 0, version_ = 0;
     std::string key_;  // of the entry at hand, with its prefix
@@ -53,12 +54,10 @@ private:
     std::uint64_t first_expiry_ = 0;
 
     const statement get_{in_, "SELECT version, expires, value FROM mqb_entries WHERE key = ?1 AND expires NOT BETWEEN 1 AND ?2"};
-    const statement put_{in_, "INSERT OR REPLACE INTO mqb_entries VALUES (?1, ?2, ?3, ?4)"};
     const statement replace_{
         in_,
         "UPDATE mqb_entries SET version = ?2, expires = ?3, value = ?4 WHERE key = ?1 AND version = ?5 AND expires NOT BETWEEN 1 AND ?6"};
     const statement renew_{in_, "UPDATE mqb_entries SET expires = ?2 WHERE key = ?1"};
-    const statement remove_{in_, "DELETE FROM mqb_entries WHERE key = ?1"};
     const statement scan_{
         in_, "SELECT version, expires, value, key FROM mqb_entries WHERE key >= ?1 AND expires NOT BETWEEN 1 AND ?2 ORDER BY key"};
     const statement look_ahead_{in_,

@@ -28,6 +28,9 @@ public:
     void idle() {
         if (file_) file_->tidy(host());
     }
+    void disconnect() {
+        if (file_) file_->leave(host());
+    }
 
 private:
     const config config_;

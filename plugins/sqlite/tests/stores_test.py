@@ -57,8 +57,33 @@ class Embedded(stateful.Lasting, routes.Case):
 
     def test_a_newer_format_is_refused(self):
         self.received(through(self.append("a"), once("keys")))
-        self.sql("UPDATE mqb_store SET format = 2")
-        self.assertIn("has the format 2, and this plugin reads 1", self.refusal())
+        self.sql("UPDATE mqb_store SET format = 3")
+        self.assertIn("has the format 3, and this plugin reads 1 and 2", self.refusal())
+
+    def random_keys(self, count):
+        chance = random.Random(1)
+        return [chance.randbytes(16).hex() for _ in range(count)]
+
+    def test_random_keys_do_not_cost_a_page_each(self):
+        keys = self.random_keys(60_000)
+        running = self.host(r=route(through(self.append(keys), once("keys")), None))
+        self.until(lambda: self.status(running).get("delivered") == len(keys))
+        written = int(re.search(r"wchar: (\d+)", pathlib.Path(f"/proc/{running.process.pid}/io").read_text())[1])
+        self.stop(running)
+        self.assertLess(written / len(keys), 1000, "without the log it is about 3,000")
+        self.assertEqual(self.sql("SELECT format, (SELECT count(*) FROM mqb_entries) FROM mqb_store"), [(1, len(keys))])
+        self.assertEqual(self.sql("SELECT name FROM sqlite_schema WHERE name = 'mqb_log'"), [])
+
+    def test_a_kill_loses_no_key_that_is_not_merged_yet(self):
+        keys = self.random_keys(30_000)
+        step = counted("keys?cache_bytes=2MiB&table=t")
+        rows = [f'{{"k":"{key}"}}' for key in keys]
+        running = self.host(r=route(through(self.append(rows), step), None))
+        self.until(lambda: self.status(running).get("delivered") == len(keys))
+        running.close()
+        shared = counted("sqlite://keys/store.sqlite?table=t", read_only=True)
+        self.assertEqual(stateful.counts(self.received(through(self.append(rows, "again"), shared))), [(key, 2) for key in keys])
+        self.assertEqual(self.sql("SELECT format FROM mqb_store"), [(1,)])
 
     def test_a_network_file_system_is_refused(self):
         self.surroundings()
@@ -137,9 +162,9 @@ class Bounds(routes.Case):
                 (counted("keys", fields={"n": "ema(v, 2)"}), "fields.n: expected ema(path, alpha or half-life)"),
                 (counted("keys", fields={"n": "avg(v)"}), "fields.n: unknown function; available functions: count, sum(path)"),
                 (counted("keys", expression="1"), 'needs either "expression" or "fields"'),
-                ({"lookup": ask | {"from": file("f")}}, "lookup.from: returns no responses"),
+                ({"lookup": ask | {"from": {"null": {}}}}, "lookup.from: returns no responses"),
                 ({"lookup": ask | {"entries": [ask | {"into": "a.b"}]}}, 'entries[0].into: would overwrite "a"'),
-                ({"lookup": ask | {"cache_ttl": "5ms"}}, 'cache_ttl: requires "payload"'),
+                ({"lookup": ask | {"cache_ttl": "5ms", "payload": "${gen:uuid}"}}, "cache_ttl: cannot be used with"),
                 ({"weak_join": {"group_by": "g", "expected_count": 2, "timeout": "1ms", "required": ["a"]}}, "required: requires branch_by")):
             with self.subTest(text):
                 done = self.check(through(file("in"), step), None)
