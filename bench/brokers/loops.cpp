@@ -10,6 +10,12 @@
 #include <mongoc/mongoc.h>
 #include <zmq.h>
 
+#include <algorithm>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <string>
+
 namespace {
 
 constexpr long batch = 512;
