@@ -81,7 +81,7 @@ class Sweep:
 
     def row(self, work: works.Work, grows: str) -> Row:
         messages, size = USUAL[grows]
-        messages = max(round(messages * self.scale), 1)
+        messages = max(round(messages * work.share * self.scale), 1)
         large_input = (messages * FACTOR, size) if grows == "messages" else (messages, size * FACTOR)
         try:
             rounds = [[self.seconds(work, *one) for one in ((1, 1000), (messages, size), large_input)] for _ in range(self.rounds)]

@@ -28,6 +28,7 @@ class Work:
     name: str
     prepare: Callable[[Input], Command]
     grows: tuple[str, ...] = ("messages", "bytes")
+    share: float = 1  # of the usual number of messages
 
 
 def record(name: str, **fields: object) -> Config:
@@ -60,7 +61,6 @@ STEPS: dict[str, list[object]] = {
     "avro": [LIST, *there_and_back("avro", schema_file="order.avsc")],
     "buffer": [{"buffer": {"max_messages": 500, "every": "10ms"}}],
     "cache": [{"cache": {"store": "cache", "key": RANDOM_KEY, "set": {"field": "customer"}}}],
-    "command": [{"command": {"run": ["cat"]}}],
     "copybook": [{"transform": "{ID: id}"}, *there_and_back("copybook", layout="01 PART. 05 ID PIC 9(9).")],
     "deduplication": [{"deduplication": {"key": RANDOM_KEY, "ttl": "1d", "store": "memory://"}}],
     "deduplication with a store": [{"deduplication": {"key": RANDOM_KEY, "ttl": "1d", "store": "seen"}}],
@@ -185,6 +185,7 @@ def embedded(language: str, action: str, given: Input) -> Command:
 def all_works() -> Iterator[Work]:
     for name, steps in STEPS.items():
         yield Work(f"step {name}", functools.partial(drain, {"steps": steps}))
+    yield Work("step command", functools.partial(drain, {"steps": [{"command": {"run": ["cat"]}}]}), share=0.01)  # a process for each
     for name, options in OUTPUT_STEPS.items():
         yield Work(f"step {name}", functools.partial(drain, {"output": {"null": {}, "steps": [{name: options}]}}))
     for name, output in OUTPUTS.items():
