@@ -32,6 +32,8 @@ function(mqb_add_plugins)
         if(TARGET plugin_${name})
             list(APPEND added ${name})
             target_compile_definitions(plugin_${name} PRIVATE MQB_SDK_STRICT)
+            mqb_manifest_field(${name} Tested tested)
+            set_property(TARGET plugin_${name} PROPERTY MQB_TESTED "${tested}")
         endif()
     endforeach()
     # The importer of Kafka Connect's files prints routes for the kafka plugin, and is part of that plugin's package.

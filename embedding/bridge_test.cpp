@@ -280,6 +280,21 @@ TEST_CASE("dead letters need a state directory; without one a message that can n
     CHECK(end.totals.dead_lettered == 0);
 }
 
+TEST_CASE("routes are deployed only with the version of a plugin that they require") {
+    bridge b = opened(with_plugins());
+    const std::string routes = "routes: {r: {input: {static: {body: a, count: 1}}, output: {memory: {topic: pinned}}}}\n";
+    const auto refusal = b.deploy_text(routes + "required_plugins: {memory: {version: '>=99'}}");
+    REQUIRE_FALSE(refusal.has_value());
+    CHECK(refusal.error().text.contains("required_plugins.memory.version: "));
+    CHECK(refusal.error().text.contains(", not >=99; install the required one"));
+    CHECK_FALSE(refusal.error().text.contains('\n'));
+    CHECK(b.deploy_text(R"(
+required_plugins: {memory: {version: "<99"}}
+routes: {r: {input: {static: {body: a, count: 1}}, output: {"null": {}}}}
+)")
+              .has_value());
+}
+
 TEST_CASE("a message with a long backoff waits in a permanent state directory, and can be given up and replayed") {
     const scratch dir;
     bridge_options kept = alone();

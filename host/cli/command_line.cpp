@@ -26,6 +26,7 @@
 #include <filesystem>
 #include <iostream>
 #include <optional>
+#include <ranges>
 #include <sstream>
 #include <string>
 #include <system_error>
@@ -191,7 +192,7 @@ int run_command_line(int count, char** arguments) {
     if (command == "run" || command == "reload") journal.emplace();
     const bool reports_env_files = command == "run" || command == "check";  // in its own output format
     if (!reports_env_files && !print_env_file_diagnostics()) return exit_bad_input;
-    for (const command_action& a : actions)
+    for (const command_action& a : std::views::reverse(actions))  // a subcommand before its parent
         if (a.command->parsed()) return a.run();
     return exit_bad_input;
 }

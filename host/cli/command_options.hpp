@@ -12,6 +12,7 @@
 #include "host/tools/eval/eval.hpp"
 #include "host/tools/explain/commands.hpp"
 #include "host/tools/import/import.hpp"
+#include "host/tools/install/install.hpp"
 #include "host/tools/new-plugin/new_plugin.hpp"
 #include "host/tools/peek/command.hpp"
 #include "host/tools/state/checkpoint.hpp"
@@ -50,6 +51,7 @@ void add_checkpoint_reset_options(CLI::App& command, checkpoint_options& into);
 
 // tool_options.cpp
 void add_plugins_options(CLI::App& command, plugins_options& into);
+void add_install_options(CLI::App& command, install_options& into);
 void add_describe_options(CLI::App& command, describe_options& into);
 void add_new_plugin_options(CLI::App& command, new_plugin_options& into);
 void add_state_list_options(CLI::App& command, state_tool_options& into);

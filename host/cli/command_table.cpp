@@ -75,6 +75,9 @@ std::vector<table_entry> everyday_commands() {
          bind_command(add_describe_options, in_tool("describe", describe))},
         {"plugins", "List the built-in and installed components", "mqbridge plugins --verify",
          bind_command(add_plugins_options, in_tool("describe", list_plugins))},
+        {"plugins install", "Verify a plugin's archive, and install or upgrade the plugin",
+         "mqbridge plugins install mqbridge-plugin-jobs-1.2.0-linux-x86_64.tar.gz",
+         bind_command(add_install_options, in_tool("install", install_plugin))},
     };
 }
 

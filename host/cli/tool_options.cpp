@@ -48,6 +48,17 @@ void add_plugins_options(CLI::App& command, plugins_options& into) {
     command.add_flag("--verify", into.verify, "Load each plugin, and exit with code 1 if one is unusable");
 }
 
+void add_install_options(CLI::App& command, install_options& into) {
+    command.add_option("archive", into.archive, "A plugin's .tar.gz archive")->required()->type_name("FILE");
+    command.add_option("--sha256", into.sha256, "The archive's checksum (default: the one in FILE.sha256)")->type_name("HEX");
+    command.add_option("--to", into.directory, "The plugin directory (default: the user's, or for root the installation's)")
+        ->type_name("DIR");
+    command.add_option("--max-size", into.max_size, "Refuse an archive that expands to more than this (default: 1GiB)")->type_name("SIZE");
+    CLI::App& listing = *command.get_parent();
+    for (CLI::Option* const option : listing.get_options())
+        if (option != listing.get_help_ptr()) command.excludes(option);
+}
+
 void add_describe_options(CLI::App& command, describe_options& into) {
     command.add_option("name", into.name, "The component's name, as written in a route file, or `route`")->required()->type_name("NAME");
     add_plugin_options(command, into.plugins);
@@ -62,12 +73,15 @@ void add_describe_options(CLI::App& command, describe_options& into) {
 }
 
 void add_new_plugin_options(CLI::App& command, new_plugin_options& into) {
-    command.add_option("name", into.name, "The name that route files will use for the endpoint")->required()->type_name("NAME");
+    command.add_option("name", into.name, "The name that route files will use for the endpoint or step")->required()->type_name("NAME");
     command.add_option("directory", into.directory, "A new or empty directory for the project (default: NAME)")->type_name("DIR");
     command.add_option("--language", into.language, "The language of the plugin (default: cpp)")
         ->type_name("LANGUAGE")
         ->check(CLI::IsMember({"cpp", "python"}));
-    command.add_flag("--network", into.is_network, "Start from a client of a TCP protocol, with TLS, instead of a file");
+    command.add_flag("--input", into.is_input, "Start from an input with acknowledgements (the default)");
+    command.add_flag("--output", into.is_output, "Start from an output");
+    command.add_flag("--step", into.is_step, "Start from a step with a store");
+    command.add_flag("--network", into.is_network, "Start from an input and an output that implement a TCP protocol, with TLS");
 }
 
 void add_state_list_options(CLI::App& command, state_tool_options& into) {

@@ -282,6 +282,7 @@ json::object custom() {
 
 // One of `types`, and the keys that every step takes. A plugin with the name of such a key keeps it.
 json::object step_of(json::object types) {
+    types["ref"] = json::object{{"type", "string"}, {"description", "The name of a list of steps under `step_lists`."}};
     const json::object keys{
         {"name", {{"type", "string"}, {"description", "Names the step in errors, counts and commands. It is unique in its route."}}},
         {"when", {{"type", json::array{"string", "boolean"}}, {"description", "A condition. Other messages skip the step."}}},
@@ -298,6 +299,11 @@ json::object step_of(json::object types) {
         if (!is_new) existing->value() = json::object{{"anyOf", json::array{existing->value(), key.value()}}};
     }
     return {{"type", "object"}, {"properties", std::move(types)}, {"additionalProperties", false}, {"oneOf", std::move(choices)}};
+}
+
+// A step, or a list of them, as an alias gives.
+json::object step_or_list(const std::string& definition) {
+    return {{"anyOf", json::array{reference(definition), json::object{{"type", "array"}, {"items", reference(definition)}}}}};
 }
 
 // Each type takes the options of either side, because the steps before it decide on which one it runs.
@@ -328,7 +334,7 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
     if (side == core::consumer_side) by_itself["minProperties"] = 1;
     json::object step_list{{"type", "array"},
                            {"description", "The endpoint's steps. A message passes through them from top to bottom."},
-                           {"items", reference(name + "-middleware")}};
+                           {"items", step_or_list(name + "-middleware")}};
     json::object with_steps{{"required", json::array{"steps"}}};
     json::object with_list{{"minProperties", 2}, {"maxProperties", 2}};
     if (const json::value* plugin_type = keys.if_contains("steps")) {
@@ -336,17 +342,37 @@ void add_side(const known_types& types, const std::string& name, std::uint32_t s
         with_steps["minProperties"] = 2;
     }
     keys["steps"] = std::move(step_list);
+    json::array key_names;
+    for (const auto& key : keys) key_names.emplace_back(key.key());
+    json::object with_type{{"propertyNames", json::object{{"enum", std::move(key_names)}}},
+                           {"if", std::move(with_steps)},
+                           {"then", std::move(with_list)},
+                           {"else", std::move(by_itself)}};
+    // Only the host knows which options can stand beside `ref`.
     json::object endpoint{{"type", "object"},
                           {"properties", std::move(keys)},
-                          {"additionalProperties", false},
-                          {"if", std::move(with_steps)},
-                          {"then", std::move(with_list)},
-                          {"else", std::move(by_itself)}};
+                          {"if", json::object{{"required", json::array{"ref"}}}},
+                          {"else", std::move(with_type)}};
     if (side == core::consumer_side) {
         defs[view(name)] = std::move(endpoint);
     } else {
         defs[view(name)] = {{"anyOf", json::array{json::object{{"type", "null"}}, json::object{{"const", "null"}}, std::move(endpoint)}}};
     }
+}
+
+json::object required_plugins_key() {
+    const json::object sum{{"type", "string"}, {"pattern", "^[0-9a-fA-F]{64}$"}};
+    const json::object version{{"type", json::array{"string", "number"}},
+                               {"description", "A version such as `1.2.0`, or comparisons such as `>=1.2, <2`."}};
+    const json::object checksum{{"anyOf", json::array{sum, json::object{{"type", "array"}, {"items", sum}, {"minItems", 1}}}},
+                                {"description", "The checksum that `mqbridge plugins --all` shows, or a list of allowed ones."}};
+    const json::object requirement{{"type", "object"},
+                                   {"properties", json::object{{"version", version}, {"checksum", checksum}}},
+                                   {"minProperties", 1},
+                                   {"additionalProperties", false}};
+    return {{"type", json::array{"object", "null"}},
+            {"description", "The versions or checksums that plugins must have, by their names."},
+            {"additionalProperties", requirement}};
 }
 
 json::object setting_keys() {
@@ -366,9 +392,15 @@ json::object setting_keys() {
          json::object{{"type", "object"},
                       {"description", "Named endpoints, which routes use with `ref: NAME`."},
                       {"additionalProperties", json::object{{"anyOf", json::array{reference("input"), reference("output")}}}}}}};
+    const json::object any_step{
+        {"anyOf", json::array{step_or_list("step"), reference("input-middleware"), reference("output-middleware")}}};
+    out["step_lists"] = json::object{{"type", "object"},
+                                     {"description", "Named lists of steps, which other lists use with `ref: NAME`."},
+                                     {"additionalProperties", json::object{{"type", "array"}, {"items", any_step}}}};
     out["tests"] = writer{3}.write(test_schema());
     out["edition"] = json::object{{"const", 2}, {"description", "Lets a route start that a release before 0.6.0 has run."}};
     out["envVars"] = out["env_vars"];
+    out["required_plugins"] = required_plugins_key();
     const json::array map_or_empty{json::object{{"type", "object"}}, json::object{{"enum", json::array{"", nullptr}}}};
     out["metrics_addr"] = json::object{{"type", json::array{"string", "null"}},
                                        {"description", "The address that serves metrics, health checks and the live page."}};
@@ -396,8 +428,12 @@ std::string json_schema(const known_types& types) {
     add_side(types, "output", core::publisher_side, defs);
     defs["step"] = route_step(types, defs);
     json::object route = writer{3}.write(route_schema());
-    route["properties"].at("steps").as_object()["items"] = reference("step");
-    defs["route"] = route;
+    route["properties"].at("steps").as_object()["items"] = step_or_list("step");
+    json::object repeatable = route;
+    repeatable["properties"].as_object()["for_each"] =
+        json::object{{"type", json::array{"array", "string"}},
+                     {"description", "The rows for which the route is repeated: a list, or the path of a CSV, YAML or JSON file."}};
+    defs["route"] = std::move(repeatable);
 
     const json::object settings = setting_keys();
     json::object named = settings;
@@ -406,15 +442,20 @@ std::string json_schema(const known_types& types) {
     json::object lone = route;
     for (const auto& [key, value] : settings)
         if (!lone["properties"].get_object().contains(key)) lone["properties"].get_object().emplace(key, value);
+    const json::object free_keys{{"^x-", true}};
+    lone["patternProperties"] = free_keys;
+    const auto file_with = [&](const json::object& keys) {
+        return json::object{{"properties", keys}, {"patternProperties", free_keys}, {"additionalProperties", false}};
+    };
     json::object out{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
                      {"title", "mqbridge route file"},
                      {"type", json::array{"object", "null"}},
                      {"if", json::object{{"required", json::array{"routes"}}}},
-                     {"then", json::object{{"properties", std::move(named)}, {"additionalProperties", false}}},
+                     {"then", file_with(named)},
                      {"else", json::object{{"if", json::object{{"anyOf", json::array{json::object{{"required", json::array{"input"}}},
                                                                                      json::object{{"required", json::array{"output"}}}}}}},
                                            {"then", std::move(lone)},
-                                           {"else", json::object{{"properties", settings}, {"additionalProperties", false}}}}},
+                                           {"else", file_with(settings)}}},
                      {"$defs", std::move(defs)}};
     return json::serialize(out);
 }

@@ -59,6 +59,7 @@ struct settings {
     service_setting memory_limit = {};  // a valid size, "auto" or "none"
     service_setting replicas = {};      // validated by declare_replicas
     std::optional<bool> is_state_dir_permanent = {};
+    service_setting required_plugins = {};  // of one file; validated by check_required_plugins
 };
 
 struct route_file {

@@ -1,19 +1,25 @@
 #include "host/loading/catalogue.hpp"
 
 #include "core/text/near_match.hpp"
+#include "host/loading/abi_text.hpp"
 #include "host/loading/drop_in.hpp"
 #include "host/loading/elf_file.hpp"
 #include "host/loading/file_copy.hpp"
 #include "host/loading/library_file.hpp"
+#include "host/loading/plugin_checksum.hpp"
 #include "host/loading/sha256.hpp"
 #include "host/loading/sidecar.hpp"
 #include "host/loading/signal_guard.hpp"
 #include "host/loading/trust.hpp"
 #include "sdk/dropin/file_name.hpp"
+#include "sdk/dropin/manifest.hpp"
+#include "sdk/dropin/search_path.hpp"
+#include "sdk/dropin/versions.hpp"
 
 #include "plugin_packages.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <map>
 #include <utility>
 
@@ -42,7 +48,11 @@ bool is_replaceable(const found_file& found, std::string_view what) {
 // Whether the file is found only because an application was linked with its package. It yields to what the application had before.
 bool is_only_linked(const found_file& found, search_options options) {
     if (found.is_named || std::exchange(options.package_prefix, {}).empty()) return false;
-    const auto holds_file = [&](const search_place& place) { return place.directory / found.file.filename() == found.file; };
+    const std::filesystem::path directory = found.file.parent_path();
+    const auto holds_file = [&](const search_place& place) {
+        return place.directory / found.file.filename() == found.file ||
+               (is_archive_directory(directory) && place.directory / directory.filename() == directory);
+    };
     return std::ranges::none_of(search_places(options), holds_file);
 }
 
@@ -56,6 +66,16 @@ void prefer_replacements(std::vector<found_file>& files) {
         shipped.shadowed_by = replacement.file;
         replacement.shadowed_by.clear();
     }
+}
+
+// The libraries that an archive bundles are loaded with its plugin.
+std::string fault_in_bundle_owners(const found_file& found, owner_check& owners) {
+    if (!is_archive_directory(found.file.parent_path())) return {};
+    std::error_code error;
+    for (std::filesystem::directory_iterator file{found.file.parent_path() / "lib", error}, end; !error && file != end;
+         file.increment(error))
+        if (std::string why = owners.fault_in_file(file->path(), found.is_beside_binary); !why.empty()) return why;
+    return {};
 }
 
 lookup_failure index_mismatch(const library& plugin, offer_kind kind, std::string_view name) {
@@ -72,6 +92,7 @@ struct plugin_catalogue::candidate {
     std::string why;            // unusable
     bool is_described = false;  // by its index, a child or itself
     description about;
+    std::string oldest_host, tested;                   // by its index or manifest
     std::shared_ptr<const dropin::manifest> manifest;  // of a drop-in plugin
     std::optional<plugin_version> version;             // of a drop-in plugin, or the loaded one that stands in for the file
     bool is_loaded = false;                            // the version is in loaded_
@@ -192,6 +213,8 @@ void plugin_catalogue::examine(candidate& c, owner_check& owners) {
         c.about = plugin->about;
         c.manifest = plugin->manifest;
         c.version = plugin->version;
+        c.oldest_host = readable(c.manifest->oldest_host);
+        c.tested = c.manifest->tested;
         return;
     }
     if (std::string why = fault_in_file(c.found.file, c.facts); !why.empty()) return refuse(c, std::move(why));
@@ -201,8 +224,11 @@ void plugin_catalogue::examine(candidate& c, owner_check& owners) {
             c.why = "is not trusted: " + why;
             return warn(untrusted_warning(c.found.file, options_.binary, c.found.is_beside_binary));
         }
+        if (why = fault_in_bundle_owners(c.found, owners); !why.empty())
+            return refuse(c, "is not trusted: " + why + "; install its archive with `mqbridge plugins install`");
     }
     take_index(c, owners);
+    if (std::string why = dropin::fault_in_oldest_host(c.oldest_host); !why.empty()) return refuse(c, std::move(why));
     if (c.is_described && c.about.draft != MQB_ABI_DRAFT)
         refuse(c, "is built for another plugin interface: found draft " + std::to_string(c.about.draft) + ", wanted draft " +
                       std::to_string(MQB_ABI_DRAFT));
@@ -216,7 +242,9 @@ void plugin_catalogue::take_index(candidate& c, owner_check& owners) {
         if (!why.empty()) return warn(path.string() + ": ignored, since it is not trusted: " + why);
     }
     sidecar index = read_sidecar(c.found.file, c.facts);
-    if (!index.warning.empty()) warn(index.warning);
+    c.oldest_host = std::move(index.oldest_host);
+    c.tested = std::move(index.tested);
+    if (!index.warning.empty() && dropin::fault_in_oldest_host(c.oldest_host).empty()) warn(index.warning);
     if (!index.is_valid) return;
     c.is_described = true;
     c.about = std::move(index.about);
@@ -251,6 +279,11 @@ core::result<std::shared_ptr<const library>> plugin_catalogue::open(candidate& c
         if (preset && !std::exchange(c.is_loaded, true)) loaded_.push_back(*c.version);
         return preset;
     }
+    // It is no error, because the SDK of 0.5.0 and earlier built such libraries.
+    if (!c.is_loaded) {
+        std::ifstream file{c.found.file, std::ios::binary};
+        if (const std::string why = dropin::fault_in_search_path(file); !why.empty()) warn(c.found.file.string() + ": " + readable(why));
+    }
     auto opened =
         c.is_loaded ? library::open_version(*c.version) : library::open(c.found.file, std::chrono::seconds{30}, &c.facts.identity);
     if (const std::string changed = restore_signals(); !changed.empty())
@@ -267,6 +300,36 @@ std::string plugin_catalogue::open_by_name(std::string_view plugin) {
         return opened ? std::string{} : opened.error().text;
     }
     return {};
+}
+
+core::result<identified_plugin> plugin_catalogue::identify(std::string_view plugin, bool needs_checksum) {
+    const auto failure = [](std::string text) { return core::failure{core::status::bad_config, std::move(text)}; };
+    std::vector<std::string> others;
+    for (candidate& c : files_) {
+        if (c.found.is_shadowed) continue;
+        const std::string telling = name_in_file_name(c.found.file);
+        if (c.is_usable() && !c.is_described && (c.found.is_named || telling == plugin)) describe(c);
+        others.push_back(c.is_described ? c.about.name : telling);
+        if (others.back() != plugin) continue;
+        if (!c.why.empty()) return failure("the plugin cannot be used: " + c.found.file.string() + ": " + c.why);
+
+        // An application may have opened the library with this catalogue or another one.
+        std::optional<plugin_version> in_use = c.is_loaded ? c.version : std::nullopt;
+        for (const plugin_version& version : versions_in_use())
+            if (!in_use && !version.is_drop_in() && version.file == c.found.file.string()) in_use = version;
+        identified_plugin found{c.found.file, in_use ? in_use->about.version : c.about.version, {}, in_use.has_value()};
+        if (!needs_checksum) return found;
+        const core::result<std::string> checksum = in_use ? plugin_checksum(*in_use) : plugin_checksum(c.found.file);
+        if (!checksum) return failure("the checksum is unknown: " + checksum.error().text);
+        found.checksum = *checksum;
+        return found;
+    }
+    const std::string missing = "no plugin of this name is installed; ";
+    for (const candidate& c : files_)
+        if (std::ranges::contains(c.about.offers, plugin, &offer::name))
+            return failure(missing + "write the name of the plugin that offers this type, " + c.about.name);
+    const std::vector<std::string> near = core::nearest_of(plugin, others);
+    return failure(missing + (near.empty() ? "add it with `mqbridge plugins install`" : "did you mean " + near.front() + '?'));
 }
 
 // Files that offer the name. Opens none; asks a child only for those that nothing else tells enough of.
@@ -476,6 +539,8 @@ std::vector<catalogue_entry> plugin_catalogue::list(bool verify) {
         e.licence = c.about.licence;
         e.abi = c.about.draft;
         e.offers = c.about.offers;
+        e.oldest_host = c.oldest_host;
+        e.tested = c.tested;
         if (e.state == file_state::ok && !is_allowed) {
             e.state = file_state::unusable;
             e.why = "its SHA-256 is not in the allow-list";

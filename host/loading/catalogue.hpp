@@ -43,6 +43,15 @@ struct catalogue_entry {
     std::uint32_t abi = 0;  // the draft number
     std::string sha256;     // filled in by list()
     std::vector<offer> offers;
+    std::string oldest_host, tested;  // empty: not stated
+};
+
+// The plugin that a route would get.
+struct identified_plugin {
+    std::filesystem::path file;
+    std::string version;
+    std::string checksum;    // if it was asked for
+    bool is_loaded = false;  // this is the version in use, whatever has become of the file
 };
 
 // What routes need: the names of their endpoints, middlewares and handlers.
@@ -100,6 +109,9 @@ public:
 
     // Opens the plugin with this name, if there is one. Returns why it cannot be opened, or an empty string.
     [[nodiscard]] std::string open_by_name(std::string_view plugin);
+
+    // Loads nothing in this process. The text of a failure says why there is no usable plugin of this name.
+    [[nodiscard]] core::result<identified_plugin> identify(std::string_view plugin, bool needs_checksum);
 
     // Those that it was given, and the drop-in plugins that it has opened since.
     [[nodiscard]] const std::vector<plugin_version>& loaded() const noexcept { return loaded_; }

@@ -3,6 +3,8 @@
 #include "plugin_directory.hpp"
 #include "sdk/dropin/file_name.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <map>
@@ -33,12 +35,21 @@ std::vector<fs::path> split_path(const std::string& colon_separated) {
     return out;
 }
 
-std::vector<fs::path> files_in(const fs::path& directory) {
+std::vector<fs::path> sorted_entries(const fs::path& directory) {
     std::vector<fs::path> out;
     std::error_code e;
     for (fs::directory_iterator at{directory, fs::directory_options::skip_permission_denied, e}, end; !e && at != end; at.increment(e))
-        if (!name_in_file_name(at->path()).empty()) out.push_back(at->path());
+        if (!name_in_file_name(at->path()).empty() || is_archive_directory(at->path())) out.push_back(at->path());
     std::ranges::sort(out);
+    return out;
+}
+
+// Its own files come before those of the archives in it.
+std::vector<fs::path> files_in(const fs::path& directory) {
+    std::vector<fs::path> out = sorted_entries(directory);
+    for (const fs::path& entry : std::vector{out})
+        if (is_archive_directory(entry)) std::ranges::copy(sorted_entries(entry), std::back_inserter(out));
+    std::erase_if(out, [](const fs::path& entry) { return name_in_file_name(entry).empty(); });
     return out;
 }
 
@@ -91,6 +102,14 @@ std::vector<search_place> search_places(const search_options& options) {
     }
     return out;
 }
+
+fs::path default_install_directory(const search_options& options) {
+    if (::geteuid() == 0 && !options.prefix.empty())
+        return (options.prefix == "/usr" ? fs::path{"/usr/local"} : options.prefix) / plugins_below_prefix;
+    return options.data_home.empty() ? fs::path{} : options.data_home / "mqbridge/plugins";
+}
+
+bool is_archive_directory(const fs::path& directory) { return directory.filename().native().starts_with(archive_directory_prefix); }
 
 std::vector<found_file> find_files(const search_options& options) {
     std::vector<found_file> out;

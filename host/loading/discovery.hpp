@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace mqb::loading {
@@ -31,6 +32,14 @@ struct search_place {
 
 // Nearest first; only directories that exist, each once.
 [[nodiscard]] std::vector<search_place> search_places(const search_options& options);
+
+// Where `plugins install` puts a plugin: the installation's directory for root, so that services find it, and otherwise the user's.
+// Empty if there is none.
+[[nodiscard]] std::filesystem::path default_install_directory(const search_options& options);
+
+// A plugin's archive has one directory. It is searched as a part of the plugin directory that it is in.
+inline constexpr std::string_view archive_directory_prefix = "mqbridge-plugin-";
+[[nodiscard]] bool is_archive_directory(const std::filesystem::path& directory);
 
 // A file called libmqb_*.so, or one that was named.
 struct found_file {

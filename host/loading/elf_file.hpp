@@ -27,6 +27,9 @@ struct elf_facts {
 // architecture, cut. Empty: nothing, and `facts` is filled in. The text does not name the file.
 [[nodiscard]] std::string fault_in_file(const std::filesystem::path& file, elf_facts& facts);
 
+// Why a program or a library cannot run on this machine. Empty also for a file that is neither.
+[[nodiscard]] std::string fault_in_architecture(const std::filesystem::path& file);
+
 // For a file without such a fault: why it cannot be loaded beside another version of itself, or an empty string.
 [[nodiscard]] std::string fault_in_symbols(const std::filesystem::path& file);
 

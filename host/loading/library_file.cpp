@@ -161,10 +161,10 @@ bool has_library_thread(const std::set<fs::path>& earlier, const std::string& lo
     return false;
 }
 
-// The libraries that the project installs elsewhere are as much a part of the installation as the program's own, and can be very large.
+// The libraries that the project installs elsewhere or in an archive are a part of the installation, and can be very large.
 bool is_part_of_installation(const plugin_version& version, const std::string& origin, const fs::path& library) {
     const bool is_bundled = std::ranges::count(packaged_types, name_in_file_name(version.file), &packaged_type::plugin) != 0;
-    return is_bundled && !library.lexically_normal().string().starts_with(origin);
+    return is_bundled && (!library.lexically_normal().string().starts_with(origin) || is_archive_directory(fs::path{origin}.parent_path()));
 }
 
 // A child process reuses the copy that its host has made.

@@ -1,8 +1,10 @@
 #include "host/loading/sidecar.hpp"
 
+#include "host/loading/abi_text.hpp"
 #include "host/loading/regular_file.hpp"
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 #include <boost/json/value_to.hpp>
 
 #include <optional>
@@ -23,6 +25,12 @@ std::string fault_in(const json::object& index, const elf_facts& facts, const st
     const auto* id = index.if_contains("build_id");
     const std::string given = id && id->is_string() ? std::string{id->as_string()} : std::string{};
     return given == facts.build_id ? std::string{} : "its build id is not that of the library";
+}
+
+std::string statement_in(const json::object& index, std::string_view key) {
+    const json::value* const value = index.if_contains(key);
+    if (value == nullptr) return {};
+    return readable(value->is_string() ? std::string{value->get_string()} : json::serialize(*value), 64);
 }
 
 }  // namespace
@@ -47,6 +55,8 @@ sidecar read_sidecar(const std::filesystem::path& library, const elf_facts& fact
     const json::value index = json::parse(text, e);
     if (e || !index.is_object()) return ignored("it is not a JSON object");
     if (std::string why = fault_in(index.as_object(), facts, library); !why.empty()) return ignored(why);
+    out.oldest_host = statement_in(index.as_object(), "oldest_host");
+    out.tested = statement_in(index.as_object(), "tested");
     core::result<description> about = description_from_json(text);
     if (!about) return ignored(about.error().text);
     out.about = std::move(*about);

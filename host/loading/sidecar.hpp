@@ -13,6 +13,7 @@ struct sidecar {
     bool is_valid = false;
     std::string warning;  // why it is there and ignored; empty: it is valid, or there is none
     description about;
+    std::string oldest_host, tested;  // empty: not stated; also of an index that only a later host understands
 };
 
 // library: the file with these facts. An index that belongs to another build of it is ignored.

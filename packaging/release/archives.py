@@ -1,6 +1,7 @@
 """Writes tar archives whose owners, modes and times do not depend on who built them."""
 
 import gzip
+import hashlib
 import os
 import tarfile
 import time
@@ -34,3 +35,11 @@ def compress(content: bytes) -> bytes:
 def write_tarball(target: Path, directory: Path, top: str) -> None:
     write_tar(target, directory, top)
     target.write_bytes(compress(target.read_bytes()))
+
+
+def write_plugin_archive(dist: Path, directory: Path, plugin: str, suffix: str) -> Path:
+    """Packs the directory in the layout of docs/plugin-archives.md, and writes the archive's checksum beside it."""
+    target = dist / f"mqbridge-plugin-{plugin}-{suffix}.tar.gz"
+    write_tarball(target, directory, f"mqbridge-plugin-{plugin}")
+    Path(f"{target}.sha256").write_text(f"{hashlib.sha256(target.read_bytes()).hexdigest()}  {target.name}\n")
+    return target

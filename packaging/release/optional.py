@@ -1,4 +1,4 @@
-"""Packs an optional plugin as an archive that users unpack over the tarball, and adds it to the checksums of a finished release.
+"""Packs an optional plugin as an archive for `mqbridge plugins install`, and adds it to the checksums of a finished release.
 
 usage: optional.py PLUGIN_DIRECTORY DIST_DIRECTORY NAME"""
 
@@ -9,26 +9,24 @@ import tempfile
 from pathlib import Path
 
 import archives
-import tree
 from common import MACHINE, ROOT, copy_file, run
 
 
 def pack(plugins: Path, dist: Path, name: str) -> Path:
     (version,) = re.findall(r'#define MQB_SDK_VERSION "(.*)"', (ROOT / "sdk/include/mqb/sdk/version.hpp").read_text())
     suffix = f"{version}-linux-{MACHINE}"
-    archive = dist / f"mqbridge-plugin-{name}-{suffix}.tar.gz"
     dist.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        target = Path(scratch, tree.PLUGINS)
+        target = Path(scratch, "plugin")
         # The drivers that a user or a test has added are not ours to distribute.
         shutil.copytree(plugins / name, target / name, ignore=lambda folder, files: files if Path(folder).name == "drivers" else [])
         copy_file(plugins / f"{name}.plugin.json", target / f"{name}.plugin.json")
         copy_file(ROOT / "LICENSE", target / name / "LICENSE")
-        archives.write_tarball(archive, Path(scratch), f"mqbridge-{suffix}")
+        archive = archives.write_plugin_archive(dist, target, name, suffix)
     checksums = dist / f"SHA256SUMS-{MACHINE}"
     if checksums.exists():
         others = [line for line in checksums.read_text().splitlines(keepends=True) if archive.name not in line]
-        checksums.write_text("".join(others) + run("sha256sum", archive.name, cwd=dist))
+        checksums.write_text("".join(others) + run("sha256sum", archive.name, f"{archive.name}.sha256", cwd=dist))
     return archive
 
 

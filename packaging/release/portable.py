@@ -6,11 +6,15 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import archives
+import bundle
+import downloads
+import elf
 import image
-import manifests
 import notices
 import tree
-from common import MACHINE, files_under
+from common import MACHINE, copy_file, run
+
+HOST_LIBRARIES = (*bundle.PUBLIC_LIBRARIES, "libstdc++.")
 
 
 def add_plugin_sdk(build: Path, destination: Path) -> None:
@@ -22,13 +26,19 @@ def add_plugin_sdk(build: Path, destination: Path) -> None:
         library.unlink()
 
 
-def reduce_to_addition(addition: Path, base: Path, plugin: str) -> None:
-    """Removes the files that `base` has, so that the rest can be unpacked over it."""
-    documents = addition / notices.DOCUMENTS
-    (documents / "libraries.tsv").rename(documents / f"libraries-{plugin}.tsv")
-    for file in files_under(addition):
-        if (base / file.relative_to(addition)).exists():
-            file.unlink()
+def extract_plugin(build: Path, staged: Path, plugin: str, directory: Path) -> None:
+    """Copies a plugin of a staged tree into `directory`, with its notices and the libraries that a host does not bring."""
+    source = staged / tree.PLUGINS / f"libmqb_{plugin}.so"
+    library = directory / source.name
+    copy_file(source, library)
+    copy_file(source.with_suffix(".json"), library.with_suffix(".json"))
+    run(downloads.patchelf(), "--force-rpath", "--set-rpath", "$ORIGIN/lib", library)
+    for name, origin in elf.dependencies(source).items():
+        if not name.startswith(HOST_LIBRARIES):
+            copy_file(origin, directory / "lib" / name)
+            run(downloads.patchelf(), "--force-rpath", "--set-rpath", "$ORIGIN", directory / "lib" / name)
+    shutil.copytree(staged / notices.DOCUMENTS, directory, dirs_exist_ok=True)
+    tree.rewrite_index(build, library)
 
 
 def build_archives(build: Path, dist: Path, version: str, bundled: Sequence[str], separate: Sequence[str]) -> None:
@@ -48,12 +58,12 @@ def build_archives(build: Path, dist: Path, version: str, bundled: Sequence[str]
         archives.write_tarball(dist / f"{name}.tar.gz", base, name)
 
         for plugin in separate:
-            package = manifests.field(plugin, "Package")
-            addition = Path(scratch, package)
-            tree.stage(build, addition, [plugin])
-            notices.collect(addition, all_notices)
-            reduce_to_addition(addition, base, plugin)
-            archives.write_tarball(dist / f"{package}-{suffix}.tar.gz", addition, name)
+            staged = Path(scratch, f"staged-{plugin}")
+            packed = Path(scratch, f"packed-{plugin}")
+            tree.stage(build, staged, [plugin])
+            notices.collect(staged, all_notices)
+            extract_plugin(build, staged, plugin, packed)
+            archives.write_plugin_archive(dist, packed, plugin, suffix)
 
         shutil.copyfile(all_notices / "libraries.tsv", dist / f"libraries-{suffix}.tsv")
         archives.write_tarball(dist / f"notices-{suffix}.tar.gz", all_notices, f"notices-{suffix}")

@@ -115,6 +115,10 @@ private:
         const value& details = host_.at("details");
         family("build_info", "gauge", "Always 1; the label is the version of the host.");
         sample({label("version", host_.at("version").as_string())}, 1);
+        family("plugin_info", "gauge", "Always 1; the labels are the name and the version of a loaded plugin.");
+        if (const value* const versions = details.as_object().if_contains("plugin_versions"))
+            for (const auto& plugin : versions->as_object())
+                sample({label("plugin", plugin.key()), label("version", plugin.value().as_string())}, 1);
         family("start_time_seconds", "gauge", "Unix time at which the host started.");
         sample({}, details.at("start_seconds"));
         family("reloads_total", "counter", "Reloads by their result.");

@@ -39,6 +39,7 @@ func must(err error) {
 func manifest(version string) object {
 	result := template()
 	result["version"] = version
+	result["oldest_host"] = version
 	endpoints := at(result, "schema", "properties").(object)
 	steps := at(result, "step", "schema", "properties").(object)
 	for _, name := range []string{"cache_resources", "rate_limit_resources", "request_timeout", "max_message_bytes"} {

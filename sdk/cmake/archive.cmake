@@ -1,6 +1,12 @@
-# cmake -DLIBRARY=libmqb_NAME.so -DSOURCE_DIR=… -DOUTPUT_DIR=… -DPROCESSOR=… [-DHOST=mqbridge] -P archive.cmake
-# Packs a plugin with its index, a page of its options, and the README.md and LICENSE of SOURCE_DIR.
+# Packs a plugin in the layout of docs/plugin-archives.md, and writes the archive's checksum beside it. mqb_add_plugin runs it with:
+#   LIBRARY, BUNDLE, SEARCH_PATH   the built library, the names to bundle, and its INSTALL_RPATH
+#   INDEXER                        the command that writes an index
+#   SOURCE_DIR, OUTPUT_DIR         where README.md and LICENSE* are, and where the archive goes
+#   PROCESSOR, STRIP, OBJDUMP      of the toolchain
+#   HOST                           mqbridge; optional
 cmake_minimum_required(VERSION 4.4)
+include("${CMAKE_CURRENT_LIST_DIR}/library_file.cmake")
+include("${CMAKE_CURRENT_LIST_DIR}/bundle.cmake")
 if(NOT HOST)
     unset(HOST CACHE)
     find_program(HOST mqbridge)
@@ -30,28 +36,61 @@ function(read_component_names result)
     set(${result} "${names}" PARENT_SCOPE)
 endfunction()
 
-function(write_options_page path)
-    get_filename_component(file_name "${LIBRARY}" NAME)
+function(write_options_page library path)
+    get_filename_component(file_name "${library}" NAME)
     set(page "# The options of ${name} ${version}\n")
     read_component_names(components)
     foreach(component IN LISTS components)
-        execute_process(COMMAND "${HOST}" describe "${component}" --all --plugin "${LIBRARY}"
+        execute_process(COMMAND "${HOST}" describe "${component}" --all --plugin "${library}"
             OUTPUT_VARIABLE description COMMAND_ERROR_IS_FATAL ANY)
-        string(REPLACE "${LIBRARY}" "${file_name}" description "${description}")
+        string(REPLACE "${library}" "${file_name}" description "${description}")
         string(APPEND page "\n## ${component}\n\n```text\n${description}```\n")
     endforeach()
     file(WRITE "${path}" "${page}")
 endfunction()
 
-string(REGEX REPLACE "[^A-Za-z0-9_.+-]" "_" folder "mqbridge-plugin-${name}-${version}")
+# The index records the library's size. Writing it also proves that the library loads without the build tree's search path.
+function(write_index library)
+    string(REGEX REPLACE "\\.so$" ".json" path "${library}")
+    execute_process(COMMAND ${INDEXER} "${library}" "${path}" RESULT_VARIABLE failed ERROR_VARIABLE reason)
+    if(failed)
+        message(FATAL_ERROR "The packed plugin does not load. If a library is missing, name it after BUNDLE in mqb_add_plugin.\n${reason}")
+    endif()
+endfunction()
+
+function(warn_of_build_paths library)
+    file(STRINGS "${library}" texts REGEX "^/")
+    foreach(text IN LISTS texts)
+        cmake_path(IS_PREFIX SOURCE_DIR "${text}" is_in_source)
+        cmake_path(IS_PREFIX OUTPUT_DIR "${text}" is_in_build)
+        if(is_in_source OR is_in_build)
+            message(WARNING "${library} contains the path ${text}. Compile the code that has it with -fmacro-prefix-map.")
+        endif()
+    endforeach()
+endfunction()
+
+set(folder "mqbridge-plugin-${name}")
 set(staging "${OUTPUT_DIR}/CMakeFiles/archive_${name}")
+get_filename_component(file_name "${LIBRARY}" NAME)
+set(packed "${staging}/${folder}/${file_name}")
 file(REMOVE_RECURSE "${staging}")
 file(GLOB documents "${SOURCE_DIR}/README.md" "${SOURCE_DIR}/LICENSE*")
-file(COPY "${LIBRARY}" "${index_file}" ${documents} DESTINATION "${staging}/${folder}")
-write_options_page("${staging}/${folder}/OPTIONS.md")
+file(COPY "${LIBRARY}" ${documents} DESTINATION "${staging}/${folder}")
+bundle_libraries("${LIBRARY}" "${staging}/${folder}" ${BUNDLE})
+if(BUNDLE)
+    list(PREPEND SEARCH_PATH "${MQB_BUNDLE_SEARCH_PATH}")
+endif()
+mqb_set_search_path("${packed}" ${SEARCH_PATH})
+mqb_strip("${STRIP}" "${packed}")
+write_index("${packed}")
+warn_of_build_paths("${packed}")
+write_options_page("${packed}" "${staging}/${folder}/OPTIONS.md")
 
 # The host trusts only files that belong to root or its own user, and that others cannot write.
-set(archive "${OUTPUT_DIR}/${folder}-linux-${PROCESSOR}.tar.gz")
-execute_process(COMMAND tar --create --gzip --owner=0 --group=0 --mode=u=rwX,go=rX --file "${archive}" "${folder}"
+string(REGEX REPLACE "[^A-Za-z0-9_.+-]" "_" archive_name "${folder}-${version}-linux-${PROCESSOR}.tar.gz")
+set(archive "${OUTPUT_DIR}/${archive_name}")
+execute_process(COMMAND tar --create --gzip --sort=name --owner=0 --group=0 --mode=u=rwX,go=rX --file "${archive}" "${folder}"
     WORKING_DIRECTORY "${staging}" COMMAND_ERROR_IS_FATAL ANY)
+file(SHA256 "${archive}" sum)
+file(WRITE "${archive}.sha256" "${sum}  ${archive_name}\n")
 message(STATUS "Wrote ${archive}")

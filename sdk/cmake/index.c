@@ -1,8 +1,8 @@
-/* index: writes the sidecar index of a plugin: mqb_plugin_index libmqb_NAME.so libmqb_NAME.json [NAME-OF-AN-ENDPOINT …]
+/* index: writes the sidecar index of a plugin: mqb_plugin_index [--KEY=TEXT …] libmqb_NAME.so libmqb_NAME.json [NAME-OF-AN-ENDPOINT …]
 
    The index tells a host what the library offers without opening it. Size and build id say whether it still fits the file. If the
    library cannot be opened here, the names given are written as endpoints with both sides; without names that is an error.
-   C11 and C++11. */
+   Each --KEY=TEXT is a statement of the author, such as oldest_host; an empty one is left out. C11 and C++11. */
 #include <dlfcn.h>
 #include <elf.h>
 #include <mqb/format.h>
@@ -128,6 +128,14 @@ static void put_plugin(FILE *to, const mqb_plugin *plugin) {
     fputs("\n  ]\n}\n", to);
 }
 
+/* `argument` is --KEY=TEXT. */
+static void put_statement(FILE *to, const char *argument) {
+    const char *equals = strchr(argument, '=');
+    if (!equals || !equals[1]) return;
+    fprintf(to, ",\n  \"%.*s\": ", (int)(equals - argument - 2), argument + 2);
+    put_string(to, equals + 1);
+}
+
 int main(int argc, char **argv) {
     typedef const mqb_plugin *door(void);
     char build_id[129], *temporary;
@@ -136,7 +144,9 @@ int main(int argc, char **argv) {
     bytes file;
     FILE *to;
     void *library;
-    if (argc < 3) return fputs("usage: mqb_plugin_index LIBRARY INDEX [NAME ...]\n", stderr), 2;
+    char **statement = argv + 1;
+    for (; argc > 1 && strncmp(argv[1], "--", 2) == 0; --argc) ++argv;
+    if (argc < 3) return fputs("usage: mqb_plugin_index [--KEY=TEXT ...] LIBRARY INDEX [NAME ...]\n", stderr), 2;
     file = read_file(argv[1]);
     if (!file.data) return fprintf(stderr, "%s: cannot be read\n", argv[1]), 1;
     find_build_id(file, build_id, sizeof build_id);
@@ -160,6 +170,7 @@ int main(int argc, char **argv) {
     fputs("{\n  \"file\": ", to);
     put_string(to, base);
     fprintf(to, ",\n  \"size\": %lu,\n  \"build_id\": \"%s\"", (unsigned long)file.size, build_id);
+    for (; statement <= argv; ++statement) put_statement(to, *statement);
     if (plugin) {
         put_plugin(to, plugin);
     } else {

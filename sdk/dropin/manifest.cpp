@@ -1,6 +1,7 @@
 #include "sdk/dropin/manifest.hpp"
 
 #include "sdk/dropin/file_name.hpp"
+#include "sdk/dropin/versions.hpp"
 
 #include <mqb/plugin.h>
 #include <mqb/base/text_decoding.hpp>
@@ -52,11 +53,13 @@ void check_top_keys(const json::object& document) {
     const json::value* const protocol = document.if_contains("protocol");
     if (!protocol || !protocol->is_int64() || protocol->get_int64() < 1)
         refuse_key("protocol", "must be an integer without quotes or a point, such as 1");
-    constexpr std::array<std::string_view, 8> known{"protocol", "version", "licence", "run", "schema", "input", "output", "step"};
+    constexpr std::array<std::string_view, 10> known{"protocol", "version", "licence", "oldest_host", "tested",
+                                                     "run",      "schema",  "input",   "output",      "step"};
     for (const auto& member : document) {
         const std::string_view key = member.key();
         if (std::ranges::find(known, key) == known.end())
-            refuse_key(key, "is unknown; the keys are protocol, version, licence, run, schema, input, output and step");
+            refuse_key(key,
+                       "is unknown; the keys are protocol, version, licence, oldest_host, tested, run, schema, input, output and step");
     }
 }
 
@@ -64,6 +67,21 @@ std::string required_label(const json::object& document, const char* key) {
     const json::value* const value = document.if_contains(key);
     if (!value || !value->is_string() || value->get_string().empty()) refuse_key(key, "must be a string that is not empty");
     return std::string{value->get_string()};
+}
+
+std::string checked_oldest_host(const json::object& document) {
+    if (!document.contains("oldest_host")) return {};
+    std::string oldest_host = required_label(document, "oldest_host");
+    if (const std::string fault = fault_in_oldest_host(oldest_host); !fault.empty()) throw std::runtime_error(fault);
+    return oldest_host;
+}
+
+std::string checked_test_statement(const json::object& document) {
+    if (!document.contains("tested")) return {};
+    std::string tested = required_label(document, "tested");
+    constexpr std::array<std::string_view, 5> known{"real_server", "partly", "stand_in", "never", "not_applicable"};
+    if (!std::ranges::contains(known, tested)) refuse_key("tested", "must be real_server, partly, stand_in, never or not_applicable");
+    return tested;
 }
 
 std::vector<std::string> string_list(const json::value& list, std::string_view key) {
@@ -168,8 +186,10 @@ manifest parse_manifest(std::string_view text, const std::string& name, const fs
     const auto decoded = base::decode_text(text);
     if (!decoded) throw std::runtime_error(decoded.error().message());
     json::object document = parse_document(*decoded);
-    check_top_keys(document);
     manifest plugin;
+    plugin.oldest_host = checked_oldest_host(document);  // first, because a later host may know more keys
+    check_top_keys(document);
+    plugin.tested = checked_test_statement(document);
     plugin.name = name;
     plugin.text = *decoded;
     plugin.version = required_label(document, "version");

@@ -33,7 +33,8 @@ struct manifest {
     std::string name, version, licence;
     std::vector<std::filesystem::path> files;  // those that `run` names, absolute
     std::vector<component> components;
-    std::string text = {};  // as it was read
+    std::string text = {};                      // as it was read
+    std::string oldest_host = {}, tested = {};  // empty: not stated
 
     [[nodiscard]] bool operator==(const manifest&) const = default;
 };

@@ -17,6 +17,8 @@ mqb_add_fuzz(mq_bridge_dialect LIBS mqb_config Boost::json CORPUS ../golden RUNS
 mqb_add_fuzz(samples LIBS mqb::core RUNS 10000 SOURCES ../../host/tools/try/sample_parser.cpp ../../host/tools/test/written_message.cpp)
 mqb_add_fuzz(elf_file SOURCES ../../host/loading/elf_file.cpp LIBS mqb::core mqb::plugin_api RUNS 10000)
 mqb_add_fuzz(plugin_manifest LIBS mqb_dropin RUNS 10000)
+mqb_add_fuzz(plugin_file_checks LIBS mqb_dropin CORPUS corpus/elf_file RUNS 10000)
+mqb_add_fuzz(rows LIBS mqb_config RUNS 10000)
 mqb_add_fuzz(env_file LIBS mqb_config RUNS 30000)
 mqb_add_fuzz(isolation_wire SOURCES ../../host/server/isolation/wire.cpp LIBS mqb_config mqb_state Boost::json)
 mqb_add_fuzz(journal_block LIBS mqb::base RUNS 10000 SOURCES ../../host/state/journal_block.cpp)

@@ -281,8 +281,10 @@ class Release(unittest.TestCase):
         refused = system.mqbridge("check", routes)
         self.assertIn("mqbridge-plugin-nats", refused.stdout + refused.stderr)
         self.assertEqual(list(system.prefix.rglob("libnats*")), [])
-        system.unpack(dist / f"mqbridge-plugin-nats-1-linux-{MACHINE}.tar.gz")
-        self.assertIn("nats", self.succeed(system, "plugins", "--verify"))
+        archive = dist / f"mqbridge-plugin-nats-1-linux-{MACHINE}.tar.gz"
+        checksum = Path(f"{archive}.sha256").read_text().split()[0]
+        self.succeed(system, "plugins", "install", system.add(archive), "--sha256", checksum, "--to", "plugins")
+        self.assertIn("nats", self.succeed(system, "plugins", "--verify", "--plugin-dir", "plugins"))
         self.assertIn("libnats", (dist / f"libraries-1-linux-{MACHINE}.tsv").read_text())
 
     def test_the_parquet_archive_writes_and_reads_with_its_own_arrow(self):
@@ -293,7 +295,7 @@ class Release(unittest.TestCase):
         self.succeed(self.glibc, "transfer", f"{source}.parquet", f"{source}.back.jsonl", "--drain")
         self.assertEqual(self.glibc.path(f"{source}.back.jsonl").read_text(), rows.read_text())
         self.assertEqual(len(list(self.glibc.prefix.rglob("libarrow*"))), 1)
-        self.assertTrue((self.glibc.prefix / "share/doc/mqbridge/licenses/arrow/NOTICE.txt").is_file())
+        self.assertTrue((self.glibc.prefix / "lib/mqbridge/plugins/mqbridge-plugin-parquet/licenses/arrow/NOTICE.txt").is_file())
         self.assertEqual(list(self.image.root.rglob("libarrow*")), [])
 
     def test_a_library_for_a_newer_glibc_is_refused(self):

@@ -69,7 +69,10 @@ class System:
         return self.root / name.lstrip("/")
 
     def unpack(self, tarball):
-        run("tar", "-xf", tarball, "-C", self.prefix, "--strip-components=1")
+        if tarball.name.startswith("mqbridge-plugin-"):
+            run("tar", "-xf", tarball, "-C", self.prefix / "lib/mqbridge/plugins")
+        else:
+            run("tar", "-xf", tarball, "-C", self.prefix, "--strip-components=1")
 
     def command(self, variables):
         namespace = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", ENTER, self.root]

@@ -5,6 +5,7 @@
 #include "core/wall_time.hpp"
 #include "host/config/route_text.hpp"
 #include "host/config/scalar.hpp"
+#include "host/loading/library.hpp"
 #include "host/server/admin/details.hpp"
 #include "host/server/admin/message_preview.hpp"
 #include "host/server/admin/route_links.hpp"
@@ -326,6 +327,8 @@ void host_requests::send_details(const answer& give, bool has_step_metrics) {
             add_details(all.as_object(), all_, reloads_, retention_, usage ? &*usage : nullptr);
             all.at("host").at("details").as_object()["start_seconds"] =
                 std::chrono::duration<double>(host_.since.time_since_epoch()).count();
+            json::object& versions = all.at("host").at("details").as_object()["plugin_versions"].emplace_object();
+            for (const loading::plugin_version& plugin : loading::versions_in_use()) versions[plugin.about.name] = plugin.about.version;
             add_next_attempts(waiting_by_route(letters_.waiting(), all_, all_.reports()), all.as_object());
             if (const auto& usages = letters_.waiting()) add_orphaned_waiting(*usages, all.as_object());
             history_.note_fresh_lags();

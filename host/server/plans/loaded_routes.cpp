@@ -1,9 +1,12 @@
 #include "host/server/plans/loaded_routes.hpp"
 
+#include "host/config/distinct_findings.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/mq_bridge/advice.hpp"
+#include "host/runtime/required_plugins.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/plans/dialect_flag.hpp"
+#include "host/server/plans/error_fixes.hpp"
 #include "host/server/plans/memory_budget.hpp"
 #include "host/server/plans/route_naming.hpp"
 #include "host/server/services/load_services.hpp"
@@ -12,7 +15,6 @@
 #include <algorithm>
 #include <iostream>
 #include <set>
-#include <tuple>
 
 namespace mqb::host {
 
@@ -69,15 +71,10 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     plugins.files.insert(plugins.files.end(), out.set.plugins.begin(), out.set.plugins.end());
     add_built_in(out.types);
     loading::plugin_catalogue catalogue = open_catalogue(plugins, options.plugins);
-    // Each round knows the types of one more level of endpoints in endpoints.
-    while (true) {
-        const config::type_names unknown = set.unknown_names(out.types);
-        if (unknown.empty()) break;
-        for (const char* type : replaceable_endpoints)  // a built-in endpoint gets no stand-in
-            if (unknown.endpoints.contains(type) && !catalogue.find_endpoint(type)) look_up({{type}, {}, {}}, catalogue, out.types);
-        if (instead.add_types) instead.add_types(unknown, out.types);
-        look_up(unknown, catalogue, out.types);
-    }
+    out.plugin_search = plugins;
+    out.plugins = catalogue.loaded();
+    if (!check_required_plugins(set, catalogue, out.found)) return out;
+    look_up_types(set, instead, catalogue, out.types);
     keep_names_of_outside_positions(set, out.types, out.found);
     for (const config::route_file& file : set.files)
         for (const config::route_shape& route : file.routes) {
@@ -85,7 +82,6 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
             if (!route.is_named) out.unnamed_routes.insert(route.definition.name);
         }
     if (!instead.add_types) out.helpers = load_services(set, options.metrics_addr, catalogue, out.found, out.secrets);
-    out.plugin_search = plugins;
     out.plugins = catalogue.loaded();
     out.warnings = catalogue.warnings();
     for (std::string& text : name_clashes(catalogue)) out.warnings.push_back(std::move(text));
@@ -93,6 +89,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
         if (std::ranges::count(peer_variables, name) != 0)
             out.warnings.push_back("the variable " + name + " is a setting of mq-bridge and has no effect here");
     out.routes = config::plan_routes(set, out.types, out.found, out.secrets);
+    if (out.found.has_errors()) add_error_fixes(names, options, instead, variables, catalogue, out);
     config::mq_bridge::advise_import(set, out.found);
     if (!instead.add_types) share_memory(set, out.types, out.routes, out.found);
     for (config::planned_route& route : out.routes) {
@@ -105,16 +102,7 @@ loaded_routes load_routes_with(const std::vector<std::string>& names, plugin_opt
     return out;
 }
 
-std::vector<config::finding> findings_to_print(const loaded_routes& loaded) {
-    std::set<std::tuple<std::string, std::uint32_t, std::uint32_t, std::string>> warnings;
-    std::vector<config::finding> distinct;
-    for (config::finding& finding : loaded.found.sorted()) {
-        const bool is_placed_warning = finding.how == config::severity::warning && finding.at.line != 0;
-        if (is_placed_warning && !warnings.emplace(finding.file, finding.at.line, finding.at.column, finding.text).second) continue;
-        distinct.push_back(std::move(finding));
-    }
-    return distinct;
-}
+std::vector<config::finding> findings_to_print(const loaded_routes& loaded) { return config::distinct_findings(loaded.found); }
 
 bool tell_findings(const loaded_routes& loaded) {
     const scrubber clean{loaded.secrets};

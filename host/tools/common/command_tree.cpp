@@ -55,6 +55,7 @@ command_node read(const CLI::App& app, const std::string& above) {
     out.path = above.empty() ? out.name : above + ' ' + out.name;
     out.description = app.get_description();
     out.heading = app.get_group();
+    out.needs_command = app.get_require_subcommand_min() > 0;
     const std::string footer = app.get_footer();
     for (std::string line : split(footer, '\n'))
         if (line.starts_with("  ")) out.example += (out.example.empty() ? "" : "\n") + line.substr(2);
@@ -71,7 +72,7 @@ command_node read(const CLI::App& app, const std::string& above) {
 
 std::string command_node::usage() const {
     std::string out = path;
-    if (!commands.empty()) out += " COMMAND";
+    if (!commands.empty()) out += needs_command ? " COMMAND" : " [COMMAND]";
     for (const command_argument& p : positionals) {
         const std::string text = p.value + (p.is_repeatable ? "..." : "");
         out += p.is_required ? ' ' + text : " [" + text + ']';

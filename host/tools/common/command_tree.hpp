@@ -32,6 +32,7 @@ struct command_node {
     std::vector<command_argument> options;
     std::vector<command_argument> positionals;
     std::vector<command_node> commands;  // hidden ones are left out
+    bool needs_command = false;
 
     // "mqbridge run FILE... [OPTIONS]"
     [[nodiscard]] std::string usage() const;

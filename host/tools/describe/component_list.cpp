@@ -97,7 +97,21 @@ std::string titled_lines(std::string_view title, const std::string& lines) {
     return lines.empty() ? "" : fmt::format("{}:\n{}\n", title, lines);
 }
 
+std::string test_statement(const std::string& tested) {
+    if (tested == "real_server") return "tested against a real server";
+    if (tested == "partly") return "tested against real servers of only some of its systems";
+    if (tested == "stand_in") return "tested only against a stand-in";
+    if (tested == "never") return "never tested against a real server";
+    if (tested == "not_applicable") return "needs no server";
+    return tested.empty() ? "tests not stated" : "tested: " + tested;
+}
+
 }  // namespace
+
+std::string plugin_statements(const loading::catalogue_entry& file) {
+    const std::string host = file.oldest_host.empty() ? "oldest host not stated" : "host " + file.oldest_host + " or later";
+    return host + ", " + test_statement(file.tested);
+}
 
 std::string component_list(const std::vector<loading::catalogue_entry>& files, loading::plugin_catalogue& catalogue) {
     config::known_types built_in;
@@ -109,7 +123,7 @@ std::string component_list(const std::vector<loading::catalogue_entry>& files, l
     std::vector<listed_component> components;
     list_built_in(built_in.endpoints, offer_kind::endpoint, components);
     list_built_in(built_in.middlewares, offer_kind::middleware, components);
-    std::string others;
+    std::string plugins;
     std::string problems;
     for (const loading::catalogue_entry& file : files) {
         if (file.state == loading::file_state::shadowed) {
@@ -120,7 +134,7 @@ std::string component_list(const std::vector<loading::catalogue_entry>& files, l
             problems += fmt::format("  {}: {}: {}\n", file.file.string(), loading::to_text(file.state), file.why);
         if (file.state == loading::file_state::unusable) continue;
         list_offers(file, catalogue, components);
-        if (file.offers.empty()) others += fmt::format("  {}\n", file.name);
+        plugins += fmt::format("  {:28} {}\n", file.name + ' ' + file.version, plugin_statements(file));
     }
     list_standard_streams(components);
     std::ranges::sort(components, {}, [](const listed_component& each) { return each.offer.name; });
@@ -129,7 +143,7 @@ std::string component_list(const std::vector<loading::catalogue_entry>& files, l
     text += titled_lines("Handlers", component_lines(components, offer_kind::handler));
     text += titled_lines("Stores", component_lines(components, offer_kind::store));
     text += titled_lines("Format plugins", component_lines(components, offer_kind::format));
-    text += titled_lines("Other plugins", others);
+    text += titled_lines("Plugins", plugins);
     text += titled_lines("Problems", problems);
     return text + "`mqbridge describe NAME` shows an example and the options. --all lists the plugin files.\n";
 }

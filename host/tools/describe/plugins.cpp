@@ -1,4 +1,5 @@
 #include "host/config/scalar.hpp"
+#include "host/loading/plugin_checksum.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/tools/describe/commands.hpp"
 #include "host/tools/describe/component_list.hpp"
@@ -32,6 +33,12 @@ std::string offers_json(const std::vector<loading::offer>& offers) {
     return '[' + out + ']';
 }
 
+// Empty if a file cannot be read.
+std::string checksum_of(const loading::catalogue_entry& e) {
+    const core::result<std::string> checksum = loading::plugin_checksum(e.file);
+    return checksum ? *checksum : std::string{};
+}
+
 std::string json(const std::vector<loading::catalogue_entry>& all) {
     using config::json_string;
     std::string out;
@@ -39,7 +46,9 @@ std::string json(const std::vector<loading::catalogue_entry>& all) {
         out += (out.empty() ? "\n" : ",\n") + std::string{"{\"file\":"} + json_string(e.file.string()) +
                ",\"state\":" + json_string(loading::to_text(e.state)) + ",\"why\":" + json_string(e.why) +
                ",\"name\":" + json_string(e.name) + ",\"version\":" + json_string(e.version) + ",\"abi\":" + std::to_string(e.abi) +
-               ",\"sha256\":" + json_string(e.sha256) + ",\"offers\":" + offers_json(e.offers) + '}';
+               ",\"sha256\":" + json_string(e.sha256) + ",\"checksum\":" + json_string(checksum_of(e)) +
+               ",\"oldest_host\":" + json_string(e.oldest_host) + ",\"tested\":" + json_string(e.tested) +
+               ",\"offers\":" + offers_json(e.offers) + '}';
     }
     return '[' + out + (out.empty() ? "]\n" : "\n]\n");
 }
@@ -48,6 +57,7 @@ void print(const loading::catalogue_entry& e) {
     std::cout << e.file.string() << "\n    " << loading::to_text(e.state);
     if (!e.why.empty()) std::cout << ": " << e.why;
     if (!e.name.empty()) std::cout << fmt::format("\n    {} {}, plugin ABI {}, {}", e.name, e.version, e.abi, e.licence);
+    if (!e.name.empty()) std::cout << "\n    " << plugin_statements(e);
     for (const loading::offer& o : e.offers) {
         std::cout << "\n    " << loading::to_text(o.kind) << ' ' << o.name;
         const std::vector<std::string> sides = sides_of(o.sides);
@@ -56,6 +66,7 @@ void print(const loading::catalogue_entry& e) {
         if (!o.extensions.empty()) std::cout << ": " << o.extensions;
     }
     if (!e.sha256.empty()) std::cout << "\n    sha256 " << e.sha256;
+    if (const std::string checksum = checksum_of(e); !checksum.empty()) std::cout << "\n    checksum " << checksum;
     std::cout << '\n';
 }
 

@@ -1,0 +1,30 @@
+// An archive whose checksum has been verified. It stays open, so that the verified file is the one that is unpacked.
+#pragma once
+
+#include "host/unique_fd.hpp"
+
+#include <stdexcept>
+#include <string>
+
+namespace mqb::host {
+
+// What is wrong with an archive. The text does not name the archive.
+struct refused_archive : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+class archive_file {
+public:
+    // Without `sha256`, it reads the sum from PATH.sha256. Throws refused_archive.
+    archive_file(const std::string& path, const std::string& sha256);
+
+    // At the start of the file.
+    [[nodiscard]] int descriptor() const noexcept { return file_.get(); }
+    [[nodiscard]] const std::string& sha256() const noexcept { return sha256_; }
+
+private:
+    unique_fd file_;
+    std::string sha256_;
+};
+
+}  // namespace mqb::host
