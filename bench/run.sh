@@ -25,6 +25,7 @@ build/bench/bin/bench_order_by "${1:-1000000}"
 "$python" bench/lines/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_c_lines "${1:-1000000}"
 "$python" bench/compressed_lines/bench.py build/bench/bin/mqbridge build/bench/plugins "${1:-1000000}"
 "$python" bench/inbox/bench.py build/bench/bin/mqbridge build/bench/plugins
+"$python" bench/simple_bases/bench.py build/bench/bin/mqbridge build/bench/plugins
 "$python" bench/stores/bench.py build/bench/bin/mqbridge build/bench/plugins build/bench/bin/floor_store "${1:-1000000}"
 "$python" bench/command/bench.py build/bench/bin/mqbridge
 "$python" bench/disk_buffer/bench.py build/bench/bin/mqbridge

@@ -25,7 +25,7 @@ PUBLIC_NAMES = {
     "output-middleware": "OutputMiddlewareConfig",
     "file": "RouteFileConfig",
 }
-EMBEDDED_FILE_KEYS = ("edition", "routes", "endpoints", "env_vars", "envVars")
+EMBEDDED_FILE_KEYS = ("edition", "routes", "endpoints", "step_lists", "env_vars", "envVars")
 
 
 @dataclasses.dataclass
@@ -115,7 +115,7 @@ class Generator:
         if kind != "object":
             return [language.scalars[kind]]
         values = schema.get("additionalProperties", True)
-        if values is False:
+        if values is False or "propertyNames" in schema.get("else", {}):
             return [self.record(schema, name)]
         return [language.mapping.format(self.type_of(True if "properties" in schema else values, name))]
 

@@ -31,7 +31,7 @@ void add_route_files(CLI::App& command, std::vector<std::string>& into, const st
 }
 
 void add_route_argument(CLI::App& command, std::string& into) {
-    command.add_option("route", into, "Name of the route")->required()->type_name("ROUTE");
+    command.add_option("route", into, "Name of the route, or a pattern such as 'orders-*'")->required()->type_name("ROUTE");
 }
 
 void add_state_dir_option(CLI::App& command, std::string& into, const std::string& text) {

@@ -151,16 +151,32 @@ struct route_link {
 };
 using route_graph = std::map<std::string, std::vector<route_link>>;
 
-// Literal names are looked up, so that thousands of routes are not compared in pairs.
+// The text with which every name starts that the filter matches. It lacks the separator before the wildcard, because `a/#` matches `a`.
+std::string stem_of(const endpoint_address& input, const std::string& filter) {
+    const std::size_t end = std::min(first_wildcard(input, filter), filter.find('\\'));
+    return filter.substr(0, end == 0 ? 0 : end - 1);
+}
+
+using inputs_by_text = std::multimap<std::string, const endpoint_address*, std::less<>>;
+
+// `known` is the start of a name, or all of it.
+void add_matching_stems(const inputs_by_text& by_stem, std::string_view known, bool is_whole, std::vector<const endpoint_address*>& into) {
+    for (std::size_t size = 0; size <= known.size(); ++size)
+        for (auto [at, end] = by_stem.equal_range(known.substr(0, size)); at != end; ++at) into.push_back(at->second);
+    for (auto at = by_stem.upper_bound(known); !is_whole && at != by_stem.end() && at->first.starts_with(known); ++at)
+        into.push_back(at->second);
+}
+
+// Names are looked up, so that thousands of routes are not compared in pairs.
 route_graph links_between(const std::vector<endpoint_address>& all) {
-    std::multimap<std::string, const endpoint_address*> by_name;
-    std::vector<const endpoint_address*> with_wildcards;
+    inputs_by_text by_name;
+    inputs_by_text by_stem;  // of names with wildcards
     for (const endpoint_address& input : all)
         for (const std::string& name : input.which == core::consumer_side ? input.names : std::vector<std::string>{}) {
             if (first_wildcard(input, name) == name.npos)
                 by_name.emplace(name, &input);
             else
-                with_wildcards.push_back(&input);
+                by_stem.emplace(stem_of(input, name), &input);
         }
     std::map<std::string, std::vector<const endpoint_address*>> inputs_by_route;
     for (const endpoint_address& input : all)
@@ -168,13 +184,14 @@ route_graph links_between(const std::vector<endpoint_address>& all) {
     route_graph graph;
     for (const endpoint_address& output : all) {
         if (output.which != core::publisher_side) continue;
-        std::vector<const endpoint_address*> candidates = with_wildcards;
+        std::vector<const endpoint_address*> candidates;
         const std::vector<std::string> names = written_names(output, inputs_by_route[output.route]);
         for (const std::string& name : names) {
             std::string known = name.substr(0, name.find("${"));
             // Also without the separator before the wildcard, because `a/#` matches `a`.
             if (const std::size_t wildcard = first_wildcard(output, known); wildcard != known.npos && !output.names_files)
                 known.resize(wildcard == 0 ? 0 : wildcard - 1);
+            add_matching_stems(by_stem, known, known == name, candidates);
             for (auto at = by_name.lower_bound(known);
                  at != by_name.end() && (known == name ? at->first == name : at->first.starts_with(known)); ++at)
                 candidates.push_back(at->second);

@@ -5,6 +5,7 @@
 #include "host/config/text_decoding.hpp"
 #include "host/config/yaml_reader.hpp"
 
+#include <mqb/base/json_scanner.hpp>
 #include <mqb/base/utf8.hpp>
 
 #include <algorithm>
@@ -57,6 +58,8 @@ node_ptr read_document(std::string_view file_name, const std::string& whole, fin
         refuse_what_is_no_text(text);
         if (file_name.ends_with(".json")) {
             if (const auto extension = find_json_extension(text)) throw unreadable{*extension};
+            read_json(text, tree);
+        } else if (text.size() > max_yaml_token_bytes && base::scan_json(text)) {  // as YAML, all of it would be one value
             read_json(text, tree);
         } else {
             read_yaml(text, tree, to);

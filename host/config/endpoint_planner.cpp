@@ -2,11 +2,13 @@
 
 #include "core/call.hpp"
 #include "core/handlers/handler_stage.hpp"
+#include "core/route/component_description.hpp"
 #include "core/route/component_traits.hpp"
 #include "core/route/route_chain.hpp"
 #include "host/config/content_warnings.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/field_warnings.hpp"
+#include "host/config/foreign_syntax.hpp"
 #include "host/config/format_planner.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/option_warnings.hpp"
@@ -182,7 +184,9 @@ void endpoint_planner::plan_unused() {
         typed_config probe = shape.what;
         const bool is_input = factory && (factory->sides() & core::consumer_side) != 0 &&
                               std::ranges::none_of(shape.middlewares, is_for_outputs) && !take_forwarding(probe, factory->schema(), to_);
+        const position type_at = shape.what.at;
         (void)plan(std::move(shape), is_input ? core::consumer_side : core::publisher_side, {name}, 0);
+        if (factory) to_.drop_errors_at(type_at);  // they are about what it lacks, which its uses may add
     }
 }
 
@@ -440,7 +444,7 @@ std::shared_ptr<Factory> endpoint_planner::find(const core::factory_registry<Fac
     if (where == missing.end() || !where->second.suggests_name) text += did_you_mean(what.type, in.names());  // those of the host itself
     text = unknown_type_text(kind, what.type, std::move(text));
     if (is_enabled_) {
-        to_.error(what.at, what.path, std::move(text));
+        to_.error(what.at, what.path, std::move(text), finding_code::wrong_shape);
     } else {
         to_.warning(what.at, what.path, std::move(text));
     }
@@ -467,6 +471,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     const place where{.at = what.at, .path = what.path, .side = which};
     std::string out = what.config ? checks_.check(*what.config, **schema, where) : checks_.defaults(**schema, where);
     const std::string secret_files = checks_.take_secret_files();
+    refuse_foreign_wildcards(what, core::description_of(schema_text), to_);
     if (to_.error_count() != before || what.is_refused) {
         out_.is_complete = false;
         return out;
@@ -475,6 +480,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     if (!what.rule_fault.empty()) break_route('"' + what.type + "\": a rule of its schema failed: " + what.rule_fault);
     for (const finding& warning : what.rule_warnings) to_.warning(warning.at, warning.path, warning.text);
     warn_of_content(what, out, to_);
+    if (input_) warn_of_foreign_metadata(what, core::description_of(types_.endpoints.find(input_->type)), to_);
     if (what.config && input_ && core::step_traits(what.type, types_.middlewares).filters)
         warn_of_filter(*what.config, where, *input_, to_);
     // With a state server, place_state warns of what stays local.

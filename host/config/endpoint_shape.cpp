@@ -4,7 +4,6 @@
 #include "host/config/expression_file.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/step_keys.hpp"
-#include "host/config/syntax_hints.hpp"
 
 #include <algorithm>
 #include <array>
@@ -52,7 +51,8 @@ std::vector<node_ptr> items_of(const entry& list, const std::string& path, findi
         for (const entry& e : list.value->entries)
             if (is_index(e.key)) numbered.emplace(std::stoul(e.key), e.value);
     if (numbered.empty() || numbered.size() != list.value->entries.size()) {
-        to.error(list.at, path, list.value->what == shape::map ? "must be a list; start each step with \"- \"" : "must be a list");
+        to.error(list.at, path, list.value->what == shape::map ? "must be a list; start each step with \"- \"" : "must be a list",
+                 finding_code::wrong_shape);
         return {};
     }
     std::vector<node_ptr> out;
@@ -68,12 +68,12 @@ const entry* steps_of(const node& endpoint) {
 
 void too_many_types(const entry& first, const entry& other, const endpoint_shape& out, findings& to) {
     static const std::array<std::string, 1> known{"steps"};
-    std::string hint = did_you_mean(other.key, known);
-    if (hint.empty()) hint = equivalent_key_hint(other.key, known);
-    if (!hint.empty()) return to.error(other.at, joined(out.path, other.key), "unknown key" + hint);
+    const std::string hint = key_hint(other.key, known);
+    if (!hint.empty()) return to.error(other.at, joined(out.path, other.key), "unknown key" + hint, finding_code::wrong_shape);
     to.error(other.at, out.path,
              "two endpoint types, \"" + first.key + "\" and \"" + other.key +
-                 "\": an endpoint has one type and, optionally, \"steps\"; if one is an option, indent it under the type");
+                 "\": an endpoint has one type and, optionally, \"steps\"; if one is an option, indent it under the type",
+             finding_code::wrong_shape);
 }
 
 }  // namespace
@@ -115,11 +115,12 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
     if (value.what == shape::list) {
         to.error(value.at, out.path,
                  R"(an endpoint must be a map, not a list; put several outputs under "fanout", and several inputs under )"
-                 R"("fanin: {endpoints: {NAME: {TYPE: …}, …}}")");
+                 R"("fanin: {endpoints: {NAME: {TYPE: …}, …}}")",
+                 finding_code::wrong_shape);
         return out;
     }
     if (value.what != shape::map) {
-        to.error(value.at, out.path, "an endpoint must be a map such as \"TYPE: {…}\", or null");
+        to.error(value.at, out.path, "an endpoint must be a map such as \"TYPE: {…}\", or null", finding_code::wrong_shape);
         return out;
     }
     const entry* const steps = steps_of(value);
@@ -131,9 +132,12 @@ endpoint_shape read_endpoint(const node& value, position key_at, std::string pat
             types.push_back(&e);
     }
     if (types.empty()) {
-        to.error(key_at, out.path, "has steps but no endpoint type");
-    } else if (std::string advice = indentation_advice(types); !advice.empty()) {
-        to.error(types[1]->at, out.path, std::move(advice));
+        to.error(key_at, out.path, "has steps but no endpoint type", finding_code::wrong_shape);
+    } else if (const entry* const name = value.find("ref"); name != nullptr && types.size() > 1) {
+        out.what = read_typed(*name, out.path, to);
+        const auto options = std::make_shared<node>(value);
+        std::erase_if(options->entries, [](const entry& e) { return e.key == "ref" || e.key == "steps" || e.key == retired_list_key; });
+        out.further_options = options;
     } else {
         out.what = read_typed(*types.front(), out.path, to);
         for (const entry* const other : std::span{types}.subspan(1)) too_many_types(*types.front(), *other, out, to);

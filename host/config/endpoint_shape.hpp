@@ -40,11 +40,12 @@ struct typed_config {
 struct endpoint_shape {
     typed_config what;
     std::vector<typed_config> middlewares;
-    std::string path;             // in the file: "orders.input"
-    std::string referrer = {};    // who refers to it: "routes.yaml:3:12: orders.input.ref"; empty: it stands where it is used
-    bool is_empty = false;        // nothing was said, which is the endpoint "null"
-    bool has_to_be_said = false;  // set by who reads it: to discard by being empty would be a mistake here
-    bool is_omitted = false;      // empty, and not spelled out as `null`
+    std::string path;               // in the file: "orders.input"
+    std::string referrer = {};      // who refers to it: "routes.yaml:3:12: orders.input.ref"; empty: it stands where it is used
+    bool is_empty = false;          // nothing was said, which is the endpoint "null"
+    bool has_to_be_said = false;    // set by who reads it: to discard by being empty would be a mistake here
+    bool is_omitted = false;        // empty, and not spelled out as `null`
+    node_ptr further_options = {};  // the map of the keys beside `ref`; null: there are none
 };
 
 // Reads the `steps` list of the endpoint or route at `owner`. A message passes the result from last to first.

@@ -65,11 +65,13 @@ void refuse_shared(const std::vector<exclusive_use>& uses, findings& to) {
             const std::string by = first.value.path != use.value.path ? first.value.path + " too"
                                    : first.route != use.route         ? "the routes " + first.route + " and " + use.route
                                                                       : "the route " + use.route + " twice";
+            to.in_route(use.route);
             to.error(use.value.at, use.value.path, shared_text(one, all.front(), "written by " + by, to));
         }
         all.push_back(one);
     }
     for (const auto& [reader, same] : readers) {
+        to.in_route(reader.use->route);
         if (reader.use->type.empty()) {
             for (const auto& [what, all] : writers)
                 if (const known_use& writer = all.front(); what.second == same)
@@ -83,6 +85,7 @@ void refuse_shared(const std::vector<exclusive_use>& uses, findings& to) {
                 to.error(writer.use->value.at, writer.use->value.path,
                          shared_text(writer, reader, "read by the same route, at " + reader.use->value.path, to));
     }
+    to.in_route("");
 }
 
 }  // namespace mqb::config

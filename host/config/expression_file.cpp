@@ -13,21 +13,15 @@ namespace mqb::config {
 
 namespace {
 
-struct expression_files {
+struct included_files {
     std::mutex mutex;
     std::map<std::string, std::string> first_stamps;  // by path
 
-    static expression_files& of_process() {
-        static expression_files files;
+    static included_files& of_process() {
+        static included_files files;
         return files;
     }
 };
-
-void remember_expression_file(const std::string& path) {
-    expression_files& files = expression_files::of_process();
-    const std::lock_guard lock{files.mutex};
-    files.first_stamps.try_emplace(path, file_stamp(path));
-}
 
 // After an error, the result is a valid expression, which causes no further errors.
 node read_expression_file(const entry& option, const std::string& option_path, findings& to) {
@@ -41,7 +35,7 @@ node read_expression_file(const entry& option, const std::string& option_path, f
         to.error(option.at, option_path, "must be the path of a file");
         return expression;
     }
-    remember_expression_file(path);
+    remember_included_file(path);
     auto bytes = read_small_file(path, core::expressions::longest_expression);
     if (!bytes) {
         to.error(option.at, option_path, bytes.error().text);
@@ -69,8 +63,14 @@ void inline_expression_file(typed_config& step, findings& to) {
     step.config = std::move(options);
 }
 
-std::vector<std::string> changed_expression_files() {
-    expression_files& files = expression_files::of_process();
+void remember_included_file(const std::string& path) {
+    included_files& files = included_files::of_process();
+    const std::lock_guard lock{files.mutex};
+    files.first_stamps.try_emplace(path, file_stamp(path));
+}
+
+std::vector<std::string> changed_included_files() {
+    included_files& files = included_files::of_process();
     const std::lock_guard lock{files.mutex};
     std::vector<std::string> paths;
     for (const auto& [path, stamp] : files.first_stamps)

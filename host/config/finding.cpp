@@ -50,15 +50,15 @@ const std::string& findings::name_of(position at) const noexcept {
 std::string findings::place_text(position at) const { return shown(name_of(at), at); }
 
 void findings::error(position at, std::string_view path, std::string text, std::string excerpt) {
-    all_.push_back({severity::error, name_of(at), at, std::string{path}, std::move(text), std::move(excerpt)});
+    add({severity::error, name_of(at), at, std::string{path}, std::move(text), std::move(excerpt)});
 }
 
 void findings::warning(position at, std::string_view path, std::string text, finding_code code) {
-    all_.push_back({severity::warning, name_of(at), at, std::string{path}, std::move(text), {}, code});
+    add({severity::warning, name_of(at), at, std::string{path}, std::move(text), {}, code});
 }
 
 void findings::error(position at, std::string_view path, std::string text, finding_code code) {
-    all_.push_back({severity::error, name_of(at), at, std::string{path}, std::move(text), {}, code});
+    add({severity::error, name_of(at), at, std::string{path}, std::move(text), {}, code});
 }
 
 void findings::retired(position at, std::string_view path, std::string text) {
@@ -79,12 +79,28 @@ bool findings::repeat_error(position at, std::string_view path) {
         return f.how == severity::error && f.at.line == at.line && f.at.column == at.column && f.path == path;
     });
     if (known == all_.end()) return false;
-    all_.push_back(finding{*known});
+    add(*known);
     return true;
 }
 
-std::size_t findings::error_count() const noexcept {
-    return static_cast<std::size_t>(std::count_if(all_.begin(), all_.end(), [](const finding& f) { return f.how == severity::error; }));
+void findings::add(finding made) {
+    made.route = route_;
+    if (made.how == severity::error) ++error_count_;
+    all_.push_back(std::move(made));
+}
+
+void findings::replace_all(std::vector<finding> others) {
+    all_ = std::move(others);
+    error_count_ = static_cast<std::size_t>(std::ranges::count(all_, severity::error, &finding::how));
+}
+
+void findings::drop_errors_at(position at) {
+    error_count_ -= std::erase_if(all_, [&](const finding& f) { return f.how == severity::error && f.at == at; });
+}
+
+const position* findings::row_of(const std::string& route) const {
+    const auto row = rows_.find(route);
+    return row == rows_.end() ? nullptr : &row->second;
 }
 
 std::vector<finding> findings::sorted() const {

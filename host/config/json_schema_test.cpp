@@ -51,10 +51,10 @@ TEST_CASE("nested endpoints and aliases are in it") {
 
 TEST_CASE("an endpoint has one type, settings stand beside the routes") {
     const json::value schema = json::parse(json_schema(fakes::make_types()));
-    CHECK(at(schema, "/$defs/input/then") == R"({"minProperties":2,"maxProperties":2})");
+    CHECK(at(schema, "/$defs/input/else/then") == R"({"minProperties":2,"maxProperties":2})");
     CHECK(at(schema, "/$defs/input/properties/middlewares") == "nothing");
-    CHECK(at(schema, "/$defs/input/else") == R"({"maxProperties":1,"minProperties":1})");
-    CHECK(at(schema, "/$defs/output/anyOf/2/else") == R"({"maxProperties":1})");
+    CHECK(at(schema, "/$defs/input/else/else") == R"({"maxProperties":1,"minProperties":1})");
+    CHECK(at(schema, "/$defs/output/anyOf/2/else/else") == R"({"maxProperties":1})");
     CHECK(at(schema, "/then/properties/ui_addr") == "nothing");
     CHECK(at(schema, "/then/properties/metrics_addr/type") == R"(["string","null"])");
     CHECK(at(schema, "/then/additionalProperties") == "false");

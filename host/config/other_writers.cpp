@@ -13,12 +13,13 @@ namespace mqb::config {
 
 namespace {
 
-void add_tables(const core::endpoint_definition& output, const std::string& database, std::set<std::string>& tables) {
+// Adds pairs of a database and a table.
+void add_tables(const core::endpoint_definition& output, std::set<std::pair<std::string, std::string>>& tables) {
     for (const core::nested_definition& branch : output.nested)
-        if (!branch.store) add_tables(branch.endpoint, database, tables);
+        if (!branch.store) add_tables(branch.endpoint, tables);
     const std::string table = option_text(output.config, "table");
     const bool writes_one_table = !table.empty() && table.find("${") == std::string::npos;
-    if (writes_one_table && option_text(output.config, "lookup_query").empty() && database_of(output) == database) tables.insert(table);
+    if (writes_one_table && option_text(output.config, "lookup_query").empty()) tables.emplace(database_of(output), table);
 }
 
 // Otherwise only the source's catalog can tell, which `check --connect` reads.
@@ -37,19 +38,27 @@ bool names_table(const core::route_definition& mirror, const std::string& table)
 
 }  // namespace
 
-void name_other_writers(planned_route& mirror, const route_shape& shape, const std::vector<planned_route>& routes, const known_types& types,
+table_writers table_writers_of(const std::vector<planned_route>& routes) {
+    table_writers writers;
+    for (const planned_route& route : routes) {
+        std::set<std::pair<std::string, std::string>> tables;
+        if (route.is_enabled && !route.has_mirror_output) add_tables(route.definition.output, tables);
+        for (const auto& [database, table] : tables) writers[database].emplace_back(route.definition.name, table);
+    }
+    return writers;
+}
+
+void name_other_writers(planned_route& mirror, const route_shape& shape, const table_writers& others, const known_types& types,
                         findings& found) {
     core::endpoint_definition& output = mirror.definition.output;
     if (!mirror.is_enabled || !mirror.has_mirror_output) return;
     if (!core::description_of(types.endpoints.find(output.type)).options().contains("other_writers")) return;
     const bool has_template = option_text(output.config, "table").find("${") != std::string::npos;
     boost::json::array writers;
-    for (const planned_route& other : routes) {
-        std::set<std::string> tables;
-        if (other.is_enabled && !other.has_mirror_output) add_tables(other.definition.output, database_of(output), tables);
-        for (const std::string& table : tables) {
-            writers.emplace_back(other.definition.name + ':' + table);
-            const std::string text = "the route " + other.definition.name + " also writes to the table " + table;
+    if (const auto in_database = others.find(database_of(output)); in_database != others.end()) {
+        for (const auto& [route, table] : in_database->second) {
+            writers.emplace_back(route + ':' + table);
+            const std::string text = "the route " + route + " also writes to the table " + table;
             if (names_table(mirror.definition, table))
                 found.warning(shape.output.what.at, shape.output.path,
                               text + ", so `verify --repair` would delete that route's rows; give that route another table");

@@ -370,13 +370,16 @@ void warn_of_blind_guards(const std::vector<endpoint_address>& addresses, const 
     for (const route_cycle& cycle : find_cycles(addresses))
         if (std::ranges::any_of(cycle.routes, [&](const std::string& name) { return guarded.contains(name); }))
             outputs.insert(cycle.lossy_outputs.begin(), cycle.lossy_outputs.end());
+    std::map<std::string, std::string> copying_outputs;  // the end of their paths, by route
     for (const planned_route& route : routes) {
         const core::route_definition& definition = route.definition;
-        if (!guarded.contains(definition.name) || definition.input.type != definition.output.type) continue;
-        for (const endpoint_address& one : addresses)
-            if (one.route == definition.name && one.path.ends_with("output." + definition.output.type) && one.lacks_metadata() &&
-                !one.servers.empty())
-                outputs.insert(&one);
+        if (guarded.contains(definition.name) && definition.input.type == definition.output.type)
+            copying_outputs.emplace(definition.name, "output." + definition.output.type);
+    }
+    for (const endpoint_address& one : addresses) {
+        const auto output = copying_outputs.find(one.route);
+        if (output != copying_outputs.end() && one.path.ends_with(output->second) && one.lacks_metadata() && !one.servers.empty())
+            outputs.insert(&one);
     }
     for (const endpoint_address* output : outputs)
         to.warning(output->at, output->path,
@@ -402,10 +405,12 @@ void limit_cycles(std::vector<endpoint_address> addresses, std::vector<planned_r
             added.config = "{}";
             added.path = "input.hop_limit";
         }
+        to.in_route(cycle.output->route);
         to.warning(cycle.output->at, cycle.output->path,
                    (cycle.routes.size() == 1 ? "the route " + names + " feeds its own input" : "the routes " + names + " form a cycle") +
                        ": add the step echo_guard to a two-way bridge, or hop_limit to an intended loop");
     }
+    to.in_route("");
 }
 
 }  // namespace
@@ -420,6 +425,7 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
     const tracing_plan tracing = plan_tracing(set.all_settings(), each, to);
     metric_names metrics;
     const auto add_route = [&](const route_shape& route) {
+        to.in_route(route.definition.name);
         planned_route& planned = out.emplace_back(plan(route, each, types, to, forwarders));
         place_state(planned, route, shared_settings, types, to);
         plan_waiting(planned, route, shared_settings, types);
@@ -439,16 +445,21 @@ std::vector<planned_route> plan_routes(const route_set& set, const known_types& 
         else
             add_route(forwarder);
     }
+    to.in_route("");
     each.plan_unused();
     refuse_shared(each.exclusive_uses(), to);
     refuse_split_resources(each.process_resources(), out, to);
     check_shared_positions(out, to);
+    const shared_copy_guard copies{out};
+    const table_writers writers = table_writers_of(out);
     auto planned = out.begin();
     for (const route_file& file : set.files)
         for (const route_shape& route : file.routes) {
-            guard_shared_copies(*planned, route, out, to);
-            name_other_writers(*planned++, route, out, types, to);
+            to.in_route(route.definition.name);
+            copies.guard(*planned, route, to);
+            name_other_writers(*planned++, route, writers, types, to);
         }
+    to.in_route("");
     warn_of_local_dead_letters(set, to);
     if (to.has_errors()) return out;
     refuse_deadlocks(each.addresses(), to);

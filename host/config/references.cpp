@@ -7,6 +7,34 @@
 
 namespace mqb::config {
 
+namespace {
+
+// Maps are merged, and any other value of `changes` replaces that of `base`.
+node_ptr with_options(const node_ptr& base, const node_ptr& changes) {
+    if (!base || base->what != shape::map || changes->what != shape::map) return changes;
+    auto merged = std::make_shared<node>(*base);
+    for (const entry& change : changes->entries) {
+        const auto known = std::ranges::find(merged->entries, change.key, &entry::key);
+        if (known == merged->entries.end())
+            merged->entries.push_back(change);
+        else
+            *known = {change.key, change.at, with_options(known->value, change.value)};
+    }
+    return merged;
+}
+
+void add_further_options(const endpoint_shape& use, endpoint_shape& named, findings& to) {
+    if (!use.further_options || named.what.type.empty()) return;
+    node_ptr& options = named.what.type == "ref" ? named.further_options : named.what.config;
+    if (options && options->what != shape::map) {
+        const entry& first = use.further_options->entries.front();
+        return to.error(first.at, joined(use.path, first.key), "cannot be set, because " + named.what.path + " is not a map of options");
+    }
+    options = with_options(options, use.further_options);
+}
+
+}  // namespace
+
 void references::add(named_endpoint made, findings& to) {
     const auto [at, is_new] = all_.emplace(made.name, made);
     if (!is_new) to.error(made.at, made.path, "an endpoint with this name is already defined at " + to.place_text(at->second.at));
@@ -14,7 +42,8 @@ void references::add(named_endpoint made, findings& to) {
 
 void references::add_all(const entry& endpoints, const std::string& path, findings& to) {
     if (endpoints.value->what == shape::null) return;
-    if (endpoints.value->what != shape::map) return to.error(endpoints.at, path, "must be a map of names to endpoints");
+    if (endpoints.value->what != shape::map)
+        return to.error(endpoints.at, path, "must be a map of names to endpoints", finding_code::wrong_shape);
     for (const entry& e : endpoints.value->entries) add({e.key, e.at, joined(path, e.key), e.value}, to);
 }
 
@@ -58,6 +87,7 @@ endpoint_shape references::resolve(endpoint_shape shape, core::side which, sever
         }
         open.push_back(found->name);
         endpoint_shape inner = read_endpoint(*found->value, found->at, found->path, to);
+        add_further_options(shape, inner, to);
         inner.has_to_be_said = shape.has_to_be_said;
         inner.referrer = to.place_text(shape.what.config->at) + ": " + shape.what.path;
         // Outside is towards the route: first in the list of an input, last in that of an output.

@@ -85,9 +85,9 @@ TEST_CASE("a circle through nested endpoints is found, and a copy of copies is b
           lines{"f.yaml:3:18: endpoints.e1.spread[0]: endpoints are nested more than 16 levels deep"});
 }
 
-TEST_CASE("an endpoint that nobody refers to is checked all the same") {
+TEST_CASE("an endpoint that nobody refers to is checked all the same, except for what a use could add") {
     CHECK(complaints("endpoints:\n  a: {file: {pth: x}}\n  b: {sink: {}}\n") ==
-          lines{"f.yaml:2:3: warning: endpoints.a: no route refers to it", "f.yaml:2:7: endpoints.a.file.path: missing",
+          lines{"f.yaml:2:3: warning: endpoints.a: no route refers to it",
                 "f.yaml:2:14: endpoints.a.file.pth: unknown key (did you mean \"path\"?)",
                 "f.yaml:3:3: warning: endpoints.b: no route refers to it"});
 }

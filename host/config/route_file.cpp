@@ -2,7 +2,6 @@
 
 #include "core/text/readable.hpp"
 #include "host/config/equivalents.hpp"
-#include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/settings.hpp"
 #include "host/config/surface/option_forms.hpp"
@@ -18,7 +17,7 @@ namespace {
 // For a top-level section of another tool's file, such as `sources`. A route may have the same name.
 std::string section_hint(const entry& section) {
     if (section.value->find("input") || section.value->find("output")) return {};
-    return equivalent_key_hint(section.key, route_schema().names());
+    return key_hint(section.key, route_schema().names());
 }
 
 // The forms of a file: {routes: {NAME: route}}, or one route by itself.
@@ -29,7 +28,7 @@ public:
 
     void file(const node& root) {
         if (root.what == shape::null) return to_.warning(root.at, path_, "the file is empty and defines no routes");
-        if (root.what != shape::map) return to_.error(root.at, path_, "a route file must be a map of routes");
+        if (root.what != shape::map) return to_.error(root.at, path_, "a route file must be a map of routes", finding_code::wrong_shape);
         if (root.find("routes")) {
             named(root);
         } else if (root.find("input") || root.find("output")) {
@@ -52,7 +51,7 @@ private:
                 if (e.value->what == shape::map) {
                     for (const entry& r : e.value->entries) route(r.key, *r.value, r.at, joined(path, r.key));
                 } else if (e.value->what != shape::null) {
-                    to_.error(e.at, path, "must be a map of routes");
+                    to_.error(e.at, path, "must be a map of routes", finding_code::wrong_shape);
                 }
             } else if (is_setting(e.key)) {
                 setting(e);
@@ -60,7 +59,8 @@ private:
                 const bool is_route = e.value->what == shape::map && e.value->find("input");
                 to_.error(e.at, joined(path_, e.key),
                           is_route ? "this file has a \"routes\" key, so every route must be under it"
-                                   : "unknown key" + did_you_mean(e.key, setting_names()));
+                                   : "unknown key" + key_hint(e.key, setting_names()),
+                          finding_code::wrong_shape);
             }
         }
     }
@@ -70,14 +70,17 @@ private:
             if (is_setting(e.key) && !e.value->find("input")) {
                 setting(e);
             } else if (const std::string hint = section_hint(e); !hint.empty()) {
-                to_.error(e.at, joined(path_, e.key), "unknown key" + hint + "; a route is a map with an input, steps and an output");
+                to_.error(e.at, joined(path_, e.key), "unknown key" + hint + "; a route is a map with an input, steps and an output",
+                          finding_code::wrong_shape);
             } else if (e.value->what != shape::map) {
                 to_.error(e.at, joined(path_, e.key),
-                          "unknown key" + did_you_mean(e.key, setting_names()) + "; a route is a map with an input and an output");
+                          "unknown key" + key_hint(e.key, setting_names()) + "; a route is a map with an input and an output",
+                          finding_code::wrong_shape);
             } else if (!e.value->find("input") && std::ranges::count(setting_names(), base::lower_case(e.key)) != 0) {
-                to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + base::lower_case(e.key) + "\"?)");
+                to_.error(e.at, joined(path_, e.key), "unknown key (did you mean \"" + base::lower_case(e.key) + "\"?)",
+                          finding_code::wrong_shape);
             } else {
-                to_.error(e.at, joined(path_, e.key), R"(named routes go under the key "routes")");
+                to_.error(e.at, joined(path_, e.key), R"(named routes go under the key "routes")", finding_code::wrong_shape);
             }
         }
     }
@@ -117,9 +120,10 @@ private:
     }
 
     void route(const std::string& name, const node& value, position at, const std::string& path) {
-        if (value.what != shape::map) return to_.error(at, path, "a route is a map with an input and an output");
+        if (value.what != shape::map) return to_.error(at, path, "a route is a map with an input and an output", finding_code::wrong_shape);
         if (name.empty()) to_.error(at, path, "a route needs a name");
         if (core::readable(name) != name) to_.error(at, path, "the route name contains a control character");
+        to_.in_route(name);
         route_shape out;
         out.at = at;
         out.path = path;
@@ -138,6 +142,7 @@ private:
             }
         }
         into_.routes.push_back(std::move(out));
+        to_.in_route("");
     }
 
     route_file& into_;

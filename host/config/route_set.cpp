@@ -6,8 +6,10 @@
 #include "host/config/mq_bridge/marks.hpp"
 #include "host/config/mq_bridge/translator.hpp"
 #include "host/config/overrides.hpp"
+#include "host/config/repeated_routes.hpp"
 #include "host/config/replicas.hpp"
 #include "host/config/route_sources.hpp"
+#include "host/config/step_lists.hpp"
 #include "host/config/tracing.hpp"
 #include "host/config/variables.hpp"
 
@@ -31,6 +33,13 @@ void refuse_repeated_names(const std::vector<route_file>& files, findings& to) {
 node_ptr without_tests(const node_ptr& root) {
     node out = *root;
     std::erase_if(out.entries, [](const entry& e) { return e.key == "tests" && e.value->what == shape::list; });
+    return std::make_shared<const node>(std::move(out));
+}
+
+// They are free for anchors.
+node_ptr without_extension_keys(const node_ptr& root) {
+    node out = *root;
+    std::erase_if(out.entries, [](const entry& e) { return e.key.starts_with("x-"); });
     return std::make_shared<const node>(std::move(out));
 }
 
@@ -75,12 +84,24 @@ route_set read(const std::vector<std::string>& names, const std::vector<node_ptr
                std::vector<std::string>& secrets, dialect spoken, const mq_bridge::translation_options& how, const route_namer& rename) {
     std::vector<source_file> sources;
     std::vector<node_ptr> trees;
+    route_repeater repeater{from, to, secrets};
     for (std::size_t i = 0; i < names.size(); ++i) {
         to.in_file(names[i]);
-        const source_file& source = sources.emplace_back(classify(roots[i], spoken, to));
-        trees.push_back(source.root ? expand_variables(source.root, source.path, from, to, secrets) : nullptr);
+        source_file& source = sources.emplace_back(classify(roots[i], spoken, to));
+        if (source.root && source.dialect_reason.empty()) source.root = repeater.repeat_routes(without_extension_keys(source.root));
+    }
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        to.in_file(names[i]);
+        source_file& source = sources[i];
+        if (source.root && source.root->what == shape::list && repeater.is_row_file(names[i])) source.root = nullptr;
+        const severity of_foreign_syntax = source.dialect_reason.empty() ? severity::error : severity::warning;
+        trees.push_back(source.root ? expand_variables(source.root, source.path, from, to, secrets, of_foreign_syntax) : nullptr);
     }
     apply_overrides(trees, from, to);
+    std::vector<node_ptr*> own_trees;
+    for (std::size_t i = 0; i < names.size(); ++i)
+        if (trees[i] && sources[i].dialect_reason.empty()) own_trees.push_back(&trees[i]);
+    substitute_step_lists(own_trees, to);
     route_set out;
     for (std::size_t i = 0; i < names.size(); ++i) {
         if (!trees[i]) continue;
@@ -134,6 +155,11 @@ route_set read_route_set(const std::vector<std::string>& names, const environmen
     std::vector<node_ptr> roots;
     for (const std::string& file : files) roots.push_back(read_document_file(file, to));
     return read(files, roots, from, to, secrets, spoken, {.form = mq_bridge_form::program}, rename);
+}
+
+route_set read_route_trees(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from, findings& to,
+                           std::vector<std::string>& secrets, dialect spoken) {
+    return read(names, roots, from, to, secrets, spoken, {.form = mq_bridge_form::program}, {});
 }
 
 route_set read_route_texts(const std::vector<std::pair<std::string, std::string>>& texts, const environment& from, findings& to,

@@ -86,6 +86,16 @@ bool has_own_share(const writer& way) {
     });
 }
 
+bool may_delete_rows_of_others(const writer& way) {
+    const auto reads_changes = [](const core::middleware_definition* filter) { return filter->config.contains(core::change_format_key); };
+    return std::ranges::any_of(way.filters, reads_changes) && !has_own_share(way);
+}
+
+// Equal for the ways from one database to one table.
+std::string copy_key(const core::endpoint_definition& input, const writer& way) {
+    return input.type + '\n' + database_of(input) + '\n' + database_of(way.leaf()) + '\n' + table_of(way.leaf());
+}
+
 // True if a filter that it marks is behind a capture.
 bool mark_filters(const writer& way, const writer& rival) {
     bool is_certain = false;
@@ -116,15 +126,25 @@ std::string database_of(const core::endpoint_definition& endpoint) {
     return url.substr(0, url.find('?')) + ' ' + option_text(endpoint.config, "database");
 }
 
-void guard_shared_copies(planned_route& route, const route_shape& shape, std::vector<planned_route>& routes, findings& found) {
+shared_copy_guard::shared_copy_guard(std::vector<planned_route>& routes) {
+    for (planned_route& route : routes) {
+        if (!route.is_enabled) continue;
+        for (const writer& way : writers_of(route.definition)) {
+            std::vector<planned_route*>& others = routes_by_copy_[copy_key(route.definition.input, way)];
+            if (others.empty() || others.back() != &route) others.push_back(&route);
+        }
+    }
+}
+
+void shared_copy_guard::guard(planned_route& route, const route_shape& shape, findings& found) const {
     if (!route.is_enabled) return;
     const core::endpoint_definition& input = route.definition.input;
     for (const writer& way : writers_of(route.definition)) {
         if (option_text(way.leaf().config, "on_delete") == "ignore") continue;
-        if (way.filters.empty() && !input.config.contains("deletes_unmatched")) continue;
-        for (planned_route& other : routes) {
+        if (!may_delete_rows_of_others(way) && !input.config.contains("deletes_unmatched")) continue;
+        for (planned_route* const sharer : routes_by_copy_.at(copy_key(input, way))) {
+            planned_route& other = *sharer;
             const core::endpoint_definition& other_input = other.definition.input;
-            if (!other.is_enabled || other_input.type != input.type || database_of(other_input) != database_of(input)) continue;
             for (const writer& rival : writers_of(other.definition)) {
                 if (!are_rivals(way, rival) || !(mark_filters(way, rival) || has_rival_query(input, other_input))) continue;
                 std::string text = "would delete the rows that ";

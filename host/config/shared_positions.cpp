@@ -78,8 +78,10 @@ void check_shared_positions(const std::vector<planned_route>& routes, findings& 
             const auto first = users.try_emplace({source_identity(reader), reader.name}, position_user{&route, &reader}).first;
             const bool is_same_route = first->second.route == &route;
             const bool is_sibling = route.definition.input.type == "fanin" && first->second.reader->path != reader.path;
+            found.in_route(route.definition.name);
             if (!is_same_route || is_sibling) report_sharing(first->second, reader, is_same_route, found);
         }
+    found.in_route("");
 }
 
 }  // namespace mqb::config

@@ -50,9 +50,9 @@ public:
 
 protected:
     int_type underflow() override {
-        constexpr std::size_t most = 512u << 10, part = 4096;
+        constexpr std::size_t part = 4096;
         if (given_ == text_.size()) return traits_type::eof();
-        if (given_ - until_ > most)
+        if (given_ - until_ > max_yaml_token_bytes)
             throw unreadable(last_, "the value is longer than 512 KiB; a closing quote or bracket is probably missing");
         const std::size_t size = std::min(part, text_.size() - given_);
         char* from = const_cast<char*>(text_.data()) + given_;  // the interface of streams; nobody writes

@@ -8,6 +8,8 @@
 
 namespace mqb::config {
 
+inline constexpr std::size_t max_yaml_token_bytes = 512U << 10U;  // of a string, or of all between two brackets
+
 // Throws `unreadable`. An empty text makes a null.
 void read_yaml(const std::string& text, tree_builder& to, findings& warnings);
 

@@ -1,5 +1,6 @@
 #include "host/state/journal_search.hpp"
 
+#include "host/route_pattern.hpp"
 #include "host/state/journal_file.hpp"
 #include "host/state/journal_index.hpp"
 
@@ -48,7 +49,7 @@ bool read_gaps(database& file, std::vector<journal_gap>& gaps) {
 }
 
 bool matches_query(const journal_entry& entry, const journal_query& query) {
-    if (!query.route.empty() && entry.route != query.route) return false;
+    if (!query.route.empty() && !host::selects_route(query.route, entry.route)) return false;
     if (!entry.masked_tags.empty() && entry.masked_tags.find(journal_tag(query.value)) != std::string::npos) return true;
     return entry.id == query.id || entry.sender_id == query.value || entry.correlation_id == query.value || entry.key == query.value;
 }

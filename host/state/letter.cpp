@@ -1,5 +1,6 @@
 #include "host/state/letter.hpp"
 
+#include "host/route_pattern.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/metadata_entry.hpp"
@@ -18,11 +19,12 @@
 namespace mqb::state {
 
 bool letter_filter::is_open() const noexcept {
-    return ids.empty() && route.empty() && endpoint.empty() && !why && !since && !until && error.empty();
+    return ids.empty() && route.empty() && route_pattern.empty() && endpoint.empty() && !why && !since && !until && error.empty();
 }
 
 bool letter_filter::matches(const letter& record) const {
     if (!route.empty() && record.route != route) return false;
+    if (!route_pattern.empty() && !host::selects_route(route_pattern, record.route)) return false;
     if (!endpoint.empty() && record.endpoint != endpoint) return false;
     if (why && record.why != *why) return false;
     if (since && record.last_at < *since) return false;

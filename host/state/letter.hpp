@@ -46,6 +46,7 @@ struct letter_filter {
     std::string error;                   // somewhere in the error, upper or lower case
     std::uint64_t limit = 0;             // the first so many; 0: all
     std::optional<bool> is_past_input_steps = {};
+    std::string route_pattern = {};  // see host/route_pattern.hpp; `route` is always a name
 
     // Nothing but perhaps the limit is set.
     [[nodiscard]] bool is_open() const noexcept;

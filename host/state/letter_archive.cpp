@@ -1,5 +1,6 @@
 #include "host/state/letter_archive.hpp"
 
+#include "host/route_pattern.hpp"
 #include "host/state/disk_reserve.hpp"
 #include "host/state/letter_edits.hpp"
 #include "host/state/letter_tables.hpp"
@@ -25,8 +26,10 @@ constexpr const char* empty_journal = "PRAGMA wal_checkpoint(PASSIVE)";  // what
 // The conditions of a filter, whose texts it borrows, and their parameters. ?1 is the id after which to begin.
 class conditions {
 public:
-    explicit conditions(const letter_filter& filter) : error_(storable_text(filter.error, SIZE_MAX)) {
+    explicit conditions(const letter_filter& filter)
+        : error_(storable_text(filter.error, SIZE_MAX)), route_glob_(host::route_glob(filter.route_pattern)) {
         if (!filter.route.empty()) text("route = ", filter.route);
+        if (!route_glob_.empty()) text("route GLOB ", route_glob_);
         if (!filter.endpoint.empty()) text("endpoint = ", filter.endpoint);
         if (filter.why) text("class = ", class_name(*filter.why));
         if (filter.since) number("last_at >= ", *filter.since);
@@ -61,6 +64,7 @@ private:
     }
 
     std::string error_;
+    std::string route_glob_;
     std::string sql_ = "id > ?1";
     int count_ = 1;
     std::vector<std::pair<int, std::string_view>> texts_;

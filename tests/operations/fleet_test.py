@@ -75,7 +75,8 @@ class Fleet(deployment.Case):
         self.assertIn(b"r", self.stored()["fences"])
         self.assertRegex(self.command("status"), r"(?s)running hosts: 1\nr: paused until it is resumed\n.*\nr +paused")
         self.assertIn('no running host has the route "other"', self.command("pause", "other", code=1))
-        self.command("resume", "r")
+        self.assertIn('no running host has the route "o*"', self.command("pause", "o*", code=1))
+        self.assertRegex(self.command("resume", "r*"), r"^r: resuming in deployment")
         self.wait_for_state("running", second)
 
     def test_a_pause_needs_no_host_and_holds_every_replica(self):

@@ -26,9 +26,9 @@ bool route_has_middlewares(const node& route) {
     return std::ranges::any_of(route.entries, has_them);
 }
 
-// `endpoints` can name an endpoint "input".
+// `endpoints` and `step_lists` can define the name "input".
 bool is_top_level_route(const entry& member) {
-    return member.key != "endpoints" && member.key != "env_vars" && member.value->find("input");
+    return member.key != "endpoints" && member.key != "step_lists" && member.key != "env_vars" && member.value->find("input");
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ std::string missing_line_break_error(const std::string& path) {
 bool is_open_for_writing(const std::string& path) { return loading::read_lease{path}.has_writer(); }
 
 std::vector<std::string> supporting_files() {
-    std::vector<std::string> paths = config::changed_expression_files();
+    std::vector<std::string> paths = config::changed_included_files();
     for (const std::string& path : env_files::of_process().paths()) paths.push_back(path);
     return paths;
 }

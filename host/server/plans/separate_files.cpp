@@ -1,5 +1,6 @@
 #include "host/server/plans/separate_files.hpp"
 
+#include "host/config/distinct_findings.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/route_sources.hpp"
@@ -29,7 +30,7 @@ std::vector<std::string> scrubbed_errors(const config::findings& found, const st
                                          const std::string& file = {}) {
     const scrubber clean{secrets};
     std::vector<std::string> lines;
-    for (const config::finding& finding : found.sorted())
+    for (const config::finding& finding : config::distinct_findings(found))
         if (finding.how == config::severity::error && (file.empty() || finding.file == file)) lines.push_back(clean.clean(finding.line()));
     return lines;
 }

@@ -1,5 +1,6 @@
 #include "host/tools/common/state_place.hpp"
 
+#include "host/config/distinct_findings.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/route_set.hpp"
 #include "host/runtime/scrubber.hpp"
@@ -30,7 +31,7 @@ bool read_state_place(const std::vector<std::string>& files, const std::string& 
         if (host_files != files) return read_state_place(host_files, state_option, into);
     }
     const scrubber clean{into.secrets};
-    for (const config::finding& f : found.sorted()) std::cerr << clean.clean(f.line()) << '\n';
+    for (const config::finding& f : config::distinct_findings(found)) std::cerr << clean.clean(f.line()) << '\n';
     if (found.has_errors()) return false;
     into.set = set.all_settings();
     into.from_files = into.set.state_dir;
@@ -63,10 +64,6 @@ std::string why_nobody_answers(const state::state_directory& directory) {
     return "process " + number + " is using the state directory " + directory.path().string() + " but cannot be reached: its socket " +
            directory.socket_file().string() + " was deleted or replaced; restart the host to recreate it (kill -TERM " + number +
            " stops it)";
-}
-
-int ask_host(const place_options& options, const char* command, const std::string& request, std::string& answer) {
-    return host_client{options, command}.ask(request, answer);
 }
 
 host_client::host_client(const place_options& options, const char* command)

@@ -36,15 +36,12 @@ struct state_place {
 // Why nobody can be asked on a directory whose socket takes no connection: no host runs there, or one that has lost its socket.
 [[nodiscard]] std::string why_nobody_answers(const state::state_directory& directory);
 
-// Asks the host that runs on that directory; the answer is the exit code, and what could not be done is printed after `mqbridge COMMAND: `. `answer` is the
-// JSON text of an answer that is no refusal.
-[[nodiscard]] int ask_host(const place_options& options, const char* command, const std::string& request, std::string& answer);
-
-// The same for a command that sends several requests. It reads the route files once.
+// Asks the host that runs on that directory. It reads the route files once.
 class host_client {
 public:
     host_client(const place_options& options, const char* command);
-    // Returns an exit code, as ask_host does. Without `patience` it waits as long as the host takes.
+    // Returns an exit code, and prints a failure after `mqbridge COMMAND: `. `answer` is the JSON text of an answer that is no refusal.
+    // Without `patience` it waits as long as the host takes.
     [[nodiscard]] int ask(const std::string& request, std::string& answer,
                           std::optional<std::chrono::milliseconds> patience = std::chrono::seconds{10}) const;
     // Calls `on_host` if the command has --state-dir or knows no state server, and otherwise `on_deployment`. Returns the exit code.

@@ -1,7 +1,9 @@
 #include "host/tools/control/deployment.hpp"
 
 #include "host/config/near_match.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/fleet/registry.hpp"
+#include "host/state/replay_plan.hpp"
 #include "host/state/utf8.hpp"
 
 #include <fmt/format.h>
@@ -32,7 +34,7 @@ core::result<boost::json::object> deployment_status(state::state_server& server,
     if (!running) return running.error();
     const auto orders = read_pause_orders(server);
     if (!orders) return orders.error();
-    const auto is_selected = [&](const std::string& route) { return names.empty() || std::ranges::count(names, route) != 0; };
+    const auto is_selected = [&](const std::string& route) { return names.empty() || any_selects_route(names, route); };
     std::vector<std::string> known;
     boost::json::array paused;
     for (const auto& [route, order] : *orders) {
@@ -51,7 +53,7 @@ core::result<boost::json::object> deployment_status(state::state_server& server,
         hosts[one.name] = std::move(fields);
     }
     for (const std::string& name : names) {
-        if (hosts.empty() || std::ranges::count(known, name) != 0) continue;
+        if (hosts.empty() || !selected_routes(name, known).empty()) continue;
         return core::failure{core::status::rejected,
                              fmt::format("no running host has the route \"{}\"{}", name, config::did_you_mean(name, known))};
     }
@@ -60,6 +62,19 @@ core::result<boost::json::object> deployment_status(state::state_server& server,
     all["paused"] = std::move(paused);
     all["hosts"] = std::move(hosts);
     return all;
+}
+
+core::result<std::set<std::string>> routes_in_deployment(state::state_server& server, const std::string& selector) {
+    if (!is_route_pattern(selector)) return std::set{selector};
+    const auto current = deployment_status(server, {selector});
+    if (!current) return current.error();
+    std::set<std::string> routes;
+    for (const boost::json::value& route : current->at("paused").as_array()) routes.emplace(route.as_string());
+    for (const auto& one : current->at("hosts").as_object())
+        for (const auto& route : one.value().at("routes").as_object()) routes.emplace(route.key_c_str());
+    for (const std::string& route : std::set{routes}) routes.erase(state::replay_name(route));
+    if (routes.empty()) return core::failure{core::status::rejected, fmt::format("no running host has the route \"{}\"", selector)};
+    return routes;
 }
 
 core::result<std::string> pause_in_deployment(state::state_server& server, const std::string& route, bool is_pause) {

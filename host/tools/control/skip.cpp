@@ -1,6 +1,7 @@
 // mqbridge skip: shows the message that blocks a route, or makes it a dead letter.
 #include "core/text/lenient_json.hpp"
 #include "host/server/exit_code.hpp"
+#include "host/tools/common/route_selection.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/control/commands.hpp"
 
@@ -42,14 +43,17 @@ int skip_message(const skip_options& options) {
         return exit_bad_input;
     }
     const std::string id = options.ids.empty() ? "" : options.ids.front();
-    const boost::json::object request{{"do", "skip"}, {"route", options.route}, {"message_id", id}};
+    const host_client client{options.place, "skip"};
+    const auto route = one_selected_route(client, options.route, "skip");
+    if (!route) return route.error();
+    const boost::json::object request{{"do", "skip"}, {"route", *route}, {"message_id", id}};
     std::string answer;
-    const int code = host_client{options.place, "skip"}.ask(boost::json::serialize(request), answer, patience);
+    const int code = client.ask(boost::json::serialize(request), answer, patience);
     if (code != exit_done) return code;
     if (options.json)
         std::cout << answer << '\n';
     else
-        print_front(options.route, core::lenient::parse(answer));
+        print_front(*route, core::lenient::parse(answer));
     return std::cout.flush() ? exit_done : exit_failed;
 }
 

@@ -2,6 +2,7 @@
 
 #include "core/wall_time.hpp"
 #include "host/config/near_match.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/admin/host_requests.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/routes/table_status.hpp"
@@ -250,16 +251,18 @@ int status_of_host(const host_client& client, const status_options& options) {
 
 bool select_routes(json::object& routes, const std::vector<std::string>& names, const char* command) {
     json::object selected;
+    std::vector<std::string> known;
+    for (const auto& route : routes) known.emplace_back(route.key_c_str());
     for (const std::string& name : names) {
-        if (!routes.contains(name)) {
-            std::vector<std::string> known;
-            for (const auto& route : routes) known.emplace_back(route.key_c_str());
+        const std::vector<std::string> matches = selected_routes(name, known);
+        if (matches.empty()) {
             std::cerr << fmt::format("mqbridge {}: the host has no route \"{}\"{}\n", command, harmless(name),
                                      config::did_you_mean(name, known));
             return false;
         }
-        for (const std::string& key : {name, replay_name(name)})
-            if (const json::value* found = routes.if_contains(key)) selected[key] = *found;
+        for (const std::string& match : matches)
+            for (const std::string& key : {match, replay_name(match)})
+                if (const json::value* found = routes.if_contains(key)) selected[key] = *found;
     }
     routes = std::move(selected);
     return true;

@@ -1,5 +1,6 @@
 #include "host/tools/dlq/dlq_selection.hpp"
 
+#include "host/route_pattern.hpp"
 #include "host/server/plans/state_option.hpp"
 #include "host/server/state/letter_hint.hpp"
 #include "host/state/state_directory.hpp"
@@ -47,7 +48,7 @@ std::optional<std::uint64_t> read_moment(std::string_view text, std::uint64_t no
 core::result<state::letter_filter> read_selection(const letter_selection& which, std::uint64_t now_ns) {
     state::letter_filter out;
     out.ids = which.ids;
-    out.route = which.route;
+    (is_route_pattern(which.route) ? out.route_pattern : out.route) = which.route;
     out.endpoint = which.endpoint;
     out.error = which.error;
     out.limit = which.limit;

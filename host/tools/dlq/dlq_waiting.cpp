@@ -2,6 +2,7 @@
 
 #include "core/text/lenient_json.hpp"
 #include "core/wall_time.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/admin/client.hpp"
 #include "host/server/admin/credential_mask.hpp"
 #include "host/server/admin/host_requests.hpp"
@@ -118,7 +119,7 @@ std::string waits_in_memory(const dlq_waiting_options& options) {
     for (const auto& route : lenient::members(status, "routes")) {
         const std::string name = route.key_c_str();
         const std::uint64_t count = lenient::number(lenient::member(route.value(), "waiting"), "in_memory");
-        if (count == 0 || (!options.filter.route.empty() && options.filter.route != name)) continue;
+        if (count == 0 || (!options.filter.route.empty() && !selects_route(options.filter.route, name))) continue;
         lines += fmt::format(
             "{0}: {1} in the host's memory, unacknowledged and not listed here; see `mqbridge status` and "
             "`mqbridge skip {0}`\n",

@@ -2,6 +2,7 @@
 #include "core/middlewares/changes/change_rules.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
 #include "host/tools/common/files.hpp"
@@ -92,7 +93,8 @@ int explain_resolved(const outline_options& options) {
     std::vector<std::string> names;
     names.reserve(loaded.routes.size());
     for (const config::planned_route& route : loaded.routes) names.push_back(route.definition.name);
-    if (!options.route.empty()) std::erase_if(loaded.routes, [&](const auto& route) { return route.definition.name != options.route; });
+    if (!options.route.empty())
+        std::erase_if(loaded.routes, [&](const auto& route) { return !selects_route(options.route, route.definition.name); });
     if (loaded.routes.empty()) {
         std::cerr << fmt::format("the route \"{}\" does not exist{}\n", options.route, config::did_you_mean(options.route, names));
         return exit_bad_input;

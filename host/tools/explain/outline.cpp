@@ -1,5 +1,6 @@
 // outline: the commands explain and graph.
 #include "host/config/near_match.hpp"
+#include "host/route_pattern.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/tools/common/check_report.hpp"
 #include "host/tools/common/file_extension.hpp"
@@ -25,7 +26,7 @@ int write_outlines(const outline_options& options, const auto& text_of) {
     std::vector<route_outline> all;
     std::vector<std::string> names;
     for (const config::planned_route& one : loaded.routes)
-        if (one.has && (names.emplace_back(one.definition.name) == options.route || options.route.empty()))
+        if (one.has && (selects_route(options.route, names.emplace_back(one.definition.name)) || options.route.empty()))
             all.push_back(outline_of(one, loaded.types, clean));
     if (!all.empty()) return write_text(options.output, text_of(all, loaded.types)) ? exit_done : exit_failed;
     std::cerr << (options.route.empty() ? "no route can be shown, because the plugins that they need are unusable"

@@ -1,6 +1,7 @@
 #include "host/tools/state/checkpoint.hpp"
 
 #include "host/config/near_match.hpp"
+#include "host/route_pattern.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/server/plans/loaded_routes.hpp"
@@ -51,11 +52,14 @@ private:
         std::vector<std::string> names;
         for (const config::planned_route& route : loaded_.routes) {
             names.push_back(route.definition.name);
-            if (options_.routes.empty() || std::ranges::count(options_.routes, names.back()) != 0) selected.push_back(&route);
+            if (options_.routes.empty() || any_selects_route(options_.routes, names.back())) selected.push_back(&route);
         }
         for (const std::string& name : options_.routes)
-            if (std::ranges::count(names, name) == 0)
+            if (host::selected_routes(name, names).empty())
                 throw checkpoint_error(fmt::format("there is no route \"{}\"{}", name, config::did_you_mean(name, names)), exit_bad_input);
+        if (options_.request.action == "set" && selected.size() > 1)
+            throw checkpoint_error(fmt::format("the pattern matches {} routes, but a position belongs to one", selected.size()),
+                                   exit_bad_input);
         return selected;
     }
 

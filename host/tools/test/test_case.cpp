@@ -6,6 +6,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/surface/option_forms.hpp"
 #include "host/config/test_schema.hpp"
+#include "host/route_pattern.hpp"
 #include "host/tools/test/mocks.hpp"
 
 #include <algorithm>
@@ -40,16 +41,23 @@ written_message message_of(const node& written) {
     return message;
 }
 
+// Returns `wanted` itself if it selects no route.
+std::vector<std::string> routes_of_test(const std::string& wanted, const std::vector<config::planned_route>& routes) {
+    std::vector<std::string> names;
+    for (const config::planned_route& one : routes)
+        if (one.feeder.empty() && selects_route(wanted, one.definition.name)) names.push_back(one.definition.name);
+    return names.empty() ? std::vector{wanted} : names;
+}
+
 class test_reader {
 public:
     test_reader(const node& written, std::string path, config::findings& to) : written_(written), path_(std::move(path)), to_(to) {}
 
-    test_case read(const std::vector<config::planned_route>& routes, const config::known_types& types) && {
+    test_case read(const std::string& wanted, const std::vector<config::planned_route>& routes, const config::known_types& types) && {
         out_.name = field_of(written_, "name").text;
         out_.at = written_.at;
         out_.until_ms = number_at(written_, "until_ms", default_until_ms());
         out_.expect = written_.find("expect")->value;
-        const std::string& wanted = field_of(written_, "route").text;
         std::vector<std::string> names;
         const auto written = std::ranges::count(routes, std::string{}, &config::planned_route::feeder);
         for (const config::planned_route& one : routes) {
@@ -229,7 +237,8 @@ std::vector<test_case> read_tests(const config::entry& tests, const std::vector<
         const config::place where{tests.value->items[i]->at, item_path(tests.key, i)};
         const config::node_ptr one = config::normalised_options(tests.value->items[i], *config::test_schema().items, where, to);
         (void)checks.check(*one, *config::test_schema().items, where);
-        if (to.error_count() == before) out.push_back(test_reader{*one, where.path, to}.read(routes, types));
+        for (const std::string& route : routes_of_test(field_of(*one, "route").text, routes))
+            if (to.error_count() == before) out.push_back(test_reader{*one, where.path, to}.read(route, routes, types));
     }
     return out;
 }

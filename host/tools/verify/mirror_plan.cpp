@@ -2,6 +2,7 @@
 
 #include "core/route/component_traits.hpp"
 #include "host/config/near_match.hpp"
+#include "host/route_pattern.hpp"
 #include "host/tools/verify/repeatable_steps.hpp"
 
 #include <fmt/format.h>
@@ -20,7 +21,7 @@ bool is_load_route(const config::planned_route& route) {
     return route.is_enabled && route.has_mirror_output && !contains_endpoints(route.definition.output);
 }
 
-bool is_among(const std::string& name, const std::vector<std::string>& names) { return std::ranges::count(names, name) != 0; }
+bool is_among(const std::string& name, const std::vector<std::string>& names) { return any_selects_route(names, name); }
 
 // Topics may be templates and patterns, so the operator chooses among several captures. Null if there is none.
 const config::planned_route* capture_for(const config::planned_route& load, const loaded_routes& loaded,
@@ -54,12 +55,14 @@ std::string why_no_mirror(const config::planned_route& route) {
            ") is not a mirror that can compare its tables, and no selected route loads one from it (see docs/verify.md)";
 }
 
-const config::planned_route& route_named(const std::string& name, const loaded_routes& loaded) {
+std::vector<const config::planned_route*> routes_named(const std::string& name, const loaded_routes& loaded) {
+    std::vector<const config::planned_route*> selected;
     std::vector<std::string> known;
     for (const config::planned_route& route : loaded.routes) {
-        if (route.definition.name == name) return route;
+        if (selects_route(name, route.definition.name)) selected.push_back(&route);
         known.push_back(route.definition.name);
     }
+    if (!selected.empty()) return selected;
     throw verify_error{"there is no route \"" + name + '"' + config::did_you_mean(name, known)};
 }
 
@@ -114,7 +117,8 @@ std::vector<mirror_routes> select_mirrors(const loaded_routes& loaded, const std
         const auto has_route = [&](const mirror_routes& mirror) { return mirror.capture == &route || mirror.load == &route; };
         if (std::ranges::none_of(mirrors, has_route)) throw verify_error{why_no_mirror(route)};
     };
-    for (const std::string& name : names) require_mirror(route_named(name, loaded));
+    for (const std::string& name : names)
+        for (const config::planned_route* const route : routes_named(name, loaded)) require_mirror(*route);
     // Exit code 0 must not hide a mirror that was left out.
     for (const config::planned_route& route : loaded.routes)
         if (names.empty() && route.is_enabled && route.has_verifiable_input && route.has_mirror_output) require_mirror(route);

@@ -1,4 +1,5 @@
 #include "host/server/exit_code.hpp"
+#include "host/tools/common/route_selection.hpp"
 #include "host/tools/common/terminal.hpp"
 #include "host/tools/watch/commands.hpp"
 
@@ -48,17 +49,19 @@ private:
 int tap(const tap_options& options) {
     using clock = std::chrono::steady_clock;
     const host_client host{options.place, "tap"};
+    const auto route = one_selected_route(host, options.route, "tap");
+    if (!route) return route.error();
     std::string health;
     if (const int code = host.ask(R"({"do":"health"})", health); code != exit_done) return code;
     const boost::json::value states = boost::json::parse(health).at("routes");
-    if (const boost::json::value* const state = states.as_object().if_contains(options.route);
+    if (const boost::json::value* const state = states.as_object().if_contains(*route);
         state != nullptr && *state != "running" && *state != "draining")
         std::cerr << "mqbridge tap: the route's state is " << state->as_string().c_str() << "; waiting for messages\n";
     const clock::time_point began = clock::now();
     clock::time_point second_began = began;
     std::uint64_t left = options.limit, left_this_second = options.rate;
-    boost::json::object request{{"do", "tap"},      {"route", options.route}, {"max_bytes", options.max_bytes},
-                                {"at", options.at}, {"show", options.show},   {"when", options.when}};
+    boost::json::object request{{"do", "tap"},      {"route", *route},      {"max_bytes", options.max_bytes},
+                                {"at", options.at}, {"show", options.show}, {"when", options.when}};
     const bool needs_session = !options.at.empty() || !options.show.empty() || !options.when.empty();
     condition_notices notices;
     while (left > 0 && (options.timeout == 0 || clock::now() - began < std::chrono::duration<double>{options.timeout})) {
