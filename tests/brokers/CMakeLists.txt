@@ -38,6 +38,8 @@ mqb_add_python_test(e2e.broker_pairs brokers/pairs_test.py PLUGINS ${brokers} SH
 mqb_add_python_test(e2e.broker_origins brokers/origins_test.py PLUGINS amqp kafka mqtt nats redis_streams SHARED amqp kafka)
 mqb_add_python_test(e2e.manual_pages brokers/manual_pages_test.py PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(docs.examples ../site/examples.py check $<TARGET_FILE:mqbridge> PLUGINS ${MQB_EVERY_PLUGIN})
+mqb_add_python_test(e2e.manual_advice brokers/manual_pages_test.py advice PLUGINS ${MQB_EVERY_PLUGIN} CONFIGURATIONS long)
+mqb_add_python_test(docs.advice ../site/advice.py check $<TARGET_FILE:mqbridge> PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(docs.options ../site/option_tables.py check $<TARGET_FILE:mqbridge> "${PROJECT_SOURCE_DIR}/docs" PLUGINS ${MQB_EVERY_PLUGIN})
 mqb_add_python_test(e2e.gallery brokers/gallery_test.py PLUGINS ${MQB_EVERY_PLUGIN} SHARED amqp amqp1) # it freezes its Kafka
 mqb_add_python_test(e2e.everyday_tasks brokers/everyday_tasks_test.py

@@ -1,4 +1,7 @@
-"""Runs each page of the manual's parts Start and Tasks on real servers. Arguments that end in .md select pages."""
+"""Runs each page of the manual's parts Start and Tasks on real servers. Arguments that end in .md select pages.
+
+A page without servers runs again with its advice applied. With the argument `advice`, every page runs only in that form.
+"""
 
 import json
 import pathlib
@@ -9,7 +12,7 @@ import confluent_kafka
 import databases
 import page_runner
 import servers
-from page_runner import ROOT, page_blocks
+from page_runner import ROOT, page_advice, page_blocks
 
 # Pages use the same names for topics and tables, so each gets new servers.
 SERVERS = {
@@ -45,8 +48,8 @@ class Pages(page_runner.Case):
             server.client("s3").create_bucket(Bucket="archive")
             self.environment |= {"AWS_ACCESS_KEY_ID": server.login["access_key"], "AWS_SECRET_ACCESS_KEY": server.login["secret_key"]}
 
-    def run_page(self, path):
-        page = page_blocks.parse_page(path)
+    def run_page(self, page):
+        path = page.path
         if test := page.markers.get("run by"):
             self.assertIn(path.name, (ROOT / test).read_text(), f"{test} does not read {path}")
             return
@@ -66,13 +69,18 @@ class Pages(page_runner.Case):
 
 def main():
     pages = [pathlib.Path(word).resolve() for word in sys.argv if word.endswith(".md")]
-    sys.argv = [word for word in sys.argv if not word.endswith(".md")]
+    only_advice = "advice" in sys.argv
+    sys.argv = [word for word in sys.argv if not word.endswith(".md") and word != "advice"]
     for part in () if pages else ("Start", "Tasks"):
         listed = [page for page in page_blocks.pages_of_part(part) if page.is_relative_to(ROOT / "docs")]
         assert listed, f"docs/README.md lists no page under {part}"
         pages += listed
-    for page in pages:
-        setattr(Pages, "test_" + page.stem.replace("-", "_"), lambda self, page=page: self.run_page(page))
+    for page in map(page_blocks.parse_page, pages):
+        name = "test_" + page.path.stem.replace("-", "_")
+        if not only_advice:
+            setattr(Pages, name, lambda self, page=page: self.run_page(page))
+        if (only_advice or "servers" not in page.markers) and (advised := page_advice.with_advice(page)):
+            setattr(Pages, name + "_with_its_advice", lambda self, page=advised: self.run_page(page))
     bridge.main()
 
 

@@ -17,6 +17,7 @@ import servers
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "site"))
 
+import page_advice  # noqa: E402, F401
 import page_blocks  # noqa: E402
 
 BASH = ["bash", "-a", "-e", "-o", "pipefail", "-c"]
