@@ -59,6 +59,10 @@ class WithoutSecrets(bridge.Case):
         done = self.check('r: {input: {mqtt: {url: "${CI_A}", topic: t}}, output: {mqtt: {url: "${CI_B}", topic: t}}}')
         self.assertEqual(done.returncode, 0, done.stderr)
 
+    def test_a_key_that_the_plugin_checks_may_be_absent(self):
+        done = self.check('r: {input: {file: {path: "${CI_IN}"}}, output: {file: {path: out.jsonl, encryption: {key: "${file:absent}"}}}}')
+        self.assertEqual(done.returncode, 0, done.stderr)
+
     def test_a_variable_that_is_set_is_checked(self):
         done = self.check(ROUTE.replace("${CI_QOS}", "${HOME}"))
         self.assertEqual(done.returncode, 2)

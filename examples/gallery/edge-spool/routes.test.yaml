@@ -8,8 +8,15 @@ tests:
       settled: [unsettled]
   - name: after an outage the readings arrive in order
     route: collect_buffer
-    input: &readings [payload: {n: 1}, payload: {n: 2}, payload: {n: 3}]
+    input:
+      - {payload: {n: 1}, metadata: &origin {mqb.src.mqtt_topic: sensors/a}}
+      - {payload: {n: 2}, metadata: *origin}
+      - {payload: {n: 3}, metadata: *origin}
     mocks:
       output: [{fail: retryable, times: 100}]
     expect:
-      sent: {output: *readings}
+      sent:
+        output:
+          - {payload: {n: 1}, rendered: {key: sensors/a}}
+          - {payload: {n: 2}}
+          - {payload: {n: 3}}

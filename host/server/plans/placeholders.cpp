@@ -134,6 +134,7 @@ private:
     // A shared part has another path where it is used, but keeps its line.
     [[nodiscard]] bool is_about_value(const config::finding& found) const {
         const auto is_there = [&](const config::absent_use& use) {
+            if (config::joined(found.path, found.text).starts_with(use.path + ':')) return true;  // a plugin's text names the option
             return found.path == use.path || (found.at.line == use.at.line && last_key_of(found.path) == last_key_of(use.path));
         };
         return std::ranges::any_of(value_.uses, is_there) || found.text.contains('"' + value_.placeholder + "\" is not");
