@@ -1,67 +1,52 @@
 #include "host/config/equivalents.hpp"
 
+#include "core/text/lenient_json.hpp"
+#include "host/config/near_match.hpp"
+
+#include <mqb/base/text.hpp>
+
+#include <boost/json/parse.hpp>
+
 #include <algorithm>
+#include <ranges>
 
 namespace mqb::config {
 
+extern const std::string_view equivalents_json;
+
 namespace {
 
-struct equivalent {
-    std::string_view names;  // separated by spaces
-    std::string_view replacement;
+const boost::json::object& equivalents_of(std::string_view section) {
+    static const boost::json::value table = boost::json::parse(equivalents_json);
+    return core::lenient::members(table, section);
+}
 
-    [[nodiscard]] bool covers(std::string_view name) const {
-        const std::string padded = ' ' + std::string{names} + ' ';
-        return padded.find(' ' + std::string{name} + ' ') != std::string::npos;
-    }
-};
+std::string without_spelling(std::string_view name) {
+    std::string word = base::lower_case(name);
+    std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == '.'; });
+    return word;
+}
 
-constexpr equivalent endpoint_equivalents[] = {
-    {"stdin stdout console", R"(file: {path: "-", format: lines})"},
-    {"csv", "file: {path: FILE, format: csv}"},
-    {"drop blackhole", "null: {}"},
-    {"generate demo_logs cron schedule", R"("timer" or "static")"},
-    {"broker fan_in fan_out", R"("fanout" for several outputs, and "fanin" for several inputs)"},
-    {"fallback", R"(a "dlq" step on the output)"},
-    {"inproc", R"("memory")"},
-    {"resource", R"("ref")"},
-    {"sync_response", R"("response")"},
-    {"steps", R"("steps" beside the type of an endpoint, or on the route)"},
-};
+bool is_among(std::string_view name, std::string_view spaced_names) {
+    const std::string word = without_spelling(name);
+    const auto is_same = [&](const auto& other) { return without_spelling(std::string_view{other}) == word; };
+    return std::ranges::any_of(std::views::split(spaced_names, ' '), is_same);
+}
 
-constexpr equivalent middleware_equivalents[] = {
-    {"mapping mutation bloblang remap jq jmespath map", R"("transform")"},
-    {"dedupe dedup", R"("deduplication")"},
-    {"rate_limit throttle", R"("limiter")"},
-    {"logger logging print debug", R"("log")"},
-    {"log_to_metric counter gauge histogram prometheus", R"("metric")"},
-    {"sleep", R"("delay")"},
-    {"compress decompress", R"("compression")"},
-    {"encrypt decrypt", R"("encryption")"},
-    {"unarchive", R"("split")"},
-    {"archive", R"("pack")"},
-    {"batch batching", R"("buffer")"},
-    {"branch enrich", R"("lookup")"},
-    {"switch route", R"(the output "switch")"},
-    {"schema_registry_decode schema_registry_encode", R"("schema_registry")"},
-};
+// For a section whose values are the lists.
+std::vector<std::string> keys_that_list(std::string_view section, std::string_view name) {
+    std::vector<std::string> keys;
+    for (const auto& row : equivalents_of(section))
+        if (is_among(name, row.value().as_string())) keys.emplace_back(row.key());
+    return keys;
+}
 
-// The first row whose replacement is a known key applies.
-constexpr equivalent key_equivalents[] = {
-    {"middlewares middleware pipeline processors transforms filter transform", "steps"},
-    {"source sources from inputs", "input"},
-    {"sink sinks to destination outputs", "output"},
-    {"threads workers", "concurrency"},
-    {"consumer_group group group.id", "group_id"},
-    {"consumer_group group_id group.id durable_name", "group"},
-    {"consumer_group group group_id durable_name", "durable"},
-    {"auto_offset_reset auto.offset.reset start_from_oldest read_from", "start"},
-    {"topic topics", "subject"},
-    {"paths include filename", "path"},
-    {"codec scanner", "format"},
-    {"user", "username"},
-    {"verb", "method"},
-};
+// For a section whose keys are the lists.
+std::string text_for(std::string_view section, std::string_view name) {
+    for (const auto& row : equivalents_of(section))
+        if (is_among(name, row.key())) return std::string{row.value().as_string()};
+    return {};
+}
 
 }  // namespace
 
@@ -71,22 +56,31 @@ std::string unknown_type_text(std::string_view kind, std::string_view name, std:
     if (kind == "middleware" && (name == "metrics" || name == "parallel"))
         return "is a retired step that had no effect; remove it" +
                std::string{name == "metrics" ? R"(, or use the step "metric" to count by content)" : ""};
-    std::span<const equivalent> table;
-    if (kind == "endpoint") table = endpoint_equivalents;
-    if (kind == "middleware") table = middleware_equivalents;
-    for (const equivalent& row : table)
-        if (row.covers(name))
-            return "no plugin offers the " + std::string{kind} + " \"" + std::string{name} + "\"; use " + std::string{row.replacement};
-    return fallback;
+    const std::string replacement = text_for(kind, name);
+    if (replacement.empty()) return fallback;
+    return "no plugin offers the " + std::string{kind} + " \"" + std::string{name} + "\"; use " + replacement;
 }
 
-std::string equivalent_key_hint(std::string_view key, std::span<const std::string> known) {
-    for (const equivalent& row : key_equivalents) {
-        if (!row.covers(key) || std::ranges::find(known, row.replacement) == known.end()) continue;
-        if (row.replacement == "steps") return R"( (list them under "steps", which runs from top to bottom))";
-        return " (did you mean \"" + std::string{row.replacement} + "\"?)";
-    }
-    return {};
+std::vector<std::string> equivalent_names(std::string_view key) { return keys_that_list("names", key); }
+
+std::vector<std::string> equivalent_values(std::string_view value) { return keys_that_list("values", value); }
+
+std::string why_unneeded(std::string_view key) { return text_for("unneeded", key); }
+
+std::string key_hint(std::string_view key, std::span<const std::string> known) {
+    for (const std::string& name : equivalent_names(key))
+        if (std::ranges::contains(known, name)) return " (did you mean \"" + name + "\"?)";
+    return did_you_mean(key, known);
+}
+
+bool is_listed(std::string_view list, std::string_view word) { return is_among(word, equivalents_of("words").at(list).as_string()); }
+
+bool has_listed_word(std::string_view list, std::string_view name) {
+    std::string words{name};
+    std::ranges::replace_if(
+        words, [](char c) { return !base::is_alphanumeric(c); }, ' ');
+    const auto is_in_list = [&](const auto& word) { return is_listed(list, std::string_view{word}); };
+    return is_listed(list, name) || std::ranges::any_of(std::views::split(words, ' '), is_in_list);
 }
 
 }  // namespace mqb::config

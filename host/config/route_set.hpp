@@ -36,5 +36,8 @@ using route_namer = std::function<void(route_set&)>;
                                          findings& to, std::vector<std::string>& secrets, dialect spoken = dialect::automatic,
                                          mq_bridge_form form = mq_bridge_form::program, const std::string& lone_route = "route",
                                          const route_namer& rename = {});
+// The same of documents that have been read. A null stands for a file that could not be.
+[[nodiscard]] route_set read_route_trees(const std::vector<std::string>& names, const std::vector<node_ptr>& roots, const environment& from,
+                                         findings& to, std::vector<std::string>& secrets, dialect spoken);
 
 }  // namespace mqb::config

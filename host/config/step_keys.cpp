@@ -2,8 +2,7 @@
 
 #include "core/expressions/program.hpp"
 #include "core/route/component_traits.hpp"
-#include "host/config/near_match.hpp"
-#include "host/config/syntax_hints.hpp"
+#include "host/config/equivalents.hpp"
 #include "host/config/text_place.hpp"
 
 #include <algorithm>
@@ -32,7 +31,7 @@ bool check_step_name(const entry& name, const std::string& path, findings& to) {
 bool check_step_condition(const entry& when, const std::string& path, findings& to) {
     const node& source = *when.value;
     if (source.what != shape::scalar || source.text.empty()) {
-        to.error(when.at, path, R"(must be an expression, such as "total > 100")");
+        to.error(when.at, path, R"(must be an expression, such as "total > 100")", finding_code::wrong_shape);
         return false;
     }
     const auto condition = core::expressions::compile(source.text, core::expressions::purpose::filter);
@@ -72,19 +71,14 @@ const entry* type_of_step(const node& item, const std::string& path, findings& t
     if (types.size() == 1) return types.front();
     static const std::array<std::string, 3> known{"name", "when", "on_error"};
     for (const entry* const candidate : types) {
-        const bool is_condition = candidate->key == "if" || candidate->key == "condition";
-        const std::string hint = is_condition ? R"( (did you mean "when"?))" : did_you_mean(candidate->key, known);
+        const std::string hint = key_hint(candidate->key, known);
         if (hint.empty()) continue;
-        to.error(candidate->at, joined(path, candidate->key), "unknown key" + hint);
-        return nullptr;
-    }
-    if (std::string advice = indentation_advice(types); !advice.empty()) {
-        to.error(types[1]->at, path, std::move(advice));
+        to.error(candidate->at, joined(path, candidate->key), "unknown key" + hint, finding_code::wrong_shape);
         return nullptr;
     }
     std::string text = "must be a map with one key, the type of the step";
     if (!item.entries.empty()) text += R"(; only "name", "when" and "on_error" can stand beside it, so indent its options under it)";
-    to.error(item.at, path, std::move(text));
+    to.error(item.at, path, std::move(text), finding_code::wrong_shape);
     return nullptr;
 }
 

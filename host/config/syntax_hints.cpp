@@ -107,17 +107,4 @@ bool is_cut_by_comment(std::string_view scalar, std::string_view source) {
     return is_in_brackets || is_in_single_quotes || count('"') % 2 == 1;
 }
 
-std::string indentation_advice(std::span<const entry* const> keys) {
-    if (keys.empty() || keys.front()->value->what != shape::null) return {};
-    const auto options = keys.subspan(1);
-    const auto is_plain = [](const entry* key) { return key->value->what == shape::scalar || key->value->what == shape::list; };
-    if (std::ranges::none_of(options, is_plain)) return {};
-    std::string names;
-    for (const entry* const option : options) {
-        if (!names.empty()) names += option == options.back() ? " and " : ", ";
-        names += '"' + option->key + '"';
-    }
-    return "indent " + names + " under \"" + keys.front()->key + "\", which has no options as it is written";
-}
-
 }  // namespace mqb::config

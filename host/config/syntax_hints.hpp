@@ -4,7 +4,6 @@
 #include "host/config/tree_builder.hpp"
 
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -21,9 +20,5 @@ namespace mqb::config {
 
 // Whether a comment starts inside the brackets or quotes of an unquoted scalar. `source` is the file from the scalar on.
 [[nodiscard]] bool is_cut_by_comment(std::string_view scalar, std::string_view source);
-
-// For a map that takes one type with its options. If the type has no value and is followed by what looks like options, this is the
-// advice to indent them; otherwise it is empty. `keys` leaves out those that may stand beside a type.
-[[nodiscard]] std::string indentation_advice(std::span<const entry* const> keys);
 
 }  // namespace mqb::config

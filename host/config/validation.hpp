@@ -72,7 +72,7 @@ private:
     bool is_within_bounds(double about, const schema& against, position at, const place& where);
     std::string number(const node& value, const schema& against, const place& where);
     std::string wrong_type(const node& value, const schema& against, const place& where);
-    void unknown_key(const node& map, const entry& given, const schema& against, const place& where);
+    void unknown_key(const entry& given, const schema& against, const place& where);
     const entry* pick(const node& value, const property& wanted, const place& where);
 
     findings& to_;

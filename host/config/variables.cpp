@@ -7,6 +7,7 @@
 #include "host/config/near_match.hpp"
 #include "host/config/rotated_secrets.hpp"
 #include "host/config/secret_file.hpp"
+#include "host/config/surface/option_tree.hpp"
 #include "host/config/url_password.hpp"
 
 #include <mqb/base/text.hpp>
@@ -187,9 +188,14 @@ private:
                                    "the password in the URL refers to a variable that is not set; export it, or write a literal $ as %24");
                 else
                     is_good &= put(named, rest.substr(0, end + 1), *made, path);
+                // The rest of the file is checked as if the advice had been followed.
+                if (std::string ours = named.is_valid ? "" : as_our_template(text); !ours.empty())
+                    return scalar(with_text(from, std::move(ours)), path);
+            } else if (const std::string_view name = name_at(rest.substr(1)); refuse_bare_name(*from, dollar, path) && is_set(name)) {
+                is_good &= put({{}, name, {}, true}, rest, *made, path);
+                at += name.size();
             } else {
                 made->text += '$';
-                check_bare_name(*from, dollar, path);
             }
         }
         // The validation cannot tell the text of the file from that of the variables.
@@ -325,26 +331,27 @@ private:
         const bool is_token = name == "payload" || name == "metadata" || name == "message" || name == "gen" || name == "expr";
         const bool is_variable = std::ranges::none_of(name, base::is_lower) || is_set(name);
         if (is_token || (!is_variable && !is_listed("secret_store", name))) return;
-        std::string text = std::format(R"("${{{}:…}}" is not expanded; )", name);
-        if (is_variable && what.name.starts_with('?'))
-            text += std::format(R"(write "${{{}}}", which is an error if the variable is not set)", name);
-        else if (is_variable)
-            text += std::format(R"(write "${{{}:-…}}" for a variable with a default)", name);
-        else
-            text += R"(put the secret into a file or a variable, and write "${file:PATH}" or "${NAME}")";
+        std::string text = std::format(R"(the default of a variable follows ":-"; write "${{{}:-…}}")", name);
+        if (what.name.starts_with('?')) text = std::format(R"(a variable without a default is always required; write "${{{}}}")", name);
+        if (!is_variable)
+            text = std::format(R"(the secret store "{}" is not supported; put the secret into a file or a variable, and write {})", name,
+                               R"("${file:PATH}" or "${NAME}")");
         if (has_listed_word("free_text", option_of(path))) return to_.warning(value.at, path, std::move(text));
         report_foreign(value, path, text + R"(, or "$${" for a literal "${")");
     }
 
-    // For a `$` without braces.
-    void check_bare_name(const node& value, std::size_t dollar, const std::string& path) {
+    // For a `$` without braces. True after an error.
+    bool refuse_bare_name(const node& value, std::size_t dollar, const std::string& path) {
         const std::string name{name_at(std::string_view{value.text}.substr(dollar + 1))};
-        if (name.empty()) return;
-        std::string error = bare_variable_error(value.text, dollar, is_set(name), option_of(path));
-        if (!error.empty() && of_foreign_syntax_ == severity::error) return report_foreign(value, path, std::move(error));
-        if (!is_set(name)) return;
-        to_.warning(value.at, path,
-                    "\"$" + name + "\" is not expanded, although " + name + " is set; write \"${" + name + "}\" to use the variable");
+        if (name.empty()) return false;
+        const std::size_t errors = to_.error_count();
+        if (of_foreign_syntax_ == severity::error)
+            report_foreign(value, path, bare_variable_error(value.text, dollar, is_set(name), option_of(path)));
+        if (to_.error_count() != errors) return true;
+        if (is_set(name))
+            to_.warning(value.at, path,
+                        "\"$" + name + "\" is not expanded, although " + name + " is set; write \"${" + name + "}\" to use the variable");
+        return false;
     }
 
     std::string near(const std::string& name) const {

@@ -21,7 +21,8 @@ inline constexpr std::size_t most_expanded_bytes = 16u << 20;  // of one route f
 
 // The same tree with its variables replaced; nodes without one are shared. `env_vars` (or `envVars`) at the top of `root`, whose
 // path is `path`, is the second source of names. Contents of files are secrets. `${meta:k}` becomes `${metadata:k}`.
+// `of_foreign_syntax` applies to the variables of other tools, such as `$NAME`.
 [[nodiscard]] node_ptr expand_variables(const node_ptr& root, std::string_view path, const environment& from, findings& to,
-                                        std::vector<std::string>& secrets);
+                                        std::vector<std::string>& secrets, severity of_foreign_syntax = severity::error);
 
 }  // namespace mqb::config

@@ -18,7 +18,7 @@ BAD = {
     'r:\n  input: "file://x"\n' + OUT: "f.yaml:3:12: routes.r.input: an endpoint must be a map",
     "r:\n" + IN + "  output: {fiel: {path: y}}\n": "f.yaml:4:14: routes.r.output.fiel: ",
     "r:\n  input: {null: {}}\n" + OUT: 'f.yaml:3:13: routes.r.input.null: "null" cannot be used on an input',
-    "r:\n  input: {file: {path: x.txt}\n" + OUT: "f.yaml:4:",
+    "r:\n  input: {file: {path: x.txt}\n" + OUT: "f.yaml:3:5: a closing } is missing",
     "r:\n  input: {file: {path: x, format: csv, csv: {header: false}}}\n" + OUT: "f.yaml:3:42: routes.r.input.file.csv: ",
     "r:\n  require: [effectively_once]\n" + IN + OUT: "f.yaml:3:15: routes.r.require: requires effectively_once",
 }

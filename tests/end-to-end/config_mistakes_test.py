@@ -104,9 +104,9 @@ class Syntax(Case):
             ("r.yaml", "```yaml\nr: {}\n```\n", "1:1", "Markdown code fence"),
             ("r.json", '{"r": {"batch_size": NaN}}', "1:22", "does not allow NaN"),
             ("r.yaml", "r:\n\u00a0\u00a0input: {static: x}\n", "2:1", "no-break space"),
-            ("r.yaml", "r: {input: {file: {path: ${IN}}}}\n", "1:27", "needs quotes"),
-            ("r.yaml", "r: {input: {file: {path: *.csv}}}\n", "1:26", "put the value in quotes"),
-            ("r.yaml", "r:\n  description: @home\n", "2:16", "starts with @ needs quotes"),
+            ("r.yaml", "r: {input: {file: {path: ${IN}}}}\n", "1:27", "in quotes"),
+            ("r.yaml", "r: {input: {file: {path: *.csv}}}\n", "1:26", "put the whole value in quotes"),
+            ("r.yaml", "r:\n  description: @home\n", "2:16", "put the whole value in quotes"),
             ("r.yaml", "r:\n  description: note: x\n", "2:20", "in quotes"),
             ("r.yaml", 'r:\n  description: "C:\\data"\n', "2:21", "single quotes"),
             ("r.yaml", 'r:\n  description: "a" == b\n', "2:20", "put the whole value in quotes"),
@@ -187,7 +187,7 @@ class Kafka(Case):
 
     def test_familiar_keys_point_to_their_place(self):
         for key in ("bootstrap_servers", "bootstrap.servers", "host"):
-            self.assertIn(f'{key}: unknown key (the server address goes in "url")\n', self.kafka(2, **{key: "x"}).stderr)
+            self.assertIn(f'{key}: unknown key (did you mean "url"?)\n', self.kafka(2, **{key: "x"}).stderr)
         self.assertIn("(client properties go in consumer_options or producer_options)", self.kafka(2, **{"fetch.min.bytes": 1}).stderr)
 
     def test_an_alias_takes_a_list_like_its_option(self):

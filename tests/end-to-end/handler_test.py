@@ -110,7 +110,7 @@ class Handler(bridge.Case):
                            ("handler: {config: {}}", "3:5: routes.r.handler.name: missing"),
                            ("handler: {name: errand, config: {makr: x}}", '3:38: routes.r.handler.config.makr: unknown key (did you mean "mark"?)'),
                            ("handler: {name: errand, conf: {}}", '3:29: routes.r.handler.conf: unknown key (did you mean "config"?)'),
-                           ("handler: errand", '3:14: routes.r.handler: "errand" is not valid here; expected map')]:
+                           ("handler: errand", '3:14: routes.r.handler: takes a map of options; put this value under "name"')]:
             with self.subTest(keys):
                 self.write_routes(f"r:\n  {keys}\n  input: {{file: {{path: in.txt}}}}\n  output: {{null: {{}}}}\n")
                 done = self.bridge("check", "routes.yaml")

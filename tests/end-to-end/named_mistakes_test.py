@@ -18,7 +18,7 @@ class Mistakes(bridge.Case):
     def test_options_level_with_their_type_give_one_error(self):
         for route, advice in (
             (INPUT + "output:\n  file:\n  path: a\n  format: csv\n", 'r.yaml:4:3: output: indent "path" and "format" under "file"'),
-            (INPUT + "output:\n  fanout:\n    - file:\n      path: a\n", 'output.fanout[0]: indent "path" under "file"'),
+            (INPUT + "output:\n  fanout:\n    - file:\n      path: a.csv\n", 'output.fanout[0]: indent "path" under "file"'),
             (INPUT + OUTPUT + "steps:\n  - name: a\n    retry:\n    max_attempts: 3\n", 'steps[0]: indent "max_attempts" under "retry"'),
         ):
             with self.subTest(advice):
@@ -27,15 +27,15 @@ class Mistakes(bridge.Case):
 
     def test_a_key_level_with_its_map_is_to_be_indented(self):
         for route, advice in (
-            (INPUT + "output:\nfile: {path: a}\n", 'file: unknown key; indent it under "output"'),
-            (INPUT + OUTPUT + "dead_letters:\nmax_age: 1d\n", 'max_age: unknown key; indent it under "dead_letters"'),
-            (INPUT + "output:\n  file:\n    path: a.csv\n    csv:\n    nested: json\n", 'nested: unknown key; indent it under "csv"'),
+            (INPUT + "output:\nfile: {path: a.csv}\n", 'file: indent "file" under "output"'),
+            (INPUT + OUTPUT + "dead_letters:\nmax_age: 1d\n", 'max_age: indent "max_age" under "dead_letters"'),
+            (INPUT + "output:\n  file:\n    path: a.csv\n    csv:\n    nested: json\n", 'nested: indent "nested" under "csv"'),
         ):
             with self.subTest(advice):
                 self.assertIn(advice, "\n".join(self.errors(route)))
 
     def test_a_second_type_names_the_list_of_steps(self):
-        (error,) = self.errors(INPUT + "output:\n  file: {path: a, format: jsonl}\n  fsync: batch\n")
+        (error,) = self.errors(INPUT + "output:\n  file: {path: a, format: jsonl}\n  colour: red\n")
         self.assertIn('optionally, "steps"; if one is an option, indent it under the type', error)
 
     def test_a_mode_of_an_endpoint_points_to_that_endpoint(self):

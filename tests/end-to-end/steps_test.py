@@ -96,10 +96,10 @@ class Diagnostics(StepsCase):
             (route(input=SOURCE | {"steps": [RETRY, LARGE]}), 'input.steps[0].retry: "retry" cannot be used on an input'),
             (route(output={"steps": [LARGE]}), 'use "steps" beside the type of an endpoint'),
             (route(steps=LARGE), "steps: must be a list"),
-            ("input: {static: x}\nsteps:\n  - filter: a\n  - retry\noutput: null\n", "r.yaml:4:5: steps[1]: must be a map with one key"),
+            ("input: {static: x}\nsteps:\n  - filter: a\n  - retry\noutput: null\n", "r.yaml:4:5: steps[1]: a type is a key"),
         ):
             with self.subTest(text):
-                (line,) = self.diagnostics(document, 2).splitlines()
+                (line,) = [line for line in self.diagnostics(document, 2).splitlines() if line.startswith("r.yaml")]
                 self.assertIn(text, line)
 
     def test_a_dlq_below_a_retry_warns(self):
@@ -166,8 +166,8 @@ class OtherTools(StepsCase):
             (route(input={"nats_jetstream": {}}), "did you mean nats?"),
             (route(output={"sql_insert": {}}), "sqlx?"),
             (route(input=SOURCE | {"steps": [{"bloblang": "a"}]}), 'use "transform"'),
-            (route(pipeline={"processors": []}), 'under "steps"'),
-            (route(input=SOURCE | {"processors": []}), 'under "steps"'),
+            (route(pipeline={"processors": []}), 'did you mean "steps"?'),
+            (route(input=SOURCE | {"processors": []}), 'did you mean "steps"?'),
             ({"sources": {"a": {"type": "stdin"}}}, 'did you mean "input"?'),
             (route(input={"kafka": {"url": "127.0.0.1", "consumer_group": "g"}}), 'did you mean "group"?'),
         ):

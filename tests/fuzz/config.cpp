@@ -2,6 +2,7 @@
 // the file and a text on its line; the same file gives the same findings.
 #include "host/config/fake_types.hpp"
 #include "host/config/plan.hpp"
+#include "host/config/repair/repair.hpp"
 
 #include <cstdint>
 #include <cstdlib>
@@ -25,6 +26,20 @@ std::vector<std::string> findings_of(const std::string& text) {
     return lines;
 }
 
+// The search for fixes never makes an invalid file pass.
+void search_for_fixes(const std::string& text) {
+    static const known_types types = fakes::make_types();
+    const auto check = [](const route_set& set, findings& found, std::vector<std::string>& secrets) {
+        (void)plan_routes(set, types, found, secrets);
+    };
+    findings found;
+    std::vector<std::string> secrets;
+    check(read_route_texts({{"f.yaml", text}}, {}, found, secrets), found, secrets);
+    if (!found.has_errors()) return;
+    repair::explain_errors({{"f.yaml", text}}, {{}, dialect::automatic, check, &types}, found, secrets);
+    if (!found.has_errors()) std::abort();
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -34,5 +49,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const std::string& line : lines)
         if (!line.starts_with("f.")) std::abort();
     if (lines != findings_of(text)) std::abort();
+    if (size % 32 == 0 && size < 1024) search_for_fixes(text);  // it checks many versions of the file
     return 0;
 }

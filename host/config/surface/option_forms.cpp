@@ -1,6 +1,7 @@
 #include "host/config/surface/option_forms.hpp"
 
 #include "core/registry.hpp"
+#include "host/config/foreign_syntax.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/surface/name_adapter.hpp"
 #include "host/config/surface/option_tree.hpp"
@@ -30,6 +31,7 @@ void expand_tls(node& map, const schema& against) {
 
 node_ptr field_token(const node_ptr& value) {
     if (value->what != shape::scalar || value->text.empty() || value->text.find("${") != std::string::npos) return value;
+    if (!foreign_template_error(value->text, {"", true}).empty()) return value;  // the validation refuses it
     return with_text(value, "${payload:" + value->text + '}');
 }
 

@@ -1,7 +1,6 @@
 #include "host/server/services/load_services.hpp"
 
 #include "host/config/surface/option_forms.hpp"
-#include "host/config/syntax_hints.hpp"
 #include "host/loading/table_users.hpp"
 #include "host/server/services/plugin_state_server.hpp"
 
@@ -77,9 +76,9 @@ public:
             }
         }
         if (types.size() != 1) {
-            std::string text = config::indentation_advice(types);
-            if (text.empty()) text = "expected the name of one coordinator with its options, and optionally lease_seconds and balance";
-            found_.error(given.where.at, given.where.path, std::move(text));
+            found_.error(types.empty() ? given.where.at : types[1]->at, given.where.path,
+                         "expected the name of one coordinator with its options, and optionally lease_seconds and balance",
+                         config::finding_code::wrong_shape);
             return nullptr;
         }
         const config::entry& type = *types.front();

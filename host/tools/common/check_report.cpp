@@ -32,7 +32,8 @@ std::string finding_json(const config::finding& f, const scrubber& clean) {
     const auto number = [&](std::uint32_t n) { return f.at.line == 0 ? std::string{"null"} : std::to_string(n); };
     return '{' + member("severity", f.how == config::severity::error ? "\"error\"" : "\"warning\"", true) +
            member("file", json_string(f.file)) + member("line", number(f.at.line)) + member("column", number(f.at.column)) +
-           member("path", json_string(f.path)) + member("text", json_string(clean.clean(f.text))) + '}';
+           member("path", json_string(f.path)) + member("text", json_string(clean.clean(f.text))) +
+           (f.excerpt.empty() ? "" : member("excerpt", json_string(clean.clean(f.excerpt)))) + '}';
 }
 
 std::string route_json(const config::planned_route& r, const scrubber& clean) {

@@ -1,0 +1,37 @@
+// Finds the templates, variables and wildcards of other tools in the values of options, and writes those values in our syntax.
+#pragma once
+
+#include "host/config/endpoint_shape.hpp"
+#include "host/config/finding.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace mqb::core {
+struct component_description;
+}
+
+namespace mqb::config {
+
+// The text with our tokens in place of `{{ id }}`, `%{id}` and `${! this.id }`. Empty if it has none, or one without an equivalent.
+[[nodiscard]] std::string as_our_template(std::string_view text);
+// The same for an expression, which takes no tokens at all: `${payload:total} > 1` becomes `total > 1`.
+[[nodiscard]] std::string as_our_expression(std::string_view text);
+
+struct text_option {
+    std::string_view name;  // or a path of keys that ends with it
+    bool takes_template = false;
+    bool is_secret = false;
+};
+
+// Each returns the error, or nothing. Code, payloads and secrets can contain anything.
+[[nodiscard]] std::string foreign_template_error(std::string_view text, const text_option& option);
+// `text` is as written, and has a `$` without braces at `offset`.
+[[nodiscard]] std::string bare_variable_error(std::string_view text, std::size_t offset, bool is_set, std::string_view option);
+
+// Checks the options that the component lists under `wildcards` in its surface.
+void refuse_foreign_wildcards(const typed_config& component, const core::component_description& description, findings& to);
+// Warns if a component reads `meta.KEY` where the input of its route offers `mqb.src.KEY`.
+void warn_of_foreign_metadata(const typed_config& component, const core::component_description& input, findings& to);
+
+}  // namespace mqb::config

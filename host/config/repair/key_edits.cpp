@@ -1,0 +1,165 @@
+#include "host/config/repair/key_edits.hpp"
+
+#include "host/config/equivalents.hpp"
+#include "host/config/near_match.hpp"
+#include "host/config/repair/move_edits.hpp"
+#include "host/config/repair/place_schema.hpp"
+#include "host/config/repair/value_edits.hpp"
+#include "host/config/settings.hpp"
+#include "host/config/surface/option_tree.hpp"
+#include "host/config/surface/vocabulary.hpp"
+
+#include <mqb/base/text.hpp>
+
+#include <algorithm>
+#include <format>
+
+namespace mqb::config::repair {
+
+namespace {
+
+// The name that an error proposes. Only the search for plugins knows the names of all types.
+std::string proposed_name(std::string_view error) {
+    for (const std::string_view phrase : {"did you mean ", "; use "}) {
+        const std::size_t at = error.find(phrase);
+        if (at == std::string_view::npos) continue;
+        const std::string_view rest = error.substr(at + phrase.size());
+        return std::string{base::trim(rest.substr(0, rest.find_first_of("? ,")), "\"")};
+    }
+    return {};
+}
+
+// Splits `timeout_ms` into its name and the unit of its value.
+std::pair<std::string, std::string> name_and_unit(const std::string& key) {
+    const std::size_t cut = key.find_last_of("_.");
+    const std::string last = cut == std::string::npos ? std::string{} : key.substr(cut + 1);
+    if (last == "ms" || last == "millis") return {key.substr(0, cut), "ms"};
+    if (last == "secs" || last == "seconds" || last == "sec") return {key.substr(0, cut), "s"};
+    return {key, ""};
+}
+
+std::vector<std::string> possible_names(const trail& way, const finding& error, const known_types& types) {
+    const std::string key{way.back().key()};
+    const auto [stem, unit] = name_and_unit(key);
+    std::vector<std::string> known{"routes", "steps", "name", "when", "on_error", "fanin"};
+    if (way.size() == 1) known.append_range(setting_names());
+    if (const schema* const options = schema_at(std::span{way}.first(way.size() - 1), types))
+        known.append_range(preferred_names(*options, 3));
+
+    std::vector<std::string> names = equivalent_names(stem);
+    const bool is_at_error = way.back().at().line == error.at.line && way.back().at().column == error.at.column;
+    if (is_at_error) names.push_back(proposed_name(error.text));
+    if (!unit.empty()) names.push_back(stem);
+    names.push_back(near_match(key, known));
+    std::vector<std::string> distinct;
+    for (std::string& name : names)
+        if (!name.empty() && name != key && !std::ranges::contains(distinct, name)) distinct.push_back(std::move(name));
+    if (key.contains('.')) distinct.push_back(key);  // the dots stand for levels
+    return distinct;
+}
+
+// The map with this entry under another name, which can have dots between levels.
+node_ptr with_renamed(const member_place& member, const std::string& name, const node_ptr& value) {
+    const entry renamed{name, member.at(), value};
+    if (!name.contains('.')) return with_entries(*member.owner, member.index, 1, {&renamed, 1});
+    if (find_entry(*member.owner, name) != nullptr) return nullptr;
+    const std::string outer = name.substr(0, name.find('.'));
+    auto map = std::make_shared<node>(*member.owner);
+    const entry* const present = map->find(outer);
+    if (present != nullptr && outer != member.key()) {
+        if (present->value->what != shape::map) return nullptr;
+        map->entries.erase(map->entries.begin() + static_cast<std::ptrdiff_t>(member.index));
+    } else {
+        map->entries[member.index] = {outer, member.at(), map_node({}, member.at())};
+    }
+    put_entry(*map, name, renamed);
+    return map;
+}
+
+std::string rename_cause(const finding& error, const std::string& name) {
+    if (proposed_name(error.text) == name) return error.text;
+    if (error.text.starts_with("no plugin"))
+        return std::format("{}; use \"{}\"", error.text.substr(0, error.text.find_first_of(";(")), name);
+    return std::format("unknown key (did you mean \"{}\"?)", name);
+}
+
+// Other tools give the port an option of its own.
+void join_port(const member_place& member, std::vector<tree_edit>& edits) {
+    const node& map = *member.owner;
+    const auto is_address = [](const entry& one) { return one.key == "url" || std::ranges::contains(equivalent_names(one.key), "url"); };
+    const auto address = std::ranges::find_if(map.entries, is_address);
+    const auto port = std::ranges::find(map.entries, "port", &entry::key);
+    if (address == map.entries.end() || port == map.entries.end() || address->value->what != shape::scalar) return;
+    if (member.key() != address->key && member.key() != port->key) return;
+    const entry url{"url", address->at, with_text(address->value, address->value->text + ':' + port->value->text)};
+    const node_ptr joined = with_entries(map, static_cast<std::size_t>(address - map.entries.begin()), 1, {&url, 1});
+    if (!joined) return;
+    edits.push_back({R"(the host and the port go together in "url")",
+                     &map,
+                     with_member({joined, static_cast<std::size_t>(port - map.entries.begin())}, nullptr),
+                     evidence::all_keys,
+                     {url.at}});
+}
+
+}  // namespace
+
+void rename_key(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits) {
+    const member_place& member = way.back();
+    join_port(member, edits);
+    const std::vector<node_ptr> values = value_forms(member.value(), name_and_unit(std::string{member.key()}).second);
+    for (const std::string& name : possible_names(way, error, types)) {
+        const std::size_t dot = name.find('.');
+        const std::string cause = name == member.key() ? "a dot in a key does not nest it" : rename_cause(error, name);
+        for (const node_ptr& value : values) {
+            tree_edit edit{cause, member.owner.get(), with_renamed(member, name, value), evidence::all_keys, {member.at()}};
+            edit.only_renames = value == member.value() && dot == std::string::npos;
+            edit.at = member.at();
+            edits.push_back(std::move(edit));
+            if (dot != std::string::npos && name != member.key())
+                make_step(way, {name.substr(0, dot), member.at(), map_node({{name.substr(dot + 1), member.at(), value}}, member.at())},
+                          edits);
+        }
+    }
+}
+
+void unwrap_type(const trail& way, std::vector<tree_edit>& edits) {
+    const node& map = *way.back().owner;
+    const auto names_type = [](const entry& one) {
+        const auto is_part = [](char c) { return base::is_alphanumeric(c) || c == '_'; };
+        return is_listed("type_key", one.key) && !one.value->text.empty() && std::ranges::all_of(one.value->text, is_part);
+    };
+    const auto type = std::ranges::find_if(map.entries, names_type);
+    if (type == map.entries.end()) return;
+    const std::string& name = type->value->text;
+    const position at = type->value->at;
+    // A key such as `name` can be an option of the type, or stand beside it.
+    for (const bool keeps_only_steps : {false, true}) {
+        std::vector<entry> options;
+        std::vector<entry> beside;
+        for (const entry& one : map.entries) {
+            const bool stays = keeps_only_steps ? one.key == "steps" : is_listed("beside_type", one.key);
+            if (&one != &*type) (stays ? beside : options).push_back(one);
+        }
+        const bool has_own_map = options.size() == 1 && (options.front().key == name || options.front().key == "config");
+        beside.insert(beside.begin(), {name, at, has_own_map ? options.front().value : map_node(std::move(options), at)});
+        tree_edit edit{std::format(R"(the type is a key, with the options under it: write "{0}:" instead of "{1}: {0}")", name, type->key),
+                       &map,
+                       with_entries(map, 0, map.entries.size(), beside),
+                       evidence::pattern,
+                       {at}};
+        edit.at = type->at;
+        edits.push_back(std::move(edit));
+    }
+}
+
+void remove_key(const trail& way, std::vector<tree_edit>& edits) {
+    const member_place& member = way.back();
+    const std::string reason = why_unneeded(member.key());
+    if (reason.empty() || member.owner->entries.size() == 1 || member.value()->what == shape::map) return;
+    tree_edit edit{std::format("\"{}\" is not needed, because {}", member.key(), reason), member.owner.get(), with_member(member, nullptr),
+                   evidence::pattern};
+    edit.at = member.at();
+    edits.push_back(std::move(edit));
+}
+
+}  // namespace mqb::config::repair

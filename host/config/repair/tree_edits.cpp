@@ -1,0 +1,48 @@
+#include "host/config/repair/tree_edits.hpp"
+
+#include "host/config/repair/key_edits.hpp"
+#include "host/config/repair/move_edits.hpp"
+#include "host/config/repair/value_edits.hpp"
+
+namespace mqb::config::repair {
+
+namespace {
+
+constexpr std::size_t most_keys_of_item = 8;
+
+// The keys that the error can be about. One about a list item is about all of its keys.
+std::vector<trail> suspected_keys(trail way, const finding& error) {
+    const bool is_about_item = error.path.ends_with(']') && way.size() > 1;
+    if (way.back().is_item()) {
+        if (way.back().value()->entries.empty()) return {};
+        way.push_back({way.back().value(), 0});
+    }
+    if (!is_about_item) return {way};
+    std::vector<trail> keys{way};
+    for (std::size_t i = 0; i < std::min(way.back().owner->entries.size(), most_keys_of_item); ++i)
+        if (i != way.back().index) keys.emplace_back(way).back().index = i;
+    return keys;
+}
+
+}  // namespace
+
+std::vector<tree_edit> tree_edits(const node_ptr& root, const finding& error, const known_types& types) {
+    const trail way = trail_to(root, error.at);
+    std::vector<tree_edit> edits;
+    if (!way.empty()) rewrite_text(way, error, edits);
+    if (error.code == finding_code::wrong_shape) {
+        if (root->what == shape::list) reshape_root(root, edits);
+        const std::vector<trail> keys = way.empty() ? std::vector<trail>{} : suspected_keys(way, error);
+        if (!keys.empty()) unwrap_type(keys.front(), edits);
+        for (const trail& key : keys) rename_key(key, error, types, edits);
+        if (!keys.empty()) quote_map(keys.front(), types, edits);
+        if (!way.empty() && !error.text.starts_with("no plugin")) reshape_value(way, types, edits);
+        if (!keys.empty()) move_outer_key(keys.front(), edits);
+        for (const trail& key : keys) move_key(key, types, edits);
+        for (const trail& key : keys) remove_key(key, edits);
+    }
+    std::erase_if(edits, [](const tree_edit& edit) { return !edit.fresh; });
+    return edits;
+}
+
+}  // namespace mqb::config::repair

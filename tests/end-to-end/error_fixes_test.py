@@ -1,0 +1,186 @@
+"""An error shows the edit that makes its part of the file valid, and the syntax of other tools is refused with ours."""
+
+import os
+import textwrap
+import unittest
+from unittest import mock
+
+import bridge
+
+INPUT = "input: {static: x}\n"
+OUTPUT = "output: {null: {}}\n"
+
+
+class Case(bridge.Case):
+    def report(self, text, code=2):
+        self.write("r.yaml", textwrap.dedent(text))
+        done = self.bridge("check", "r.yaml")
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done.stderr
+
+    def error(self, text):
+        report = self.report(text)
+        self.assertEqual(report.count("r.yaml:"), 1, report)
+        return report
+
+
+class Edits(Case):
+    def test_a_type_beside_its_options_is_one_error_for_each_endpoint(self):
+        report = self.report("""\
+            input:
+              type: mqtt
+              url: mqtt://localhost
+              topic: a
+              client_id: c
+            output: {type: file, path: out.jsonl}
+            """)
+        self.assertEqual(
+            report,
+            'r.yaml:2:3: input.type: the type is a key, with the options under it: write "mqtt:" instead of "type: mqtt"; '
+            "replace lines 2 to 5 with:\n  mqtt:\n    url: mqtt://localhost\n    topic: a\n    client_id: c\n"
+            'r.yaml:6:10: output.type: the type is a key, with the options under it: write "file:" instead of "type: file"; '
+            "replace line 6 with:\noutput: {file: {path: out.jsonl}}\n",
+        )
+
+    def test_a_fix_has_the_indentation_of_its_file(self):
+        report = self.error("""\
+            routes:
+                a:
+                    input:
+                        static: x
+                        # where it goes
+                        output:
+                            file:
+                                path: o.jsonl
+            """)
+        fix = '"output" is indented too far, and belongs beside "input"; replace lines 6 to 8 with:\n'
+        self.assertIn(fix + "        output:\n            file:\n                path: o.jsonl\n", report)
+
+    def test_a_wrong_kind_of_value_shows_the_right_one(self):
+        for text, fix in (
+            ("routes:\n  - name: telemetry\n    " + INPUT + "    " + OUTPUT, 'write "telemetry:" instead of "- name: telemetry"'),
+            (INPUT + OUTPUT + "steps:\n  - transform: {id: order.id, t: total}\n", '\n  - transform: "{id: order.id, t: total}"\n'),
+            (INPUT + OUTPUT + "steps: [timeout: 30]\n", "\nsteps: [{timeout: {timeout: 30s}}]\n"),
+            (INPUT + OUTPUT + "steps:\n  filter: a\n  retry: {}\n", "\n  - filter: a\n  - retry: {}\n"),
+            (INPUT + "output:\n  - file: {path: a.csv}\n", "\n  file: {path: a.csv}\n"),
+            (INPUT + OUTPUT + "steps:\n  - filter: ${payload:total} > 100\n", '\n  - filter: "total > 100"\n'),
+        ):
+            with self.subTest(fix):
+                self.assertIn(fix, self.error(text))
+
+    def test_the_name_of_another_tool_shows_ours(self):
+        nats = "routes:\n  r:\n    " + OUTPUT + "    input: {nats: {url: 'nats://localhost', subject: a, stream: s, %s}}\n"
+        for text, name in (
+            (INPUT + OUTPUT + "steps: [retry: {max_retries: 3}]\n", "max_attempts"),
+            (INPUT + OUTPUT + "steps: [retry: {backoff: 1s}]\n", "initial_interval"),
+            (INPUT + OUTPUT + "steps: [dead_letter: {endpoint: {file: {path: d.jsonl}}}]\n", "dlq"),
+            (nats % "prefetch: 5", "max_in_flight"),
+            (nats % "consumer_group: g", "group"),
+        ):
+            with self.subTest(name):
+                self.assertRegex(self.error(text), rf'(did you mean|use) "{name}"')
+
+    def test_a_syntax_error_does_not_hide_the_next_mistakes(self):
+        report = self.report("""\
+            input:
+              file: {path: ${IN:-a}.csv}
+            steps:
+              - filter: a ? b : c
+            output:
+              file:
+                pth: o
+                 format: lines
+            """)
+        self.assertEqual([line.split(":")[1] for line in report.splitlines() if line.startswith("r.yaml")], ["2", "4", "7", "8"])
+        for fix in ('\n  file: {path: "${IN:-a}.csv"}\n', '\n  - filter: "a ? b : c"\n', '(did you mean "path"?)', "\n    format: lines\n"):
+            self.assertIn(fix, report)
+
+    def test_a_fix_shows_no_secret(self):
+        for options in ("password: pw1", "url: 'mqtt://u:pw1@localhost'", "psk: pw1", "sasl: {pass: pw1}"):
+            for kind in ("mqtt", "no_such_type"):
+                with self.subTest(options=options, kind=kind):
+                    report = self.report(f"{INPUT}output:\n  type: {kind}\n  topic: t\n  {options}\n")
+                    self.assertIn("***", report)
+                    self.assertNotIn("pw1", report)
+
+    def test_an_edit_that_only_hides_an_error_is_no_fix(self):
+        report = self.report(INPUT + OUTPUT + "steps:\n  - retry: {colour: red}\n  - no_such_step: {a: 1}\n")
+        self.assertIn("steps[0].retry.colour: unknown key; expected", report)
+        self.assertNotIn("replace", report)
+
+    def test_a_mistake_under_an_anchor_is_fixed_there_once(self):
+        routes = "".join(f"  r{number}: {{input: *in, output: null}}\n" for number in range(20))
+        self.assertIn("with:\n  static:\n    body: x\n", self.error("x-in: &in\n  type: static\n  body: x\nroutes:\n" + routes))
+
+    def test_the_search_ends_in_a_file_that_is_wrong_everywhere(self):
+        routes = "".join(f"  r{number}: {{input: {{type: static, body: x}}, output: {{a: 1, b: 2}}}}\n" for number in range(500))
+        report = self.report("routes:\n" + routes)
+        self.assertIn("routes.r0.input.type: the type is a key", report)
+        self.assertIn("routes.r499.input", report)
+
+    def test_an_error_in_the_dialect_has_the_path_of_the_file(self):
+        steps = "[limiter: {messages_per_second: x}, delay: {delay_ms: 1}]"
+        text = f"r:\n  input:\n    static: x\n    middlewares: {steps}\n  output: null\n"
+        self.assertIn("input.middlewares[0].limiter.messages_per_second: ", self.report(text))
+
+
+class OtherSyntax(Case):
+    @staticmethod
+    def output(option):
+        return INPUT + f"output: {{nats: {{url: 'nats://localhost', jetstream: false, {option}}}}}\n"
+
+    def test_a_template_is_shown_in_our_syntax(self):
+        for theirs, ours in (
+            ("m.{{id}}", "m.${payload:id}"),
+            ("{{ .a.b }}.%{[c][d]}", "${payload:a.b}.${payload:c.d}"),
+            ('m.${! meta("k") }', "m.${metadata:k}"),
+            ('m.${! json("a.b") }', "m.${payload:a.b}"),
+            ("${P:-p}.{{id}}", "${P:-p}.${payload:id}"),
+            ("m.%Y-%m.x", "m.${expr:formatDate(now(), '%Y-%m')}.x"),
+            ("$MY_SUBJECT", "${MY_SUBJECT}"),
+        ):
+            with self.subTest(theirs):
+                self.assertIn(f'write "{ours}"', self.error(self.output(f"subject: '{theirs}'")))
+
+    def test_an_option_without_templates_says_so(self):
+        self.assertIn("is the same for all messages", self.error(self.output("subject: a, username: 'q-{{ status }}'")))
+
+    def test_a_secret_store_is_refused_without_its_path(self):
+        error = self.error(self.output("subject: a, username: u, password: '${vault:secret/nats#password}'"))
+        self.assertIn('the secret store "vault" is not supported; put the secret into a file or a variable', error)
+        self.assertNotIn("secret/nats", error)
+
+    def test_a_wildcard_is_shown_as_the_broker_spells_it(self):
+        for kind, options, ours in (
+            ("nats", "jetstream: false, subject: 'orders.#'", "orders.>"),
+            ("nats", "jetstream: false, subject: [a, 'orders/+/new']", "orders.*.new"),
+            ("mqtt", "topic: 'plant/*/temp/>'", "plant/+/temp/#"),
+        ):
+            with self.subTest(options):
+                route = f"routes:\n  r:\n    input: {{{kind}: {{url: '{kind}://localhost', {options}}}}}\n    {OUTPUT}"
+                self.assertIn(f'write "{ours}"', self.error(route))
+
+    def test_metadata_of_the_source_is_named_with_its_prefix(self):
+        route = "routes:\n  r:\n    input: {mqtt: {url: 'mqtt://localhost', topic: a}}\n    steps: [filter: meta.mqtt_topic == 'a']\n"
+        self.assertIn('write meta["mqb.src.topic"]', self.report(route + "    output: {file: {path: o.jsonl}}\n", 0))
+
+    def test_literal_text_stays_valid(self):
+        for text in (
+            "input: {static: 'Hello {{name}}, %{x} costs $PRICE_EUR'}\n" + OUTPUT,
+            "input: {static: '{{name}}'}\n" + OUTPUT,
+            """input: {static: {body: '{"a": {"b": "{{c}}"}}'}}\n""" + OUTPUT,
+            INPUT + OUTPUT + "steps:\n  - filter: matches(a, '^x{{1}}$') and $root.b == '%{c}'\n",
+            self.output("subject: '$KV.bucket.key', username: u, password: 'a{{b}}$SE_CRET'"),
+            self.output("subject: '$$MY_SUBJECT'"),
+            "env_vars: {NAME: 'm.{{id}}'}\n" + self.output("subject: '${NAME}'"),
+        ):
+            with self.subTest(text):
+                self.assertEqual(self.report(text, 0), "")
+
+    def test_a_variable_that_is_set_needs_braces(self):
+        with mock.patch.dict(os.environ, {"REGION": "eu"}):
+            self.assertIn('write "${REGION}"', self.error(self.output("subject: a.$REGION")))
+
+
+if __name__ == "__main__":
+    unittest.main()
