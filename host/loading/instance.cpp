@@ -4,8 +4,8 @@
 #include "core/route/output_distance.hpp"
 #include "core/steps/step_keys.hpp"
 #include "host/loading/disposable_thread.hpp"
+#include "host/loading/final_store_calls.hpp"
 
-#include <algorithm>
 #include <deque>
 #include <mutex>
 #include <utility>
@@ -13,9 +13,6 @@
 namespace mqb::loading {
 
 namespace {
-
-// A plugin that starts another call after each must not delay its close for ever.
-constexpr int max_store_calls_at_close = 16;
 
 // Where instances rest whose plugin may still call them against the rules.
 class resting_place {
@@ -49,7 +46,7 @@ resting_place& resting() {
 plugin_instance::plugin_instance(std::shared_ptr<const library> from, const call_place& place, core::instance_context& context,
                                  bool checking)
     : library_(std::move(from)), gate_(place, context), timers_(gate_), host_(gate_, timers_), operations_(gate_, &children_),
-      checking_(checking) {
+      checking_(checking), links_(context.links) {
     host_.set_send_window(std::max(context.send_window, 1U));
     host_.set_failure_handling(context.max_deliveries, context.keys && context.keys->on_error == core::step_error_policy::pass);
     if (context.keys && context.keys->changes_flow()) host_.set_preview_request([keys = context.keys] { keys->wants_preview = true; });
@@ -70,11 +67,13 @@ void plugin_instance::collect(operation& op, const mqb_list& outcomes) noexcept 
 }
 
 void plugin_instance::lend(std::string path, std::unique_ptr<lent> what) {
-    what->watch([this, is_store = what->kind() == 0] {
+    what->watch([this] {
         operations_.release_held();
-        if (is_store && store_calls_left_ > 0) gate_.post_work([this] { end_calls_after_stores(); });
+        if (final_store_calls_) final_store_calls_->cancel_waits();
     });
     children_.add(std::move(path), std::move(what));
+    if (links_ && !final_store_calls_ && final_store_calls::is_needed_for(children_))
+        final_store_calls_ = std::make_shared<final_store_calls>(*links_, children_);
 }
 
 bool plugin_instance::is_idle() const { return timers_.is_empty() && children_.is_idle(); }
@@ -83,27 +82,12 @@ core::status plugin_instance::close(core::call& c, std::function<void()> free_ha
     if (closing_ || is_freed_) return core::status::unsupported;
     closing_ = &c;
     free_handle_ = std::move(free_handle);
-    store_calls_left_ = max_store_calls_at_close;
-    end_calls_after_stores();
-    return core::status::pending;
-}
-
-// A step acknowledges a message when its state is stored, which it can do only while its inner side takes calls. The cancel ends a wait
-// for a store's connection, but not a call that has reached the store.
-void plugin_instance::end_calls_after_stores() {
-    if (store_calls_left_ == 0) return;
-    const auto is_busy_store = [](const lent_child& child) { return child.what->kind() == 0 && !child.what->is_idle(); };
-    if (--store_calls_left_ > 0 && std::ranges::any_of(children_.all(), is_busy_store)) {
-        for (const lent_child& child : children_.all())
-            if (is_busy_store(child)) child.what->cancel_all();
-        return;
-    }
-    store_calls_left_ = 0;
     auto on_idle = [this] { free_if_idle(); };
     timers_.end_all(on_idle);
     children_.end_all(on_idle);
     // By mail, so that what was queued before is delivered before the plugin is freed.
     gate_.post_work(on_idle);
+    return core::status::pending;
 }
 
 void plugin_instance::free_if_idle() {
@@ -134,6 +118,7 @@ void plugin_instance::on_closed(core::mail& m) noexcept {
 }
 
 void plugin_instance::let_go() noexcept {
+    final_store_calls_.reset();
     gate_.close_for_good();
     host_.release_tables();
     nested_.clear();

@@ -19,6 +19,8 @@
 
 namespace mqb::loading {
 
+class final_store_calls;
+
 class plugin_instance : public std::enable_shared_from_this<plugin_instance> {
 public:
     plugin_instance(std::shared_ptr<const library> from, const call_place& place, core::instance_context& context, bool checking);
@@ -40,8 +42,8 @@ public:
     void lend(std::string path, std::unique_ptr<lent> what);
     [[nodiscard]] const std::vector<lent_child>& children() const noexcept { return children_.all(); }
 
-    // Lets the writes to its stores finish, ends timers and inner operations, delivers their completions, then runs `free_handle` on a
-    // thread of its own, and answers c: pending always. Once.
+    // Ends timers and inner operations, delivers their completions, then runs `free_handle` on a thread of its own, and answers c:
+    // pending always. Once.
     core::status close(core::call& c, std::function<void()> free_handle);
     // The adapter ends: nothing reaches the route any more. What was not freed before is abandoned, and this is kept for ever.
     void let_go() noexcept;
@@ -55,7 +57,6 @@ private:
     struct closed_mail : core::mail {
         plugin_instance* self = nullptr;
     };
-    void end_calls_after_stores();
     void free_if_idle();
     [[nodiscard]] bool is_idle() const;
     static void on_closed(core::mail& m) noexcept;
@@ -68,10 +69,11 @@ private:
     lent_children children_;
     operation_pool operations_;
     bool checking_;
+    core::chain_links* links_;                              // may be null
+    std::shared_ptr<final_store_calls> final_store_calls_;  // until let_go
 
     core::call* closing_ = nullptr;
     std::function<void()> free_handle_;
-    int store_calls_left_ = 0;  // above 0 while the close waits for its stores
     bool is_freeing_ = false;
     bool is_freed_ = false;
     bool is_kept_ = false;  // its free could not be called: what was made stays for ever
