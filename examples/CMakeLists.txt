@@ -39,3 +39,11 @@ if(TARGET mqb_mqi)
     add_subdirectory(ibmmq-exit)
     add_dependencies(test_helpers plugin_transaction_code)
 endif()
+
+# The plugin guide's example. Its server and client library are in packages/test-all.txt. The object gives the linter its compile command.
+mqb_add_python_test(e2e.gearman_example sdk/gearman_example_test.py)
+find_path(GEARMAN_INCLUDE_DIR libgearman/gearman.h)
+if(GEARMAN_INCLUDE_DIR)
+    add_library(sdk_gearman_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/gearman-plugin/plugin.cpp")
+    target_link_libraries(sdk_gearman_example PRIVATE mqb::sdk)
+endif()

@@ -1,7 +1,7 @@
 // An endpoint that receives and sends one message per UDP datagram.
-#include <mqb/sdk.hpp>
 #include <mqb/sdk/broker/values.hpp>
 #include <mqb/sdk/unique_fd.hpp>
+#include <mqb/simple.hpp>
 
 #include <arpa/inet.h>
 #include <poll.h>
@@ -45,73 +45,49 @@ sdk::unique_fd open_socket() {
     return opened;
 }
 
-class udp_consumer : public sdk::blocking_consumer {
-public:
-    udp_consumer(const sdk::context& context, const config& settings) : blocking_consumer(context), address_(settings.socket_address()) {}
+// UDP cannot redeliver a datagram, so the input has no receipt, and its routes are at most once.
+struct udp_input : sdk::simple_input<config> {
+    using simple_input::simple_input;
 
-    // UDP cannot redeliver a datagram, so acknowledges() is not declared.
-    static sdk::promises promise(const config& /*settings*/) { return {}; }
-
-    void connect() {
-        socket_ = open_socket();
-        if (::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&address_), sizeof address_) != 0)
-            throw sdk::retry_later("cannot listen on port ", ntohs(address_.sin_port), ": ", last_error());
+    void connect() override {
+        const sockaddr_in address = settings().socket_address();
+        socket = open_socket();
+        if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
+            throw sdk::retry_later("cannot listen on port ", ntohs(address.sin_port), ": ", last_error());
     }
 
-    sdk::status receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
-        pollfd readable{socket_.get(), POLLIN, 0};
-        if (::poll(&readable, 1, static_cast<int>(slice.count())) <= 0) return call.drains() ? sdk::status::end : sdk::status::pending;
-
-        auto batch = batches_.open();
-        // The size of the next datagram is unknown, so read it only if the largest one would fit.
-        while (batch->takes(call, max_datagram)) {
-            const ssize_t size = ::recv(socket_.get(), buffer_.data(), buffer_.size(), MSG_DONTWAIT);
-            if (size >= 0)
-                batch->add(std::string_view(buffer_.data(), static_cast<std::size_t>(size)));
-            else if (errno == EAGAIN || batch->size() > 0)
-                break;
-            else
-                throw sdk::disconnected("cannot receive: ", last_error());
-        }
-        return batch.give(call);
+    std::optional<delivery> next(std::chrono::milliseconds wait) override {
+        pollfd readable{socket.get(), POLLIN, 0};
+        if (wait.count() > 0 && ::poll(&readable, 1, static_cast<int>(wait.count())) <= 0) return std::nullopt;
+        const ssize_t size = ::recv(socket.get(), buffer.data(), buffer.size(), MSG_DONTWAIT);
+        if (size >= 0) return delivery{.payload = std::string(buffer.data(), static_cast<std::size_t>(size))};
+        if (errno == EAGAIN) return std::nullopt;
+        throw sdk::disconnected("cannot receive: ", last_error());
     }
 
-private:
-    sockaddr_in address_;
-    sdk::unique_fd socket_;
-    std::vector<char> buffer_ = std::vector<char>(max_datagram);
-    sdk::batch_pool<> batches_;
+    sdk::unique_fd socket;
+    std::vector<char> buffer = std::vector<char>(max_datagram);
 };
 
-class udp_publisher : public sdk::blocking_publisher {
-public:
-    udp_publisher(const sdk::context& context, const config& settings) : blocking_publisher(context), address_(settings.socket_address()) {}
+struct udp_output : sdk::simple_output<config> {
+    using simple_output::simple_output;
 
     // The receiver never confirms a datagram. Without unconfirmed(), routes would be reported as at least once.
     static sdk::promises promise(const config& /*settings*/) { return sdk::promises().unconfirmed(); }
 
-    void connect() { socket_ = open_socket(); }
+    void connect() override { socket = open_socket(); }
 
-    sdk::status send(sdk::send_call& call) {
-        for (const auto message : call) {
-            if (should_stop()) return sdk::status::cancelled;
-            const std::string_view payload = message.text();
-            const auto* target = reinterpret_cast<const sockaddr*>(&address_);
-            if (payload.size() > max_datagram)
-                call.refused(message.index(), "the payload exceeds the UDP limit of 65507 bytes");
-            else if (::sendto(socket_.get(), payload.data(), payload.size(), 0, target, sizeof address_) >= 0)
-                call.done(message.index());
-            else
-                throw sdk::disconnected("cannot send: ", last_error());
-        }
-        return sdk::status::done;
+    void publish(sdk::message_view message) override {
+        const std::string_view payload = message.text();
+        if (payload.size() > max_datagram) throw sdk::rejected("the payload exceeds the UDP limit of 65507 bytes");
+        if (::sendto(socket.get(), payload.data(), payload.size(), 0, reinterpret_cast<const sockaddr*>(&address), sizeof address) < 0)
+            throw sdk::disconnected("cannot send: ", last_error());
     }
 
-private:
-    sockaddr_in address_;
-    sdk::unique_fd socket_;
+    sockaddr_in address = settings().socket_address();
+    sdk::unique_fd socket;
 };
 
 }  // namespace
 
-MQB_PLUGIN("udp", "0.1.0", "Apache-2.0", sdk::offer_endpoint<"udp", config, udp_consumer, udp_publisher>);
+MQB_PLUGIN("udp", "0.1.0", "Apache-2.0", sdk::offer_endpoint<"udp", config, udp_input, udp_output>);

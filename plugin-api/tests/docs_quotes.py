@@ -11,7 +11,7 @@ import sys
 import textwrap
 
 PAGES = ["README.md", "docs/abi.md", "docs/writing-a-plugin.md", "docs/architecture.md", "docs/handlers.md", "plugins/memory/README.md",
-         "docs/writing-a-format.md"]
+         "docs/writing-a-format.md", "docs/batch-interfaces.md"]
 CODE = {"c", "cpp", "cmake", "json"}
 
 root = pathlib.Path(sys.argv[1])

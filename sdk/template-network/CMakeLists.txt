@@ -4,4 +4,4 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 find_package(mqbridge-sdk REQUIRED COMPONENTS tcp)
 enable_testing()
 
-mqb_add_plugin(@NAME@ STRICT ARCHIVE SOURCES plugin.cpp LIBS mqb::tcp SURFACE surface.json CONFORMANCE conformance.json)
+mqb_add_plugin(@NAME@ STRICT ARCHIVE SOURCES plugin.cpp LIBS mqb::tcp TESTED never CONFORMANCE conformance.json)

@@ -5,8 +5,7 @@
 //   ACK ID, or RETURN ID                OK, or UNKNOWN
 //
 // When a connection ends, the server returns its unacknowledged messages to their queues.
-#include <mqb/sdk.hpp>
-#include <mqb/sdk/surface.hpp>
+#include <mqb/simple.hpp>
 #include <tcp/connection.hpp>
 
 namespace sdk = mqb::sdk;
@@ -15,8 +14,10 @@ namespace tcp = mqb::tcp;
 struct config : tcp::settings<7400> {  // the default port
     std::string queue;
 
+    static constexpr auto about = sdk::about("Reads and writes the messages of a queue.").reads_queue().payload_only();
     static constexpr auto options() {
-        return settings::options() + sdk::options(sdk::option("queue", &config::queue).required().not_empty().uri_path().doc("The queue."));
+        return settings::options().example("url", "localhost:7400").common("tls") +
+               sdk::options(sdk::option("queue", &config::queue).required().not_empty().uri_path().example("orders").doc("The queue."));
     }
     void check(std::uint32_t side) const {
         settings::check(side);
@@ -24,59 +25,28 @@ struct config : tcp::settings<7400> {  // the default port
     }
 };
 
-struct receipt {
-    std::uint64_t id, generation;
-    bool is_settled = false;
-};
+// At least once, with a message's id as its receipt. If the server takes no acknowledgements, remove that type, ack and give_back.
+struct input : sdk::simple_input<config, std::uint64_t> {
+    using simple_input::simple_input;
 
-// Each instance has one thread, so its methods may block and need no locks.
-struct consumer : sdk::blocking_consumer {
-    consumer(const sdk::context& context, const config& c) : blocking_consumer(context), server(*this, c), queue(c.queue) {}
+    // The host calls this again after each lost connection. Log in and subscribe here.
+    void connect() override { server.open(); }
 
-    // At least once. If the server does not redeliver, return {} and remove settle() and free_batch().
-    static sdk::promises promise(const config&) { return sdk::promises().acknowledges(sdk::settles::message).keeps_position(); }
-
-    // The host calls this again after each sdk::disconnected. Log in and subscribe here.
-    void connect() { server.open(); }
-
-    sdk::status receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
-        auto batch = batches.open();
-        while (batch->takes(call)) {
-            server.write("PULL ", queue, "\r\n");
-            const tcp::line reply = server.read_line();
-            if (reply.text == "EMPTY") break;
-            if (reply.word(0) != "MESSAGE") throw reply.unexpected();
-            const std::string payload = server.read(reply.number(2));
-            server.read_line();  // the line end after the payload
-            if (!batch->takes(call, payload.size())) {
-                request("RETURN ", reply.number(1));
-                break;
-            }
-            batch->add(payload);
-            batch->extra.push_back({reply.number(1), server.generation()});
-        }
-        if (batch->size() > 0) return batch.give(call);
-        if (call.drains()) return sdk::status::end;
-        std::this_thread::sleep_for(slice);
-        return sdk::status::pending;
+    std::optional<delivery> next(std::chrono::milliseconds /*wait*/) override {
+        server.write("PULL ", settings().queue, "\r\n");
+        const tcp::line reply = server.read_line();
+        if (reply.text == "EMPTY") return std::nullopt;
+        if (reply.word(0) != "MESSAGE") throw reply.unexpected();
+        delivery message{.payload = server.read(reply.number(2)), .receipt = reply.number(1)};
+        server.read_line();  // the line end after the payload
+        return message;
     }
 
-    void settle(sdk::settle_call& call) {
-        for (const auto entry : call) {
-            receipt& message = batches.of(call)->extra[entry.index()];
-            const bool is_recorded = server.is_current(message.generation) && request("ACK ", message.id);
-            is_recorded ? entry.ok() : entry.gone();
-            message.is_settled = true;
-        }
+    void ack(std::uint64_t& id) override {
+        if (!request("ACK ", id)) throw sdk::rejected("the server no longer knows the message");
     }
 
-    void free_batch(void* batch) {
-        server.try_quietly([&] {
-            for (const receipt& message : batches.of(batch)->extra)
-                if (!message.is_settled && server.is_current(message.generation)) request("RETURN ", message.id);
-        });
-        batches.recycle(batch);
-    }
+    void give_back(std::uint64_t& id) override { request("RETURN ", id); }
 
     // False: the message no longer belongs to this connection.
     bool request(std::string_view command, std::uint64_t id) {
@@ -86,38 +56,25 @@ struct consumer : sdk::blocking_consumer {
         return reply.text == "OK";
     }
 
-    tcp::connection server;
-    std::string queue;
-    sdk::batch_pool<std::vector<receipt>> batches;
+    tcp::connection server{*this, settings()};
 };
 
-struct publisher : sdk::blocking_publisher {
-    publisher(const sdk::context& context, const config& c) : blocking_publisher(context), server(*this, c), queue(c.queue) {}
+// At least once. If the server does not confirm messages, call server.flush() in publish, and add:
+//     static sdk::promises promise(const config&) { return sdk::promises().unconfirmed(); }
+struct output : sdk::simple_output<config> {
+    using simple_output::simple_output;
 
-    // At least once. Add .unconfirmed() if the server does not confirm messages.
-    static sdk::promises promise(const config&) { return sdk::promises().ordered(); }
+    void connect() override { server.open(); }
 
-    void connect() { server.open(); }
-
-    sdk::status send(sdk::send_call& call) {
-        for (const auto message : call) {
-            if (should_stop()) return sdk::status::cancelled;
-            call.uncertain(message.index());  // the outcome if the connection breaks before the reply
-            server.write("PUSH ", queue, ' ', message.text().size(), "\r\n", message.text(), "\r\n");
-            const tcp::line reply = server.read_line();
-            if (reply.text == "OK")
-                call.done(message.index());
-            else if (reply.word(0) == "REFUSED")
-                call.refused(message.index(), reply.text);
-            else
-                throw reply.unexpected();
-        }
-        return sdk::status::done;
+    void publish(sdk::message_view message) override {
+        server.write("PUSH ", settings().queue, ' ', message.text().size(), "\r\n", message.text(), "\r\n");
+        const tcp::line reply = server.read_line();
+        if (reply.word(0) == "REFUSED") throw sdk::rejected(reply.text);
+        if (reply.text != "OK") throw reply.unexpected();
     }
 
-    tcp::connection server;
-    std::string queue;
+    tcp::connection server{*this, settings()};
 };
 
 // Remove offer_reloadable if the plugin gets global data that must outlive its routes.
-MQB_PLUGIN("@NAME@", "0.1.0", "MIT", sdk::offer_endpoint<"@NAME@", config, consumer, publisher>, sdk::offer_surface, sdk::offer_reloadable);
+MQB_PLUGIN("@NAME@", "0.1.0", "MIT", sdk::offer_endpoint<"@NAME@", config, input, output>, sdk::offer_reloadable);

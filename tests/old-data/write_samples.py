@@ -4,6 +4,7 @@
 
 An archive is never rewritten. With SUITE, the script writes only COMMIT-SUITE.tar.gz, with the samples of old_SUITE_test.py.
 The archive for tests/old-plugins comes from `git archive -o COMMIT-sdk.tar.gz COMMIT plugin-api/include sdk/include sdk/template`.
+COMMIT-guides.tar.gz is made in the same way, from the files that tests/sdk/released_guides_test.py names.
 """
 
 import os

@@ -9,6 +9,7 @@ mqb_add_test(sdk_adaptive_window SINGLE_THREADED LABEL unit SOURCES adaptive_win
 mqb_add_test(sdk_fault_search SINGLE_THREADED LABEL unit SOURCES fault_search_test.cpp step_judge_test.cpp LIBS mqb::base)
 mqb_add_test(sdk_growing_window SINGLE_THREADED LABEL unit SOURCES growing_window_test.cpp LIBS mqb::base)
 mqb_add_test(sdk_stamps SINGLE_THREADED LABEL unit SOURCES position_witness_test.cpp stamp_test.cpp LIBS mqb::sdk)
+mqb_add_test(sdk_simple LABEL unit SOURCES simple_test.cpp LIBS mqb::sdk)
 mqb_add_test(sdk_broker_inline LABEL unit SOURCES broker_inline_test.cpp LIBS mqb::sdk)
 if(NOT TARGET sdk_unit)
     return()
@@ -24,21 +25,23 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE
 add_library(sdk_readme OBJECT "${CMAKE_CURRENT_BINARY_DIR}/readme.cpp")
 target_link_libraries(sdk_readme PRIVATE mqb::sdk)
 
-# The starter plugin with its test.
-set(NAME lines)
-foreach(file IN ITEMS plugin.cpp plugin_test.cpp surface.json conformance.json)
-    configure_file("${PROJECT_SOURCE_DIR}/sdk/template/${file}" "${CMAKE_CURRENT_BINARY_DIR}/template/${file}" @ONLY)
-endforeach()
-add_executable(sdk_template_test "${CMAKE_CURRENT_BINARY_DIR}/template/plugin.cpp" "${CMAKE_CURRENT_BINARY_DIR}/template/plugin_test.cpp")
-target_link_libraries(sdk_template_test PRIVATE mqb::sdk)
-set_target_properties(sdk_template_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
-add_test(NAME sdk_template_test COMMAND sdk_template_test)
-set_tests_properties(sdk_template_test PROPERTIES LABELS unit TIMEOUT 60)
+# The templates of `mqbridge new plugin`.
+mqb_add_room(sdk/lib/step)
 block()
     set(MQB_PLUGIN_OUTPUT_DIR "${CMAKE_CURRENT_BINARY_DIR}/template") # not among the plugins of the product
-    mqb_add_plugin(lines NO_INSTALL SOURCES "${MQB_PLUGIN_OUTPUT_DIR}/plugin.cpp" SURFACE "${MQB_PLUGIN_OUTPUT_DIR}/surface.json"
-        CONFORMANCE "${MQB_PLUGIN_OUTPUT_DIR}/conformance.json")
+    set(libraries_of_step mqb::step)
+    foreach(kind IN ITEMS input output step)
+        set(NAME starter_${kind})
+        set(folder "${MQB_PLUGIN_OUTPUT_DIR}/${kind}")
+        foreach(file IN ITEMS plugin.cpp conformance.json)
+            configure_file("${PROJECT_SOURCE_DIR}/sdk/template/${kind}/${file}" "${folder}/${file}" @ONLY)
+        endforeach()
+        mqb_add_plugin(${NAME} NO_INSTALL STRICT SOURCES "${folder}/plugin.cpp" LIBS ${libraries_of_${kind}}
+            CONFORMANCE "${folder}/conformance.json")
+    endforeach()
+    mqb_add_plugin(steps NO_INSTALL STRICT SOURCES step_plugin.cpp LIBS mqb::step)
 endblock()
+mqb_add_python_test(e2e.simple_step sdk/step_test.py ENVIRONMENT "MQB_STEP_PLUGIN=$<TARGET_FILE:plugin_steps>")
 
 include(alone.cmake)
 
@@ -51,6 +54,7 @@ mqb_add_room(sdk/lib/tcp)
 add_library(sdk_network_template OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/sdk/template-network/plugin.cpp")
 target_link_libraries(sdk_network_template PRIVATE mqb::tcp)
 
+mqb_add_python_test(e2e.released_guides sdk/released_guides_test.py)
 mqb_add_python_test(e2e.plugin_guides sdk/guides_test.py)
 # That test builds the guide's examples against an installation. These targets give the linter their compile commands.
 add_library(sdk_udp_example OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/udp-plugin/plugin.cpp")

@@ -17,12 +17,14 @@ TREE = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent
 EXAMPLE = TREE / "examples/udp-plugin"
 INBOX = TREE / "examples/inbox-plugin"
 GUIDE = (TREE / "docs/writing-a-plugin.md").read_text()
-GUIDE_PORT = "9514"
+REFERENCE = (TREE / "docs/batch-interfaces.md").read_text()
+GEARMAN = TREE / "examples/gearman-plugin"
+UDP_PORT = "9514"
 
 
 def block(label):
-    """The fenced block of the guide that follows the comment with this label."""
-    return re.search(rf"<!-- {label} -->\n```\w+\n(.*?)```", GUIDE, re.S)[1]
+    """The fenced block of the reference that follows the comment with this label."""
+    return re.search(rf"<!-- {label} -->\n```\w+\n(.*?)```", REFERENCE, re.S)[1]
 
 
 def quotations(page):
@@ -35,28 +37,33 @@ def unindented(text):
 
 class Guides(bridge.Case):
     def test_the_guide_contains_every_file_of_the_example_exactly(self):
-        self.assertEqual({file.name for file in EXAMPLE.iterdir() if file.is_file()},
-                         {"CMakeLists.txt", "conformance.json", "plugin.cpp", "routes.yaml"})
-        for file in filter(pathlib.Path.is_file, EXAMPLE.iterdir()):
+        self.assertEqual({file.name for file in GEARMAN.iterdir() if file.is_file()}, {"CMakeLists.txt", "conformance.json", "plugin.cpp"})
+        for file in filter(pathlib.Path.is_file, GEARMAN.iterdir()):
             parts = [text for name, text in quotations(GUIDE) if TREE / name == file]
             self.assertEqual("\n".join(parts), file.read_text(), file)
 
-    def test_the_guide_contains_the_whole_input_with_acknowledgements(self):
-        self.assertIn((INBOX / "plugin.cpp").read_text(), GUIDE)
+    def test_the_examples_and_the_reading_are_short(self):
+        self.assertLessEqual(len((GEARMAN / "plugin.cpp").read_text().splitlines()), 80)
+        self.assertLessEqual(len((TREE / "sdk/template/step/plugin.cpp").read_text().splitlines()), 30)
+        names = ("plugin.cpp", "README.md", "CMakeLists.txt", "conformance.json", "routes.yaml")
+        templates = [TREE / "sdk/template" / kind / name for kind in ("input", "output", "step") for name in names]
+        self.assertLessEqual(len(GUIDE.split()) + sum(len(file.read_text().split()) for file in templates), 3000)
 
-    def test_the_guide_lists_every_capability_with_a_default(self):
+    def test_the_reference_contains_the_whole_input_with_acknowledgements(self):
+        self.assertIn((INBOX / "plugin.cpp").read_text(), REFERENCE)
+
+    def test_the_reference_lists_every_capability_with_a_default(self):
         header = (TREE / "sdk/include/mqb/sdk/promises.hpp").read_text()
         methods = set(re.findall(r"promises& (\w+)\(", header)) - {"set", "clear"}
-        section = GUIDE.partition("## Declare capabilities")[2].partition("\n## ")[0]
+        section = REFERENCE.partition("## Declare capabilities")[2].partition("\n## ")[0]
         defaults = dict(re.findall(r"^\| `(\w+)\(.*?\)` \| .+ \| (.+) \|$", section, re.M))
         self.assertEqual(set(defaults), methods)
         self.assertEqual((defaults["acknowledges"], defaults["unconfirmed"]), ("At most once", "**At least once**"))
 
     def test_the_generated_plugin_shows_the_choice_of_guarantee(self):
-        self.assertEqual(self.bridge("new", "plugin", "demo").returncode, 0)
-        for name in ("plugin.cpp", "README.md"):
-            text = (self.folder / "demo" / name).read_text()
-            self.assertRegex(text, r"(?s)acknowledges\(.*unconfirmed\(\)")
+        for kind, choice in [("input", "takes no acknowledgements"), ("output", r"unconfirmed\(\)")]:
+            self.assertEqual(self.bridge("new", "plugin", kind, "--" + kind).returncode, 0)
+            self.assertRegex((self.folder / kind / "plugin.cpp").read_text(), "(?s)At least once.*" + choice)
 
     def test_conformance_reports_the_default_guarantee_of_a_publisher_in_every_format(self):
         self.write("conformance.json", json.dumps({"endpoint": "file", "sides": ["publisher"], "config": {"path": "${SCRATCH}/out"}}))
@@ -90,7 +97,7 @@ class Guides(bridge.Case):
 
 @unittest.skipIf(os.environ.get("MQB_SANITIZED"), "the example is built without sanitizers")
 class Examples(bridge.Case):
-    """Follows the guide in a copy of the example, with a free port and a scratch home directory."""
+    """Builds and runs copies of the examples, with a free port and a scratch home directory."""
 
     @classmethod
     def setUpClass(cls):
@@ -102,16 +109,15 @@ class Examples(bridge.Case):
         cls.project = cls.home / "udp"
         cls.project.mkdir()
         for file in filter(pathlib.Path.is_file, EXAMPLE.iterdir()):
-            (cls.project / file.name).write_text(file.read_text().replace(GUIDE_PORT, str(cls.port)))
+            (cls.project / file.name).write_text(file.read_text().replace(UDP_PORT, str(cls.port)))
         subprocess.run(["cmake", "--install", bridge.BUILD, "--prefix", cls.home / "mqb"], check=True, stdout=subprocess.DEVNULL)
         cls.environment = bridge.environment() | {"HOME": str(cls.home), "PATH": f"{cls.home}/mqb/bin:{os.environ['PATH']}"}
         del cls.environment["MQB_PLUGIN_PATH"]
         cls.library = cls.project / "build/libmqb_udp.so"
-        cls.follow("build")
+        cls.follow("cmake -B build && cmake --build build")
 
     @classmethod
-    def follow(cls, step, project=None):
-        script = block(f"step: {step}").replace(GUIDE_PORT, str(cls.port))
+    def follow(cls, script, project=None):
         done = subprocess.run(["bash", "-e", "-c", script], cwd=project or cls.project, env=cls.environment, capture_output=True,
                               text=True, timeout=500, check=False)
         assert done.returncode == 0, f"{script}\n{done.stdout}\n{done.stderr}"
@@ -127,8 +133,9 @@ class Examples(bridge.Case):
         return done.stdout
 
     def test_it_conforms_and_claims_at_most_once(self):
-        report = self.follow("conformance")
-        self.assertIn(block("output: claims"), report)
+        report = self.follow("mqbridge conformance build/libmqb_udp.so --config conformance.json")
+        self.assertIn("claim   udp consumer: at most once (ACKNOWLEDGES is not declared", report)
+        self.assertIn("claim   udp publisher: at most once (UNCONFIRMED is declared", report)
         self.assertNotIn("hint:", report)
         for case in ("receive", "receive_cancel", "drain_end", "send", "round_trip", "round_trip_large"):
             self.assertRegex(report, rf"(?m)^pass +udp/{case} ")
@@ -139,14 +146,14 @@ class Examples(bridge.Case):
         self.write("routes.json", json.dumps({"routes": {"r": route}}))
         self.assertIn("at most once", self.bridge("check", "routes.json", "--plugin", self.library).stdout)
 
-    def test_the_route_of_the_guide_has_no_warning(self):
+    def test_the_route_of_the_example_has_no_warning(self):
         done = self.bridge("check", "--strict", self.project / "routes.yaml", "--plugin", self.library)
         self.assertEqual(done.returncode, 0, done.stderr)
 
     def test_the_inbox_deletes_exactly_the_acknowledged_jobs(self):
         shutil.copytree(INBOX, self.folder, dirs_exist_ok=True)
         jobs = self.folder / "jobs"
-        self.assertEqual(self.follow("inbox", self.folder).splitlines()[-1], "hello")
+        self.assertEqual(self.follow(block("step: inbox"), self.folder).splitlines()[-1], "hello")
         self.assertEqual(list(jobs.iterdir()), [])
 
         route = {"input": {"inbox": {"path": "jobs"}}, "steps": [{"filter": "n >= 0"}], "output": {"stdout": {}},
@@ -172,17 +179,19 @@ class Examples(bridge.Case):
             self.assertIn("expected an IPv4 address and a port", done.stdout + done.stderr)
 
     def test_a_failure_names_the_missing_quirk(self):
-        self.assertIn(block("output: failure"), self.failure_without("max_payload", "round_trip_large"))
+        report = self.failure_without("max_payload", "round_trip_large")
+        self.assertRegex(report, r'(?s)fail +udp/round_trip_large .*UDP limit.*rule: publisher.h.*hint: set the quirk "max_payload"')
         for quirk, case in [("keeps_metadata", "round_trip_metadata"), ("consumer_first", "receive"), ("consumer_first", "drain_end")]:
             [result] = json.loads(self.failure_without(quirk, case, "--json"))["cases"]
             self.assertRegex(result["hint"], f'^set the quirk "{quirk}"', result)
 
     def test_it_runs_from_the_plugin_directory(self):
-        self.assertIn(f"{self.home}/.local/share/mqbridge/plugins/libmqb_udp.so", self.follow("install"))
-        with subprocess.Popen(["bash", "-c", "exec " + block("step: run")], cwd=self.project, env=self.environment) as host:
+        self.follow("install -D -m 644 -t ~/.local/share/mqbridge/plugins build/libmqb_udp.so build/libmqb_udp.json")
+        self.assertIn(f"{self.home}/.local/share/mqbridge/plugins/libmqb_udp.so", self.follow("mqbridge describe udp"))
+        with subprocess.Popen(["bash", "-c", "exec mqbridge run routes.yaml"], cwd=self.project, env=self.environment) as host:
             try:
                 self.until(lambda: f"0100007F:{self.port:04X} " in pathlib.Path("/proc/net/udp").read_text())
-                self.follow("send")
+                self.follow(f"echo hello | mqbridge transfer '-?format=raw' udp://127.0.0.1:{self.port} --drain")
                 received = self.project / "received.txt"
                 self.until(lambda: received.exists() and received.read_text() == "hello\n")
                 host.send_signal(signal.SIGTERM)

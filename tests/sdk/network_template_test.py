@@ -13,7 +13,7 @@ import installed_sdk
 import servers
 
 TEMPLATE_PORT = "7400"
-GUIDE = (pathlib.Path(__file__).resolve().parents[2] / "docs/writing-a-network-plugin.md").read_text()
+PAGES = [pathlib.Path(__file__).resolve().parents[2] / name for name in ("docs/writing-a-plugin.md", "sdk/lib/tcp/README.md")]
 
 # A second plugin, whose option `fault` selects a way of not reconnecting.
 FAULTS = {
@@ -23,9 +23,9 @@ FAULTS = {
 template <class Side>
 struct faulty : Side {
     faulty(const sdk::context& context, const config& c) : Side(context, c), fault(c.fault) {}
-    void connect() {
+    void connect() override {
         if (this->server.generation() == 0 || fault != "connects_once") Side::connect();
-        if (this->server.generation() > 1 && fault == "forgets_queue") this->queue += "-other";
+        if (this->server.generation() > 1 && fault == "forgets_queue") const_cast<config&>(this->settings()).queue += "-other";
     }
     auto guard(const auto& work) {
         try {
@@ -37,20 +37,19 @@ struct faulty : Side {
     }
     std::string fault;
 };
-struct faulty_consumer : faulty<consumer> {
+struct faulty_input : faulty<input> {
     using faulty::faulty;
-    sdk::status receive(sdk::receive_call& call, std::chrono::milliseconds slice) {
-        return guard([&] { return consumer::receive(call, slice); });
-    }
-    void settle(sdk::settle_call& call) { guard([&] { consumer::settle(call); }); }
+    std::optional<delivery> next(std::chrono::milliseconds wait) override { return guard([&] { return input::next(wait); }); }
+    void ack(std::uint64_t& id) override { guard([&] { input::ack(id); }); }
+    void give_back(std::uint64_t& id) override { server.try_quietly([&] { input::give_back(id); }); }
 };
-struct faulty_publisher : faulty<publisher> {
+struct faulty_output : faulty<output> {
     using faulty::faulty;
-    sdk::status send(sdk::send_call& call) { return guard([&] { return publisher::send(call); }); }
+    void publish(sdk::message_view message) override { guard([&] { output::publish(message); }); }
 };
 MQB_PLUGIN(""",
     '("demo", ': '("faulty", ',
-    "config, consumer, publisher>": "config, faulty_consumer, faulty_publisher>",
+    "config, input, output>": "config, faulty_input, faulty_output>",
 }
 
 
@@ -66,7 +65,7 @@ class NetworkTemplate(installed_sdk.Case):
             source = source.replace(old, new)
         (cls.project / "faulty.cpp").write_text(source)
         with (cls.project / "CMakeLists.txt").open("a") as file:
-            file.write("mqb_add_plugin(faulty SOURCES faulty.cpp LIBS mqb::tcp SURFACE surface.json)\n")
+            file.write("mqb_add_plugin(faulty SOURCES faulty.cpp LIBS mqb::tcp)\n")
         cls.succeed("cmake", "-B", "build", cwd=cls.project)
         cls.succeed("cmake", "--build", "build", cwd=cls.project)
         cls.library = cls.project / "build/libmqb_demo.so"
@@ -164,7 +163,7 @@ class NetworkTemplate(installed_sdk.Case):
         with tarfile.open(path) as archive:
             self.assertEqual({(member.uid, member.mode & 0o022) for member in archive}, {(0, 0)})
         self.succeed("tar", "-xf", path, cwd=self.folder)
-        unpacked = self.folder / "mqbridge-plugin-demo-0.1.0"
+        unpacked = self.folder / "mqbridge-plugin-demo"
         self.assertEqual({file.name for file in unpacked.iterdir()}, {"OPTIONS.md", "README.md", "libmqb_demo.json", "libmqb_demo.so"})
         page = (unpacked / "OPTIONS.md").read_text()
         self.assertRegex(page, r"(?s)^# The options of demo 0\.1\.0\n.*queue +string +required +The queue\..*request_timeout +duration")
@@ -172,9 +171,9 @@ class NetworkTemplate(installed_sdk.Case):
         self.assertIn("usable as: input and output", self.succeed("mqbridge", "describe", "demo", "--plugin-dir", unpacked))
 
     def test_the_guide_and_the_template_are_short(self):
-        files = [self.project / name for name in ("plugin.cpp", "README.md", "CMakeLists.txt", "conformance.json", "surface.json")]
-        self.assertLessEqual(len(files[0].read_text().splitlines()), 150)
-        self.assertLessEqual(len(GUIDE.split()) + sum(len(file.read_text().split()) for file in files), 3000)
+        files = [self.project / name for name in ("plugin.cpp", "README.md", "CMakeLists.txt", "conformance.json")]
+        self.assertLessEqual(len(files[0].read_text().splitlines()), 80)
+        self.assertLessEqual(sum(len(file.read_text().split()) for file in PAGES + files), 3000)
 
     def test_python_has_no_network_template(self):
         done = self.bridge("new", "plugin", "other", "--network", "--language", "python")

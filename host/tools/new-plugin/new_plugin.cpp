@@ -9,6 +9,7 @@
 
 #include <filesystem>
 #include <iostream>
+#include <vector>
 
 namespace mqb::host {
 
@@ -56,13 +57,43 @@ int write_plugin_project(const new_plugin_options& options, std::span<const star
     return exit_done;
 }
 
+// The flags that select a template, without their dashes.
+std::vector<std::string_view> chosen_templates(const new_plugin_options& options) {
+    std::vector<std::string_view> names;
+    if (options.is_input) names.emplace_back("input");
+    if (options.is_output) names.emplace_back("output");
+    if (options.is_step) names.emplace_back("step");
+    if (options.is_network) names.emplace_back("network");
+    return names;
+}
+
+std::vector<starter_file> cpp_template(std::string_view name) {
+    if (name == "network") return {network_starter_files().begin(), network_starter_files().end()};
+    const std::string folder = std::string(name) + '/';
+    std::vector<starter_file> files;
+    for (starter_file file : starter_files()) {
+        if (!file.path.starts_with(folder)) continue;
+        file.path.remove_prefix(folder.size());
+        files.push_back(file);
+    }
+    return files;
+}
+
 }  // namespace
 
 int new_plugin(const new_plugin_options& options) {
-    const auto cpp_files = options.is_network ? network_starter_files() : starter_files();
-    if (options.language != "python") return write_plugin_project(options, cpp_files, "Build", "cmake -B build && cmake --build build");
-    if (options.is_network) {
-        std::cerr << "new plugin: --network is only for C++; a Python plugin uses the client library of its protocol\n";
+    const std::vector<std::string_view> chosen = chosen_templates(options);
+    if (chosen.size() > 1) {
+        std::cerr << "new plugin: choose either --" << chosen[0] << " or --" << chosen[1]
+                  << "; to combine them, copy the class of one project into the other\n";
+        return exit_bad_input;
+    }
+    if (options.language != "python") {
+        const std::vector<starter_file> files = cpp_template(chosen.empty() ? "input" : chosen.front());
+        return write_plugin_project(options, files, "Build", "cmake -B build && cmake --build build");
+    }
+    if (!chosen.empty()) {
+        std::cerr << "new plugin: --" << chosen.front() << " is only for C++; Python has one template, so remove the flag\n";
         return exit_bad_input;
     }
     ::umask(::umask(0) | S_IWGRP | S_IWOTH);  // the host runs these files, and does not trust what others can write

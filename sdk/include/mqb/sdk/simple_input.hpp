@@ -95,7 +95,6 @@ public:
     }
 
     void settle(settle_call& call) {
-        if (!has_receipts) return call.all_ok();
         receipt_list& receipts = batches_.of(call)->extra;
         note_activity();  // a source that limits its unacknowledged messages may have more now
         try {
@@ -251,6 +250,9 @@ struct simple_input_instance : T {
         base::is_connected_ = true;
         base::note_activity();
     }
+
+    // Without this function, the host expects no acknowledgements.
+    void settle(settle_call& call) requires(base::has_receipts) { base::settle(call); }
 
     void disconnect() {
         if (base::surplus_) base::return_to_source(base::surplus_->receipt);
