@@ -67,6 +67,7 @@ void fake_host::on_event(mqb_host* h, const mqb_event* e) {
     if (e->struct_size < offsetof(mqb_event, lane_count) + sizeof e->lane_count)
         return note(rules::event, "an event has struct_size " + std::to_string(e->struct_size));
     check_text("the text of an event", e->text);
+    if (e->kind == MQB_WARN && e->text.data) hear({e->text.data, e->text.size});
     const bool ending = e->kind == MQB_LANES_ENDING;
     if (ending && (!e->lanes || !e->lane_count)) return note(rules::event, "LANES_ENDING names no lane");
     if (ending && e->lane_count > most_lanes)

@@ -58,7 +58,7 @@ std::string quirk_hint(case_id id, const failure& failed, const stage& state) {
     if (broke(rules::reconnect) && mentions("delivered nothing"))
         hint = R"(return DISCONNECTED (throw sdk::disconnected) when the connection breaks, and repeat the whole set-up in connect; )"
                R"(or set the quirk "reconnect_ms": MS if the client needs more time to reconnect by itself)";
-    if (broke(rules::final_outcome) || mentions("still not sent"))
+    if (broke(rules::final_outcome) || mentions("still not sent") || (broke(rules::send) && mentions("was UNCERTAIN")))
         hint = "refuse a message that the destination can never take (throw sdk::rejected), instead of reporting a lost connection";
     if (broke(rules::confirmed)) hint = "report DONE only when the destination has the message, or else declare UNCONFIRMED";
     const bool wrong_redelivery = broke(rules::free_batch) || broke(rules::free_batch_lanes) || broke(rules::settle_batch);
