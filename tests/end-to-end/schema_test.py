@@ -19,7 +19,7 @@ GALLERY = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent / "examples/gallery"
 GOOD = ["{input: {file: {path: x.jsonl}}, output: null}", "{input: {file: {path: x.jsonl}}, output: 'null'}", "{input: {static: x}, output: {'null': {}}}",
         "{log: {level: debug}, routes: {r: {input: {file: {path: x.jsonl}}, output: {file: {path: y.jsonl}}, batch_size: '${SIZE:-5}'}}}",
         ("{x-steps: &s [filter: a], endpoints: {f: {file: {path: x.jsonl}}}, step_lists: {l: [filter: b]}, routes: {'r${row:value}': "
-         "{for_each: [1, 2], input: {ref: f, format: lines}, steps: [*s, ref: l], output: {ref: f, path: '${row:value}', steps: [ref: l]}}}}")]
+         "{for_each: [1, 2], input: {ref: f, format: lines}, steps: [*s, ref: l], output: {ref: f, path: '${row:value}.jsonl', steps: [ref: l]}}}}")]
 # Mistakes of form. Those of meaning, such as two routes that write one file, are beyond a schema.
 BAD = ["{output: null}", "{input: 'file://x', output: null}", "{input: {file: {path: x.jsonl}, static: x}, output: null}",
        "{input: {fiel: {path: x.jsonl}}, output: null}", "{input: {file: {}}, output: null}", "{input: {static: x}, output: null, batch_size: 0}",
