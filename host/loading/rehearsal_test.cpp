@@ -23,7 +23,7 @@ TEST_CASE("a rehearsal leaves no trace in the process, and happens only within i
     CHECK(rehearsed([&] { ++calls; }) == "returned");
     CHECK(calls == 0);
     CHECK(rehearse(
-        place_of("orders")[entry_point::promises], [] { ::_exit(1); }, std::chrono::minutes{1}));
+        place_of("orders")[entry_point::promises], [] { ::_exit(1); }, std::chrono::minutes{1}).has_value());
 }
 
 TEST_CASE("a rehearsal fails if the question crashes, exits or hangs") {
