@@ -1,5 +1,6 @@
 #include "core/route/component_description.hpp"
 
+#include "core/route/request_parts.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <algorithm>
@@ -69,6 +70,10 @@ const component_description& description_of(std::string_view schema) {
     const std::scoped_lock lock{mutex};
     if (const auto known = descriptions.find(schema); known != descriptions.end()) return known->second;
     return descriptions.emplace(schema, read_description(schema)).first->second;
+}
+
+const boost::json::value& declared_request(const component_description& description) {
+    return lenient::member(lenient::member(description.schema, "x-mqb-surface"), "request");
 }
 
 std::optional<std::uint64_t> declared_duration_ms(const endpoint_definition& endpoint, const CustomEndpointFactory& types,

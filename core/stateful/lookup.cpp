@@ -22,7 +22,7 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
         made.where = part.pointer() + "/from";
         made.into = part.target(taken);
         if (part.has("payload")) made.payload = part.template_of("payload", part.text("payload", {}));
-        bool is_repeatable = made.payload && !made.payload->generates();
+        bool is_repeatable = !made.payload || !made.payload->generates();
         for (const auto& [key, source] : part.text_map("metadata")) {
             if (key.empty() || key.size() > UINT16_MAX) part.complain("metadata", "a key must be 1 to 65535 bytes long");
             if (const auto one = part.template_of("metadata", source))
@@ -34,9 +34,19 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
         if (made.cache_ns != 0 && !is_repeatable)
             part.complain(
                 "cache_ttl",
-                "requires \"payload\" and cannot be used with ${gen:…}, because only identical requests can share a cached response");
+                "cannot be used with ${gen:…} in \"payload\" or \"metadata\", because only identical requests can share a response");
     }
     return out;
+}
+
+request_parts keyed_parts_of(const lookup_entry& entry, const nested_endpoints& nested) {
+    const auto* const described = dynamic_cast<const request_descriptions*>(&nested);
+    request_parts parts = described ? described->request_parts_at(entry.where) : request_parts{};
+    if (entry.response_prefix.empty()) return parts;
+    // A response can repeat the metadata of its request.
+    parts.has_metadata = true;
+    parts.ignored_keys.clear();
+    return parts;
 }
 
 }  // namespace
@@ -48,7 +58,7 @@ std::string_view lookup_factory::schema() const noexcept {
     "payload": {"type": "string", "x-mqb-template": true, "description": "A template for the request payload; if it is a JSON object, values are inserted as JSON. If unset, the request has the payload and metadata of the message."},
     "metadata": {"type": "object", "additionalProperties": {"type": "string", "x-mqb-template": true}, "description": "Metadata to set on the request. Each value is a template."},
     "response_metadata_prefix": {"type": "string", "description": "Keeps the metadata of the response, such as its headers, with this prefix before each key. If unset, that metadata is dropped."},
-    "cache_ttl": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "How long a response is cached for identical requests. Lookups that find nothing are not cached."})";
+    "cache_ttl": {"type": "string", "x-mqb-duration": 1, "minimum": 0, "maximum": 1000000000, "description": "How long a response is cached for requests that the endpoint would send alike, such as those for one URL. Lookups that find nothing are not cached."})";
     static const std::string all = R"({
   "type": "object",
   "x-mqb-traits": {"enriches": true},
@@ -96,6 +106,7 @@ boost::asio::awaitable<result<std::unique_ptr<batch_stage>>> lookup_factory::mak
     for (lookup_entry& one : all.entries) {
         one.from = &with.endpoints.at(static_cast<std::size_t>(std::ranges::find(places, one.where) - places.begin()));
         if (context.nested->promise(one.where, publisher_side).value().has(promises::idempotent)) one.at_once = most_questions;
+        if (one.cache_ns != 0) one.keyed_parts = keyed_parts_of(one, *context.nested);
     }
     co_return std::unique_ptr<batch_stage>{std::make_unique<lookup_stage>(context, std::move(all))};
 }

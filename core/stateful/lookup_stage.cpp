@@ -102,7 +102,8 @@ lookup_stage::question lookup_stage::question_about(const message& m, const look
     }
     if (entry.cache_ns == 0 || out.what == verdict::refused) return out;
     out.key = entry.where;
-    for (const std::string& text : texts) out.key += std::to_string(text.size()) + ':' + text;
+    for (const std::string& text : texts) append_key_text(out.key, text);
+    if (!keys_.append(out.key, entry.keyed_parts, out.asked.get())) out.key.clear();
     shorten_key(out.key);
     return out;
 }
@@ -113,14 +114,33 @@ void lookup_stage::prepare(inquiry& all, const lookup_entry& entry, std::span<st
     for (const stage_item* item : items) {
         question one = question_about(item->given, entry);
         const std::size_t next = all.questions.size();
-        if (all.of_item.emplace_back(one.key.empty() ? next : seen.try_emplace(one.key, next).first->second) != next) continue;
+        if (all.of_item.emplace_back(one.key.empty() ? next : seen.try_emplace(one.key, next).first->second) != next) {
+            has_reused_response_ = true;
+            continue;
+        }
         if (const auto* known = cache_.find(one.key); known && known->value.until_ns > now) {
             one.what = verdict::goes_on;
             one.answer = known->value.answer;
             one.answer_metadata = known->value.metadata;
+            has_reused_response_ = true;
+        } else if (!one.key.empty()) {
+            note_cache_miss(entry, one.asked.get());
         }
         all.questions.push_back(std::move(one));
     }
+}
+
+// A cache whose keys contain what differs in every message has no effect, and nothing else would show why.
+void lookup_stage::note_cache_miss(const lookup_entry& entry, const message& request) {
+    constexpr std::uint64_t misses_before_warning = 1000;
+    if (has_reused_response_ || entry.payload || ++cache_misses_ != misses_before_warning) return;
+    std::string parts = entry.keyed_parts.has_payload ? "the whole payload" : "";
+    const std::vector<std::string> names = keyed_metadata(entry.keyed_parts, request);
+    if (!names.empty()) parts += parts.empty() ? "the metadata " : " and the metadata ";
+    for (const std::string& name : names) parts.append(&name == names.data() ? "" : ", ").append(name);
+    if (parts.empty()) return;
+    log_.warn("cache_ttl: no two of the first " + std::to_string(misses_before_warning) + " requests were alike, and each includes " +
+              parts + "; if the endpoint needs less, send only that (docs/middleware.md#caching)");
 }
 
 // Asks the open questions of the first `items` messages.
@@ -141,7 +161,9 @@ errand lookup_stage::ask(inquiry& all, std::size_t items, const lookup_entry& en
             const auto& asked = static_cast<asking&>(c);
             if (k >= asked.questions.size()) return;
             question& one = *asked.questions[k];
-            one.answer = text_of(response.metadata, "http_status_code") == "404" ? "" : response.payload.text();
+            const std::string_view code = text_of(response.metadata, "http_status_code");
+            one.answer = code == "404" ? "" : response.payload.text();
+            one.is_error_response = code.starts_with('4') || code.starts_with('5');
             if (!asked.entry->response_prefix.empty())
                 one.answer_metadata = with_key_prefix(response.metadata, asked.entry->response_prefix);
         };
@@ -161,7 +183,7 @@ void lookup_stage::take_outcomes(const asking& of, bool is_cancelled, const look
         const send_result became = of.came[k].sent();
         if (became == send_result::done && one.answer) {
             one.what = verdict::goes_on;
-            if (one.key.empty() || one.answer->empty() || *one.answer == "null") continue;
+            if (one.key.empty() || one.is_error_response || one.answer->empty() || *one.answer == "null") continue;
             auto& kept = cache_[one.key];
             kept.value = {*one.answer, one.answer_metadata, until};
             cache_.weigh(kept, kept.value.answer.capacity() + kept.value.metadata.size());

@@ -3,6 +3,7 @@
 
 #include "core/owned_message.hpp"
 #include "core/stateful/batch_stage.hpp"
+#include "core/stateful/request_key.hpp"
 #include "core/templates/renderer.hpp"
 
 namespace mqb::core {
@@ -18,6 +19,7 @@ struct lookup_entry {
     std::string response_prefix;  // empty: the metadata of responses is dropped
     std::uint64_t at_once = 1;
     std::uint64_t cache_ns = 0;
+    request_parts keyed_parts;  // with a cache
 };
 
 struct lookup_rules {
@@ -39,6 +41,7 @@ private:
         std::optional<std::string> answer = {};  // empty: nothing was found
         std::string answer_metadata = {};        // a block whose keys have the entry's prefix
         failure_origin origin = failure_origin::message;
+        bool is_error_response = false;  // passed on as a result, but not cached
     };
     // Of one entry.
     struct inquiry {
@@ -57,6 +60,7 @@ private:
     [[nodiscard]] bool has_room(stage_item& item);
     [[nodiscard]] question question_about(const message& m, const lookup_entry& entry);
     void prepare(inquiry& all, const lookup_entry& entry, std::span<stage_item* const> items);
+    void note_cache_miss(const lookup_entry& entry, const message& request);
     [[nodiscard]] std::size_t window() const noexcept;
     errand ask(inquiry& all, std::size_t items, const lookup_entry& entry, const attachments& with);
     void take_outcomes(const asking& of, bool is_cancelled, const lookup_entry& entry);
@@ -66,6 +70,9 @@ private:
     const lookup_rules rules_;
     lru_map<cached> cache_;
     std::uint64_t largest_result_ = 0;  // of the last window; 0: none yet
+    std::uint64_t cache_misses_ = 0;
+    bool has_reused_response_ = false;
+    request_key_builder keys_;
     templates::renderer renderer_;
     expressions::json_document document_;
     std::shared_ptr<type_rewriter> types_;  // null until a message has types
