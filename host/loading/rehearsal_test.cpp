@@ -22,8 +22,8 @@ TEST_CASE("a rehearsal leaves no trace in the process, and happens only within i
     int calls = 0;
     CHECK(rehearsed([&] { ++calls; }) == "returned");
     CHECK(calls == 0);
-    CHECK(rehearse(
-        place_of("orders")[entry_point::promises], [] { ::_exit(1); }, std::chrono::minutes{1}).has_value());
+    const auto leave = [] { ::_exit(1); };
+    CHECK(rehearse(place_of("orders")[entry_point::promises], leave, std::chrono::minutes{1}).has_value());
 }
 
 TEST_CASE("a rehearsal fails if the question crashes, exits or hangs") {
