@@ -336,7 +336,7 @@ TEST_CASE("wrong types in every place are one clear error each") {
     CHECK(complaints("{input: {file: {path: {}}}, output: null}") ==
           lines{"f.yaml:1:17: input.file.path: a map is not valid here; expected string"});
     CHECK(complaints("{input: {file: {path: x}, steps: 5}, output: null}") == lines{"f.yaml:1:27: input.steps: must be a list"});
-    CHECK(complaints("{input: {file: {path: x}, steps: [5, []]}, output: null}").size() == 2);
+    CHECK(complaints("{input: {file: {path: x}, steps: [5, [6]]}, output: null}").size() == 2);
     CHECK(complaints("routes: 5") == lines{"f.yaml:1:1: routes: must be a map of routes"});
     CHECK(complaints("routes: {r: []}") == lines{"f.yaml:1:10: routes.r: a route is a map with an input and an output"});
     CHECK(complaints("endpoints: 5") == lines{"f.yaml:1:1: endpoints: must be a map of names to endpoints"});
