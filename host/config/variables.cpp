@@ -331,7 +331,7 @@ private:
         const bool is_token = name == "payload" || name == "metadata" || name == "message" || name == "gen" || name == "expr";
         const bool is_variable = std::ranges::none_of(name, base::is_lower) || is_set(name);
         if (is_token || (!is_variable && !is_listed("secret_store", name))) return;
-        std::string text = std::format(R"(the default of a variable follows ":-"; write "${{{}:-…}}")", name);
+        std::string text = std::format(R"(the default of a variable follows ":-"; write "${{{}:-DEFAULT}}")", name);
         if (what.name.starts_with('?')) text = std::format(R"(a variable without a default is always required; write "${{{}}}")", name);
         if (!is_variable)
             text = std::format(R"(the secret store "{}" is not supported; put the secret into a file or a variable, and write {})", name,

@@ -115,6 +115,7 @@ void move_behind(const trail& way, std::size_t level, key_run run, std::vector<t
                            std::format("{} {} indented too far, and {} beside \"{}\"", names_of(run), is_one ? "is" : "are",
                                        is_one ? "belongs" : "belong", outer.key()),
                            outer.owner.get(), with_entries(*owner, outer.index + 1, 0, run)));
+    if (rest->is_omitted) edits.back().proof = evidence::none;  // it must not trade the error for an empty value
 }
 
 void move_outwards(const trail& way, std::vector<tree_edit>& edits) {

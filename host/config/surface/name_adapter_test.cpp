@@ -51,7 +51,7 @@ TEST_CASE("a wrong use of an adapted name gives one error with the fix") {
         {"query_timeout_ms: 5s", R"(query_timeout_ms: takes a number without a unit; write "request_timeout: 5s")"},
         {"no_declare_queue: true", R"(no_declare_queue: is a retired name; write "create: false")"},
         {"shared: true", "shared: has no effect; remove this line"},
-        {"timeout: 1s", "timeout: unknown key; expected an option such as request_timeout, url, group_id, lease or max_message_bytes"},
+        {"timeout: 1s", R"(timeout: unknown key (did you mean "request_timeout"?))"},
     };
     for (const auto& [options, error] : rows) CHECK(released().input_error(options) == error);
 }
