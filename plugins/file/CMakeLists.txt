@@ -21,6 +21,7 @@ add_library(file_parts OBJECT
     checkpoint/content_epochs.cpp checkpoint/entry_text.cpp checkpoint/incarnation.cpp checkpoint/incarnation_table.cpp
     checkpoint/old_positions.cpp checkpoint/position_command.cpp checkpoint/position_store.cpp checkpoint/read_mark.cpp
     checkpoint/shared_front.cpp
+    table/config.cpp table/endpoint.cpp table/row_index.cpp table/shared_table.cpp table/table_reader.cpp
     inbox/inbox.cpp inbox/late_writes.cpp inbox/outcome_report.cpp inbox/removal.cpp
     input/change_watcher.cpp input/disk_probe.cpp input/file_input.cpp input/file_lister.cpp input/gap_finder.cpp input/idle_wait.cpp
     input/input_file.cpp input/input_plan.cpp input/link_targets.cpp input/path_pattern.cpp input/queue_cutter.cpp input/record_stamps.cpp

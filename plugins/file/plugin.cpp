@@ -1,6 +1,7 @@
 // The file endpoint: what it offers. Its options stand in config.hpp.
 #include "input/consumer.hpp"
 #include "output/background_target.hpp"
+#include "table/endpoint.hpp"
 #include "whole/message_output.hpp"
 #include "whole/output.hpp"
 
@@ -37,7 +38,10 @@ struct offer_by_format {
     }();
 };
 
+using offer_file_table = sdk::offer_endpoint<"file_table", table::config, sdk::none, table::endpoint>;
+
 }  // namespace
 }  // namespace mqb::file
 
-MQB_PLUGIN("file", MQB_SDK_VERSION, "Apache-2.0", mqb::file::offer_by_format, mqb::sdk::offer_surface, mqb::sdk::offer_reloadable);
+MQB_PLUGIN("file", MQB_SDK_VERSION, "Apache-2.0", mqb::file::offer_by_format, mqb::file::offer_file_table, mqb::sdk::offer_surface,
+           mqb::sdk::offer_reloadable);

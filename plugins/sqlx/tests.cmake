@@ -54,3 +54,4 @@ mqb_add_python_test(chaos.mirror_maintenance mirror_maintenance_test.py PLUGINS 
 mqb_add_python_test(e2e.mirror_restore mirror_restore_test.py PLUGINS sqlx COST 40)
 mqb_add_python_test(chaos.mirror_restore mirror_maintenance_restore_test.py PLUGINS sqlx COST 20)
 mqb_add_python_test(e2e.sqlx_peek brokers/peek_test.py Tables PLUGINS sqlx)
+mqb_add_python_test(e2e.sqlx_lookup_cache sqlx_lookup_cache_test.py PLUGINS sqlx)
