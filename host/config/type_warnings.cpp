@@ -41,7 +41,8 @@ void warn_of_types(const route_shape& route, const core::route_definition& plann
                    findings& to) {
     const route_facts& facts = ends.facts;
     const bool declares = facts.steps.contains("types") && core::is_types_step("types", types.middlewares);
-    if (declares && !facts.output.contains("typed") && !has_setting(planned.output, "plain_headers", false))
+    const bool uses_types = facts.output.contains("typed") || facts.output.contains("applies_declared_types");
+    if (declares && !uses_types && !has_setting(planned.output, "plain_headers", false))
         to.warning(route.output.what.at, route.output.path,
                    "does not use types, so the step `types` has no effect on what it writes; to convert values, use `transform`");
 

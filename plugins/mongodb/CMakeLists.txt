@@ -23,7 +23,7 @@ endif()
 mqb_add_plugin(mongodb SURFACE surface.json LIBS mqb::changes mqb::support PkgConfig::mongodb_client mqb::json
     SOURCES capture.cpp checkpoint.cpp client.cpp config.cpp consumer.cpp content_id.cpp extended_json.cpp joint_query.cpp oplog_mark.cpp parsed_json.cpp plugin.cpp pool.cpp publisher.cpp queue.cpp store.cpp stored_form.cpp upsert.cpp
     change_event_format.cpp change_mapper.cpp change_write.cpp connect_document.cpp connect_mapper.cpp debezium_format.cpp java_json.cpp key_change_journal.cpp row_document.cpp
-    collection_limits.cpp exact_number.cpp query_changes.cpp server_failures.cpp time_series.cpp)
+    collection_limits.cpp exact_number.cpp query_changes.cpp server_failures.cpp time_series.cpp typed_document.cpp)
 
 if(COMMAND mqb_add_fuzz)
     mqb_add_fuzz(connect_document RUNS 20000)

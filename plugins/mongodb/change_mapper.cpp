@@ -190,7 +190,9 @@ std::vector<change_write> change_mapper::replacement_writes(sdk::message_view me
     const bool has_old_field = config_.key.is(sdk::json_kind::text) && !values.before.empty();
     const document old_id = old_id_of(has_old_field ? values.before : values.old_key);
     document replacement = document::copy_of(id);
-    value(row).each([&](std::string_view name, value field) {
+    std::optional<document> typed;
+    if (config_.format != form::debezium) typed = types_.apply(message, values.row, [this](std::string_view json) { return parse(json); });
+    value(typed ? *typed : row).each([&](std::string_view name, value field) {
         if (name != "_id") replacement.add(name, field);
     });
     if (!values.unchanged.empty()) {

@@ -6,6 +6,7 @@
 #include "config.hpp"
 #include "json/document.hpp"
 #include "key_change_journal.hpp"
+#include "typed_document.hpp"
 
 #include <map>
 #include <set>
@@ -50,6 +51,7 @@ private:
     key_change_journal& journal_;
     changes::reader reader_;
     json::document_pool json_;
+    type_applier types_{host_};
     changes::change change_;
     std::string collection_;  // of that change
     // What the delete of the last key change removed, for the values that the new row may lack.

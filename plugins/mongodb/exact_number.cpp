@@ -26,8 +26,10 @@ bool reads_back(double number, std::string_view text) {
     return prints_alike(std::chars_format::scientific) || prints_alike();
 }
 
+}  // namespace
+
 // libbson refuses a number that it would have to round.
-std::optional<value> decimal_of(std::string_view text) {
+std::optional<value> exact_decimal(std::string_view text) {
     constexpr std::size_t max_digits = 34, max_text = 100, max_exponent_text = 6;
     const std::size_t exponent = std::min(text.find_first_of("eE"), text.size());
     if (text.size() > max_text || text.size() - exponent > max_exponent_text || significant_digits(text).size() > max_digits) return {};
@@ -39,8 +41,6 @@ std::optional<value> decimal_of(std::string_view text) {
     return value(result);
 }
 
-}  // namespace
-
 value exact_number(std::string_view text) {
     if (const auto small = broker::number_in<std::int32_t>(text)) return small.value();
     if (const auto large = broker::number_in<std::int64_t>(text)) return large.value();
@@ -48,7 +48,7 @@ value exact_number(std::string_view text) {
     double number = 0;
     const bool is_in_range = std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc();
     if (!is_integer && is_in_range && reads_back(number, text)) return bson_value_t{BSON_TYPE_DOUBLE, 0, {.v_double = number}};
-    if (const auto decimal = decimal_of(text)) return decimal.value();
+    if (const auto decimal = exact_decimal(text)) return decimal.value();
     throw sdk::rejected(
         "a number has more than the 34 digits or the range of a BSON decimal; round it, or make it a string, in a transform");
 }

@@ -51,18 +51,27 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
     if (needs_json) parsed.emplace(message.text());
     whole_.clear();
     add_id(message, parsed);
-    if (!is_bare) {
+    if (is_bare)
+        add_fields(message, parsed->object());
+    else
         wrap(message, address);
-    } else if (whole_.is_empty()) {
-        whole_.add_members(parsed->object());
-    } else {
-        document rest;
-        parsed->object().each([&](std::string_view key, value one) { rest.add(key, key == "_id" ? value() : one); });
-        whole_.add_members(rest);
-    }
     const value made = whole_.whole();
     require_size(made.bytes().size() + (is_bare ? 0 : room_for_a_claim), largest_document);
     return made;
+}
+
+// An `_id` from the option `key` replaces that of the payload.
+void document_writer::add_fields(sdk::message_view message, value fields) {
+    const auto parse = [](std::string_view json) { return document::copy_of(parsed_json(json).object()); };
+    const std::optional<document> typed = types_.apply(message, message.text(), parse);
+    if (typed) fields = *typed;
+    if (whole_.is_empty()) {
+        whole_.add_members(fields);
+        return;
+    }
+    document rest;
+    fields.each([&](std::string_view key, value one) { rest.add(key, key == "_id" ? value() : one); });
+    whole_.add_members(rest);
 }
 
 void document_writer::count_left_out(sdk::message_view message) {

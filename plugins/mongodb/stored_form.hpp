@@ -3,6 +3,7 @@
 
 #include "element_list.hpp"
 #include "extended_json.hpp"
+#include "typed_document.hpp"
 
 #include <mqb/sdk/broker/headers.hpp>
 
@@ -20,11 +21,13 @@ public:
 private:
     void add_id(sdk::message_view message, const std::optional<parsed_json>& parsed);
     std::optional<std::string> add_metadata(sdk::message_view message, const broker::addressing* address);
+    void add_fields(sdk::message_view message, value fields);
     void wrap(sdk::message_view message, const broker::addressing* address);
 
     const sdk::host_ref host_;
     const config& config_;
     broker::omissions left_out_{host_};
+    type_applier types_{host_};
     element_list whole_, metadata_;
     std::vector<std::pair<std::string_view, sdk::metadata_entry>> headers_;
     std::string text_;

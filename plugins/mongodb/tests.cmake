@@ -15,6 +15,7 @@ mqb_add_python_test(e2e.connect_mongodb brokers/connect_sinks_test.py MongoDb PL
 mqb_add_python_test(e2e.connect_mongodb_peer brokers/connect_sinks_test.py MongoDbPeer PLUGINS mongodb kafka connect SHARED kafka CONFIGURATIONS long)
 mqb_add_python_test(e2e.mongodb_defaults mongodb_defaults_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.mongodb_services mongodb_services_test.py PLUGINS mongodb)
+mqb_add_python_test(e2e.mongodb_types mongodb_types_test.py PLUGINS mongodb)
 mqb_add_python_test(e2e.mongodb_sharded mongodb_sharded_test.py PLUGINS mongodb COST 100)
 mqb_add_python_test(e2e.mongodb_keys mongodb_keys_test.py PLUGINS mongodb kafka)
 mqb_add_python_test(e2e.mongodb_permissions mongodb_permissions_test.py PLUGINS mongodb)
