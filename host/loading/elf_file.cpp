@@ -1,10 +1,8 @@
 #include "host/loading/elf_file.hpp"
 
-#include "sdk/crash/build_id.hpp"
-
 #include "host/loading/abi_text.hpp"
 #include "host/unique_fd.hpp"
-
+#include "sdk/crash/build_id.hpp"
 
 #include <elf.h>
 #include <fcntl.h>
