@@ -58,7 +58,6 @@ add_library(mqb_engine STATIC
     route/leaf_gate.cpp
     route/message_skipper.cpp
     route/nested_chain.cpp
-    route/request_parts.cpp
     route/operator_requests.cpp
     route/outage_log.cpp
     route/output_inquiry.cpp
@@ -266,6 +265,7 @@ add_library(mqb_builtins STATIC
     stateful/lookup.cpp
     stateful/lookup_stage.cpp
     stateful/request_key.cpp
+    stateful/request_parts.cpp
     stateful/optional_service.cpp
     stateful/payload_path.cpp
     stateful/stateful_factory.cpp

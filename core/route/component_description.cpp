@@ -1,6 +1,6 @@
 #include "core/route/component_description.hpp"
 
-#include "core/route/request_parts.hpp"
+#include "core/route/asked_endpoint.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <algorithm>

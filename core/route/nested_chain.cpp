@@ -2,8 +2,8 @@
 
 #include "core/in_turn.hpp"
 #include "core/ledger/branch_receipts.hpp"
+#include "core/route/asked_endpoint.hpp"
 #include "core/route/dead_letter_expiry.hpp"
-#include "core/route/request_parts.hpp"
 
 #include <boost/asio/deferred.hpp>
 
@@ -108,7 +108,7 @@ private:
     }
 };
 
-class nested_chain final : public nested_endpoints, public request_descriptions {
+class nested_chain final : public nested_endpoints, public asked_endpoints {
 public:
     nested_chain(chain_parts parts, std::string path, const std::vector<nested_definition>& all)
         : parts_(parts), path_(std::move(path)), all_(all) {}
@@ -129,9 +129,9 @@ public:
         const nested_definition* n = find(where);
         return n ? branch_fingerprints{parts_.definition, parts_.endpoints}.of(n->endpoint) : 0;
     }
-    request_parts request_parts_at(std::string_view where) const override {
+    asked_endpoint asked_at(std::string_view where) const override {
         const nested_definition* n = find(where);
-        return n ? request_parts_of(n->endpoint, parts_.endpoints, parts_.middlewares) : request_parts{};
+        return {n ? &n->endpoint : nullptr, parts_.endpoints, parts_.middlewares};
     }
     boost::asio::awaitable<result<std::unique_ptr<publisher>>> make_publisher(std::string where) override {
         const nested_definition* n = find(where);

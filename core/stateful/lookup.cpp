@@ -40,8 +40,11 @@ lookup_rules lookup_rules_of(std::string_view config, std::vector<failure>& mist
 }
 
 request_parts keyed_parts_of(const lookup_entry& entry, const nested_endpoints& nested) {
-    const auto* const described = dynamic_cast<const request_descriptions*>(&nested);
-    request_parts parts = described ? described->request_parts_at(entry.where) : request_parts{};
+    request_parts parts;
+    if (const auto* const defined = dynamic_cast<const asked_endpoints*>(&nested)) {
+        const asked_endpoint asked = defined->asked_at(entry.where);
+        if (asked.definition) parts = request_parts_of(*asked.definition, asked.endpoints, asked.steps);
+    }
     if (entry.response_prefix.empty()) return parts;
     // A response can repeat the metadata of its request.
     parts.has_metadata = true;

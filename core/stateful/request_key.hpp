@@ -1,7 +1,7 @@
 // Builds the key under which a lookup caches a response, from all parts of the request that can affect it.
 #pragma once
 
-#include "core/route/request_parts.hpp"
+#include "core/stateful/request_parts.hpp"
 #include "core/templates/renderer.hpp"
 
 namespace mqb::core {

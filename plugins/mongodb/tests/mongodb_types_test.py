@@ -77,7 +77,7 @@ class Types(WithServer):
         steps = [{"types": {"ts": "timestamp", "n": "int8", "d": "decimal", "u": "uuid"}}]
         self.assertEqual(self.store([*bad, {"_id": 1, "n": -128}], steps), [{"_id": 1, "n": -128}])
         self.assertEqual(self.running.ledgers()["r"]["dead_lettered"], len(bad))
-        letters = self.bridge("dlq", "list", "r", "--json", "--state-dir", self.running.state)
+        letters = self.bridge("dlq", "list", "--json", "--state-dir", self.running.state)
         for text in ("is not an ISO 8601 time", "has no offset", "name its unit", "does not fit its type int8"):
             self.assertIn(text, letters.stdout, letters.stderr)
 

@@ -1,4 +1,4 @@
-#include "core/route/request_parts.hpp"
+#include "core/stateful/request_parts.hpp"
 
 #include "core/expressions/evaluator.hpp"
 #include "core/route/component_description.hpp"

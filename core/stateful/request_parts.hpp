@@ -1,17 +1,13 @@
 // Finds the parts of a message on which an endpoint's response can depend (docs/surface.md#requests).
 #pragma once
 
-#include "core/route.hpp"
+#include "core/route/asked_endpoint.hpp"
 #include "core/templates/text_template.hpp"
-
-#include <boost/json/value.hpp>
 
 #include <string>
 #include <vector>
 
 namespace mqb::core {
-
-struct component_description;
 
 // When in doubt, a part counts.
 struct request_parts {
@@ -25,16 +21,5 @@ struct request_parts {
 
 [[nodiscard]] request_parts request_parts_of(const endpoint_definition& endpoint, const CustomEndpointFactory& endpoints,
                                              const CustomMiddlewareFactory& steps);
-
-// The key `request` of the surface; null if there is none.
-[[nodiscard]] const boost::json::value& declared_request(const component_description& description);
-
-// Implemented by the nested_endpoints of a route.
-class request_descriptions {
-public:
-    virtual ~request_descriptions() = default;
-    // `where` is one of nested_endpoints::all().
-    [[nodiscard]] virtual request_parts request_parts_at(std::string_view where) const = 0;
-};
 
 }  // namespace mqb::core
