@@ -19,7 +19,7 @@ class Manual(bridge.Case):
     def commands(self):
         """The words of every command, and the names of its options."""
         parts = re.split(r"^### mqbridge ?", self.reference, flags=re.M)[1:]
-        return {part.split("\n", 1)[0]: set(re.findall(r"^\| `(?:-\w, )?(--[a-z-]+)", part, flags=re.M)) for part in parts}
+        return {part.split("\n", 1)[0]: set(re.findall(r"^\| `(?:-\w, )?(--[a-z0-9-]+)", part, flags=re.M)) for part in parts}
 
     def script(self, shell):
         done = self.bridge("completion", shell)
@@ -55,7 +55,7 @@ class Manual(bridge.Case):
                     for option in options:
                         self.assertIn(option, done.stdout)
                 for option in options:
-                    self.assertRegex(option, r"^--[a-z]+(-[a-z]+)*$")
+                    self.assertRegex(option, r"^--[a-z][a-z0-9]*(-[a-z]+)*$")
 
     def test_help_groups_the_commands_with_the_everyday_ones_first(self):
         sections = re.findall(r"^([A-Z][a-z -]+):\n((?:  [a-z].*\n)+)", self.bridge("--help").stdout, flags=re.M)
