@@ -471,7 +471,7 @@ std::string endpoint_planner::config(const typed_config& what, const std::string
     const place where{.at = what.at, .path = what.path, .side = which};
     std::string out = what.config ? checks_.check(*what.config, **schema, where) : checks_.defaults(**schema, where);
     const std::string secret_files = checks_.take_secret_files();
-    refuse_foreign_wildcards(what, core::description_of(schema_text), to_);
+    refuse_foreign_wildcards(what, **schema, to_);
     if (to_.error_count() != before || what.is_refused) {
         out_.is_complete = false;
         return out;

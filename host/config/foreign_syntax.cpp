@@ -1,8 +1,8 @@
 #include "host/config/foreign_syntax.hpp"
 
 #include "core/route/component_description.hpp"
-#include "core/text/lenient_json.hpp"
 #include "host/config/equivalents.hpp"
+#include "host/config/surface/surface.hpp"
 #include "host/config/url_password.hpp"
 
 #include <mqb/base/text.hpp>
@@ -149,12 +149,6 @@ std::string with_date_token(std::string_view text) {
     return std::format("{}${{expr:formatDate(now(), '{}')}}{}", text.substr(0, start), text.substr(start, end - start), text.substr(end));
 }
 
-struct wildcard_syntax {
-    char separator;
-    std::string level;  // matches one level
-    std::string rest;   // matches all further levels
-};
-
 // Empty unless the pattern has a wildcard that is not one in this syntax.
 std::string as_own_pattern(std::string_view pattern, const wildcard_syntax& own) {
     const char other_separator = own.separator == '/' ? '.' : '/';
@@ -273,16 +267,11 @@ std::string bare_variable_error(std::string_view text, std::size_t offset, bool 
     return std::format(R"(a variable needs braces; write "${{{}}}", or "$$" for a literal "$")", name);
 }
 
-void refuse_foreign_wildcards(const typed_config& component, const core::component_description& description, findings& to) {
-    namespace lenient = core::lenient;
-    if (!component.config) return;
-    for (const auto& declared : lenient::members(lenient::member(description.schema, "x-mqb-surface"), "wildcards")) {
-        const entry* const given = component.config->find(declared.key());
-        const std::string separator = lenient::text(declared.value(), "separator");
-        if (given == nullptr || separator.size() != 1) continue;
-        const wildcard_syntax own{separator.front(), lenient::text(declared.value(), "level"), lenient::text(declared.value(), "rest")};
-        refuse_foreign_pattern(*given->value, joined(component.path, given->name()), own, to);
-    }
+void refuse_foreign_wildcards(const typed_config& component, const schema& options, findings& to) {
+    if (!component.config || !options.appearance) return;
+    for (const wildcard_syntax& own : options.appearance->wildcards)
+        if (const entry* const given = component.config->find(own.option))
+            refuse_foreign_pattern(*given->value, joined(component.path, given->name()), own, to);
 }
 
 void warn_of_foreign_metadata(const typed_config& component, const core::component_description& input, findings& to) {

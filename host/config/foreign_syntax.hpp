@@ -30,7 +30,7 @@ struct text_option {
 [[nodiscard]] std::string bare_variable_error(std::string_view text, std::size_t offset, bool is_set, std::string_view option);
 
 // Checks the options that the component lists under `wildcards` in its surface.
-void refuse_foreign_wildcards(const typed_config& component, const core::component_description& description, findings& to);
+void refuse_foreign_wildcards(const typed_config& component, const schema& options, findings& to);
 // Warns if a component reads `meta.KEY` where the input of its route offers `mqb.src.KEY`.
 void warn_of_foreign_metadata(const typed_config& component, const core::component_description& input, findings& to);
 

@@ -131,6 +131,7 @@ void read_order(const node& value, const place& where, core::route_definition& d
     const entry* given = value.find("order_by");
     if (!given || given->value->what != shape::scalar) return;
     auto key = read_order_key(given->value->text);
+    if (!key && to.repeat_error(given->value->at, joined(where.path, "order_by"))) return;
     if (!key)
         return to.error(given->value->at, joined(where.path, "order_by"), key.error().text,
                         given->value->is_secret ? std::string{} : key.error().excerpt);

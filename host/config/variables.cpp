@@ -78,7 +78,7 @@ std::string reference_advice(std::string_view text, std::string_view written, bo
         return std::format(R"(write "${{{}:-…}}" for a variable with a default)", name);
     std::string ours = may_show_text ? as_our_template(text) : std::string{};
     if (ours.empty()) ours = as_our_template(written);
-    if (!ours.empty()) return "write \"" + ours + '"';
+    if (!ours.empty()) return ours.contains('"') ? "write '" + ours + '\'' : "write \"" + ours + '"';
     if (written.starts_with("${!")) return R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}" in place of Bloblang)";
     return R"(write "$${" for a literal "${")";
 }
@@ -113,7 +113,7 @@ private:
             if (name_at(e.key).size() != e.key.size() || e.key.empty()) {
                 to_.error(e.at, path, "is not a valid variable name");
             } else if (e.value->what != shape::scalar) {
-                to_.error(e.at, path, "must be a string");
+                to_.error(e.at, path, "must be a string", finding_code::wrong_shape);
             } else {
                 values.emplace_back(e.key, scalar(e.value, path));
             }

@@ -78,8 +78,6 @@ node_ptr with_renamed(const member_place& member, const std::string& name, const
 
 std::string rename_cause(const finding& error, const std::string& name) {
     if (proposed_name(error.text) == name) return error.text;
-    if (error.text.starts_with("no plugin"))
-        return std::format("{}; use \"{}\"", error.text.substr(0, error.text.find_first_of(";(")), name);
     return std::format("unknown key (did you mean \"{}\"?)", name);
 }
 
@@ -122,7 +120,11 @@ void rename_key(const trail& way, const finding& error, const known_types& types
     }
 }
 
-void unwrap_type(const trail& way, std::vector<tree_edit>& edits) {
+void unwrap_type(const trail& way, const known_types& types, std::vector<tree_edit>& edits) {
+    // The options of a component, a route or a setting have no type among them.
+    const schema* const options_here = schema_at(std::span{way}.first(way.size() - 1), types);
+    if (options_here != nullptr && !options_here->is_endpoint) return;
+    if (way.size() == 2 && way.front().key() != "coordinator" && is_setting(way.front().key())) return;
     const node& map = *way.back().owner;
     const auto names_type = [](const entry& one) {
         const auto is_part = [](char c) { return base::is_alphanumeric(c) || c == '_'; };
@@ -143,10 +145,7 @@ void unwrap_type(const trail& way, std::vector<tree_edit>& edits) {
         const bool has_own_map = options.size() == 1 && (options.front().key == name || options.front().key == "config");
         beside.insert(beside.begin(), {name, at, has_own_map ? options.front().value : map_node(std::move(options), at)});
         tree_edit edit{std::format(R"(the type is a key, with the options under it: write "{0}:" instead of "{1}: {0}")", name, type->key),
-                       &map,
-                       with_entries(map, 0, map.entries.size(), beside),
-                       evidence::pattern,
-                       {at}};
+                       &map, with_entries(map, 0, map.entries.size(), beside), evidence::pattern};
         edit.at = type->at;
         edits.push_back(std::move(edit));
     }

@@ -50,12 +50,11 @@ struct judged_edit {
 bool is_same_place(position one, position other) { return one.line == other.line && one.column == other.column; }
 
 // Whether the key, or the kind of its value, is still refused.
-bool is_refused(const node_ptr& root, position key, const std::vector<finding>& errors, bool counts_unknown_types) {
+bool is_refused(const node_ptr& root, position key, const std::vector<finding>& errors) {
     const trail way = trail_to(root, key);
     const bool has_own_place = !way.empty() && way.back().value()->what != shape::map && !way.back().value()->is_omitted;
     return std::ranges::any_of(errors, [&](const finding& error) {
         if (error.code != finding_code::wrong_shape && error.code != finding_code::retired_name) return false;
-        if (!counts_unknown_types) return is_same_place(error.at, key) && !error.text.starts_with("no plugin");
         return is_same_place(error.at, key) || (has_own_place && is_same_place(error.at, way.back().value()->at));
     });
 }
@@ -218,7 +217,7 @@ private:
         if (result.known.contains(identity_of(error)) || result.translated_files != now_.translated_files) return std::nullopt;
         const evidence proof = judged.edit.proof;
         std::vector<position> accepted = judged.edit.keys;
-        std::erase_if(accepted, [&](position key) { return is_refused(root, key, result.errors, proof != evidence::pattern); });
+        std::erase_if(accepted, [&](position key) { return is_refused(root, key, result.errors); });
         const bool has_keys = proof == evidence::any_key ? !accepted.empty() : accepted.size() == judged.edit.keys.size();
         if (!has_keys) return std::nullopt;
         if (!std::ranges::all_of(result.errors, [&](const finding& one) { return now_.known.contains(identity_of(one)); })) {
@@ -227,9 +226,7 @@ private:
         }
         if (!judged.edit.moves_keys || proof == evidence::pattern || !is_unchecked(index, judged, accepted.front())) return judged;
         if (judged.how != verdict::fixes || judged.edit.cause_if_free.empty()) return std::nullopt;
-        const auto is_wrong = [&](const member_place& outer) {
-            return !outer.is_item() && is_refused(root, outer.at(), result.errors, true);
-        };
+        const auto is_wrong = [&](const member_place& outer) { return !outer.is_item() && is_refused(root, outer.at(), result.errors); };
         if (std::ranges::any_of(trail_to(root, accepted.front()), is_wrong)) return std::nullopt;
         if (judged.edit.cause != judged.edit.cause_if_free || proof != evidence::any_key) judged.how = verdict::may_fix;
         judged.edit.cause = judged.edit.cause_if_free;

@@ -29,14 +29,14 @@ std::vector<trail> suspected_keys(trail way, const finding& error) {
 std::vector<tree_edit> tree_edits(const node_ptr& root, const finding& error, const known_types& types) {
     const trail way = trail_to(root, error.at);
     std::vector<tree_edit> edits;
-    if (!way.empty()) rewrite_text(way, error, edits);
+    if (!way.empty()) rewrite_text(way, error, types, edits);
     if (error.code == finding_code::wrong_shape) {
         if (root->what == shape::list) reshape_root(root, edits);
         const std::vector<trail> keys = way.empty() ? std::vector<trail>{} : suspected_keys(way, error);
-        if (!keys.empty()) unwrap_type(keys.front(), edits);
+        if (!keys.empty()) unwrap_type(keys.front(), types, edits);
         for (const trail& key : keys) rename_key(key, error, types, edits);
         if (!keys.empty()) quote_map(keys.front(), types, edits);
-        if (!way.empty() && !error.text.starts_with("no plugin")) reshape_value(way, types, edits);
+        if (!way.empty()) reshape_value(way, types, edits);
         if (!keys.empty()) move_outer_key(keys.front(), edits);
         for (const trail& key : keys) move_key(key, types, edits);
         for (const trail& key : keys) remove_key(key, edits);

@@ -224,16 +224,18 @@ void quote_map(const trail& way, const known_types& types, std::vector<tree_edit
         {std::format("YAML has read the {0} as a map of options; put the {0} in quotes", what), &map, quoted_node(flow_text(map), map.at)});
 }
 
-void rewrite_text(const trail& way, const finding& error, std::vector<tree_edit>& edits) {
+void rewrite_text(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits) {
     const node_ptr& value = way.back().value();
     if (value->what != shape::scalar) return;
     // Only an error in an expression or a template has an excerpt.
     if (const std::string ours = as_our_expression(value->text); !ours.empty() && !error.excerpt.empty())
         edits.push_back({"takes an expression, not a template; write " + quoted_text(ours), value.get(), quoted_node(ours, value->at)});
-    if (!error.text.contains("is not a valid value") || error.text.contains("did you mean")) return;
+    const schema* const option = schema_at(way, types);
+    if (option == nullptr || std::ranges::contains(option->choices, value->text)) return;
     for (const std::string& word : equivalent_values(value->text))
-        edits.push_back({std::format("{}; write \"{}\"", error.text.substr(0, error.text.rfind(';')), word), value.get(),
-                         scalar_node(word, value->at)});
+        if (std::ranges::contains(option->choices, word))
+            edits.push_back(
+                {std::format(R"("{}" is not a valid value; write "{}")", value->text, word), value.get(), scalar_node(word, value->at)});
 }
 
 }  // namespace mqb::config::repair

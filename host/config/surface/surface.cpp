@@ -177,6 +177,14 @@ surface read_declared(const keyword_reader& from, const schema& options) {
     result.shorthand = from.text("shorthand");
     result.common = from.texts("common");
     result.link = from.expression("link");
+    if (const boost::json::value* const wildcards = from.find("wildcards")) {
+        for (const auto& option : wildcards->as_object()) {
+            const keyword_reader syntax{option.value()};
+            const std::string separator = syntax.text("separator");
+            if (separator.size() != 1) refuse_surface("the separator of wildcards must be one character");
+            result.wildcards.emplace_back(option.key(), separator.front(), syntax.text("level"), syntax.text("rest"));
+        }
+    }
     for (const boost::json::value& item : from.list("examples")) {
         const keyword_reader example{item};
         result.examples.push_back({example.sides(), example.texts("types"), item.at("options")});

@@ -51,6 +51,14 @@ struct surface_example {
     boost::json::value options;
 };
 
+// Of an option that takes patterns.
+struct wildcard_syntax {
+    std::string option;
+    char separator = '.';
+    std::string level;  // matches one level
+    std::string rest;   // matches all further levels
+};
+
 struct surface {
     std::vector<common_name> names;
 
@@ -61,6 +69,7 @@ struct surface {
     std::vector<std::string> common;
     std::vector<surface_example> examples;
     std::vector<surface_rule> rules;
+    std::vector<wildcard_syntax> wildcards;
     optional_expression link;  // what the search for cycles needs besides the address
 
     [[nodiscard]] const common_name* find(std::string_view name, std::uint32_t side) const noexcept;
