@@ -244,7 +244,9 @@ bool client::is_answered(int timeout_ms) const {
     return true;
 }
 
-std::string client::outage() const { return connection_error(last_error_, config_.url) + listener_hint(config_, last_error_); }
+std::string client::outage() const {
+    return connection_error(last_error_, config_.url) + (is_reached_ ? "" : listener_hint(config_, last_error_));
+}
 
 // An idempotent producer gets its id only if the user may write to some topic.
 std::optional<std::string> client::fatal_error() const {

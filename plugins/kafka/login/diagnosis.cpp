@@ -75,9 +75,13 @@ bool is_permanent(rd_kafka_resp_err_t error, std::string_view text) {
 
 std::string listener_hint(const config& settings, std::string_view text) {
     const bool has_login = settings.username || settings.has_token_source();
+    // The library reports nothing if a listener closes a connection before its first response.
+    if (text.empty()) return has_login || settings.tls.is_on() ? "" : broker::tls_port_advice();
     if ((mentions(text, "ApiVersion") || mentions(text, "APIVERSION_QUERY")) && !mentions(text, "ssl://"))
         return has_login || settings.tls.is_on() ? broker::tls_port_advice("remove security.protocol") : broker::tls_port_advice();
-    if (!mentions(text, "SSL handshake failed") || !(mentions(text, "PLAINTEXT") || broker::suggests_plain_port(text))) return {};
+    const bool is_in_handshake = mentions(text, "SSL handshake failed") || mentions(text, "in state SSL_HANDSHAKE") ||
+                                 (mentions(text, "SSL connection closed") && !mentions(text, "in state "));
+    if (!is_in_handshake || !(mentions(text, "PLAINTEXT") || broker::suggests_plain_port(text))) return {};
     if (!has_login) return broker::plain_port_advice(settings.tls.is_on() ? "remove the option tls" : "remove security.protocol");
     const char* const login = settings.username ? "username" : settings.oauth2 ? "oauth2" : settings.token_file ? "token_file" : "msk_iam";
     return sdk::join("; ", login, " enables TLS",
