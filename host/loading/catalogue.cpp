@@ -275,6 +275,7 @@ core::result<std::shared_ptr<const library>> plugin_catalogue::open(candidate& c
         if (!runner.why.empty()) return core::failure{core::status::bad_config, runner.found.file.string() + ": " + runner.why};
         const auto command = open(runner);
         if (!command) return command.error();
+        keep_installed_files(*c.version);
         auto preset = open_drop_in(*c.manifest, c.found.file, **command);
         if (preset && !std::exchange(c.is_loaded, true)) loaded_.push_back(*c.version);
         return preset;

@@ -3,8 +3,12 @@
 #include "host/loading/abi_text.hpp"
 #include "host/loading/sha256.hpp"
 #include "host/loading/trust.hpp"
+#include "host/unique_fd.hpp"
 #include "sdk/dropin/file_name.hpp"
 #include "sdk/dropin/preset.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
 
 #include <algorithm>
 #include <map>
@@ -81,6 +85,19 @@ core::result<drop_in> read_drop_in(const found_file& found, const search_options
 std::shared_ptr<const dropin::manifest> manifest_of(const plugin_version& version) {
     const std::filesystem::path directory = std::filesystem::path{version.main.path}.parent_path();
     return std::make_shared<const dropin::manifest>(dropin::parse_manifest(version.manifest, version.about.name, directory));
+}
+
+void keep_installed_files(const plugin_version& version) {
+    const std::filesystem::path directory = std::filesystem::path{version.main.path}.parent_path();
+    if (!is_archive_directory(directory)) return;
+    static std::mutex mutex;
+    static auto& locked = *new std::map<std::filesystem::path, host::unique_fd>;
+    const std::lock_guard lock{mutex};
+    if (locked.contains(directory)) return;
+    const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (descriptor < 0) return;
+    locked.try_emplace(directory, descriptor);
+    ::flock(descriptor, LOCK_SH | LOCK_NB);
 }
 
 core::result<std::shared_ptr<const library>> open_drop_in(const dropin::manifest& manifest, const std::filesystem::path& file,

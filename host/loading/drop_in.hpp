@@ -22,6 +22,9 @@ struct drop_in {
 // The manifest of a version that has been read before.
 [[nodiscard]] std::shared_ptr<const dropin::manifest> manifest_of(const plugin_version& version);
 
+// Until this process ends, `plugins install` does not delete the files of this version.
+void keep_installed_files(const plugin_version& version);
+
 // `command` is the library that runs its program. The text of a failure begins with the file.
 [[nodiscard]] core::result<std::shared_ptr<const library>> open_drop_in(const dropin::manifest& manifest, const std::filesystem::path& file,
                                                                         const library& command);

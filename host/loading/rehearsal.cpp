@@ -25,7 +25,7 @@ namespace mqb::loading {
 
 namespace {
 
-thread_local bool is_rehearsing = false;
+thread_local const std::set<std::string>* rehearsed_plugins = nullptr;
 
 // An exit code would not do, because the plugin can call _exit(0).
 constexpr std::string_view returned_mark = "returned\n";
@@ -65,12 +65,13 @@ core::failure cannot_rehearse(const call_site& site, int error) {
 
 }  // namespace
 
-rehearsal_scope::rehearsal_scope() noexcept : was_rehearsing_(std::exchange(is_rehearsing, true)) {}
+rehearsal_scope::rehearsal_scope(std::set<std::string> plugins)
+    : plugins_(std::move(plugins)), outer_plugins_(std::exchange(rehearsed_plugins, &plugins_)) {}
 
-rehearsal_scope::~rehearsal_scope() { is_rehearsing = was_rehearsing_; }
+rehearsal_scope::~rehearsal_scope() { rehearsed_plugins = outer_plugins_; }
 
 core::result<void> rehearse(const call_site& site, const std::function<void()>& question, std::chrono::milliseconds limit) {
-    if (!is_rehearsing) return {};
+    if (rehearsed_plugins == nullptr || !rehearsed_plugins->contains(site.place->plugin)) return {};
     (void)this_thread_entry();  // the child must not need a lock of the host for it
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return cannot_rehearse(site, errno);

@@ -6,22 +6,26 @@
 
 #include <chrono>
 #include <functional>
+#include <set>
+#include <string>
 
 namespace mqb::loading {
 
-// The questions of this thread are rehearsed while it lives.
+// While it lives, this thread's questions to these plugins are rehearsed. Name only new versions: the thread of a running one may hold
+// a lock, which nothing would release in the child.
 class rehearsal_scope {
 public:
-    rehearsal_scope() noexcept;
+    explicit rehearsal_scope(std::set<std::string> plugins);
     rehearsal_scope(const rehearsal_scope&) = delete;
     rehearsal_scope& operator=(const rehearsal_scope&) = delete;
     ~rehearsal_scope();
 
 private:
-    bool was_rehearsing_;
+    std::set<std::string> plugins_;
+    const std::set<std::string>* outer_plugins_;
 };
 
-// Within a rehearsal_scope, it runs `question` in a child process, and fails if that crashes, exits or does not return within the limit.
+// In the plugin's rehearsal_scope, it runs `question` in a child process, and fails if that crashes, exits or exceeds the limit.
 // The child has no other thread and none of the host's descriptors, so the question must be a function of memory alone.
 [[nodiscard]] core::result<void> rehearse(const call_site& site, const std::function<void()>& question, std::chrono::milliseconds limit);
 

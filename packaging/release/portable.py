@@ -14,8 +14,6 @@ import notices
 import tree
 from common import MACHINE, copy_file, run
 
-HOST_LIBRARIES = (*bundle.PUBLIC_LIBRARIES, "libstdc++.")
-
 
 def add_plugin_sdk(build: Path, destination: Path) -> None:
     """Leaves out the C++ embedding library, which links only with the libraries of the system that built it."""
@@ -34,7 +32,8 @@ def extract_plugin(build: Path, staged: Path, plugin: str, directory: Path) -> N
     copy_file(source.with_suffix(".json"), library.with_suffix(".json"))
     run(downloads.patchelf(), "--force-rpath", "--set-rpath", "$ORIGIN/lib", library)
     for name, origin in elf.dependencies(source).items():
-        if not name.startswith(HOST_LIBRARIES):
+        # libstdc++ is included, because the Python and Node packages have theirs under a private name.
+        if not name.startswith(bundle.PUBLIC_LIBRARIES):
             copy_file(origin, directory / "lib" / name)
             run(downloads.patchelf(), "--force-rpath", "--set-rpath", "$ORIGIN", directory / "lib" / name)
     shutil.copytree(staged / notices.DOCUMENTS, directory, dirs_exist_ok=True)

@@ -28,4 +28,5 @@ printf 'org.slf4j.simpleLogger.%s\n' defaultLogLevel=warn showThreadName=false s
   printf '  %s\n' lib/*.jar drivers/{oracle,orai18n,xdb,xmlparserv2,db2,mysql,extra}.jar
 } >"$scratch/manifest"
 jar --create --file runner.jar --manifest "$scratch/manifest" -C "$scratch/classes" .
-cp "$here/debezium.plugin.json" ..
+version=$(sed -n 's/^#define MQB_SDK_VERSION "\(.*\)"$/\1/p' "$here/../../sdk/include/mqb/sdk/version.hpp")
+sed "s/@HOST_VERSION@/$version/" "$here/debezium.plugin.json" >../debezium.plugin.json

@@ -1,5 +1,7 @@
 """Plugin archives: building one, `plugins install`, and the versions and checksums that a route file requires."""
 
+import contextlib
+import fcntl
 import gzip
 import hashlib
 import io
@@ -47,6 +49,14 @@ SOURCES = {
 
 def sha256(content):
     return hashlib.sha256(content).hexdigest()
+
+
+def has_open(pid, path):
+    for descriptor in pathlib.Path(f"/proc/{pid}/fd").iterdir():
+        with contextlib.suppress(OSError):
+            if descriptor.samefile(path):
+                return True
+    return False
 
 
 def special(kind, target=""):
@@ -302,6 +312,21 @@ class BadArchives(Case):
         self.publish((self.folder / "a.tar.gz").read_bytes())
         self.assert_refused("expands to more than", "--to", "new/plugins")
 
+    def test_an_archive_that_changes_after_its_checksum_was_verified_is_refused(self):
+        archive = self.publish(entries_of())
+        directory = os.open(self.plugins, os.O_RDONLY)
+        self.addCleanup(os.close, directory)
+        fcntl.flock(directory, fcntl.LOCK_EX)
+        command = [bridge.BINARY, "plugins", "install", archive, "--to", self.plugins]
+        with subprocess.Popen(command, cwd=self.folder, env=bridge.environment(), stderr=subprocess.PIPE, text=True) as installer:
+            try:
+                self.until(lambda: has_open(installer.pid, self.plugins))
+                self.publish(entries_of(SECOND))
+            finally:
+                fcntl.flock(directory, fcntl.LOCK_UN)
+            self.assertIn("a.tar.gz: has changed since its checksum was verified", installer.stderr.read())
+        self.assertEqual((installer.returncode, os.listdir(self.plugins)), (2, []))
+
     def test_a_wrong_checksum_or_an_unsafe_directory_is_refused(self):
         self.publish(entries_of())
         self.assert_refused(f"not {'0' * 64}", "--to", self.plugins, "--sha256", "0" * 64)
@@ -385,6 +410,18 @@ class DropIns(Case):
         self.assert_runs("2")
         self.stop(running)
 
+    def test_no_installation_deletes_the_program_of_a_running_host(self):
+        self.install(self.notes("1"))
+        running = self.serve({"r": route(self.append([]), {"notes": {}})})
+        for text in ("2", "3", "4"):
+            self.install(self.notes(text))
+        self.assertEqual(len(os.listdir(self.plugins / ".archives")), 3)
+        self.reload("--restart", "r")
+        self.assert_runs("1")
+        self.stop(running)
+        self.install(self.notes("5"))
+        self.assertEqual(len(os.listdir(self.plugins / ".archives")), 2)
+
     def test_a_later_host_is_named_before_the_keys_that_only_it_knows(self):
         done = self.bridge("plugins", "install", self.publish(self.notes("1", oldest_host="99", new_key=1)), "--to", self.plugins)
         self.assertIn("a.tar.gz: notes.plugin.json: needs mqbridge 99 or later", done.stderr)
@@ -395,7 +432,7 @@ class DropIns(Case):
         self.succeed("sh", "-ec", "\n".join(["cd jobs", *(line for line in lines if line.startswith(("tar ", "sha256sum ")))]))
         self.assertEqual(self.bridge("plugins", "install", "jobs/mqbridge-plugin-jobs-0.1.0.tar.gz", "--to", self.plugins).returncode, 0)
         plugin = self.listed("jobs")
-        self.assertEqual((plugin["state"], plugin["tested"]), ("ok", "never"))
+        self.assertEqual((plugin["state"], plugin["oldest_host"], plugin["tested"]), ("ok", SDK_VERSION, "never"))
         self.require({"jobs": {"version": "0.1", "checksum": plugin["checksum"]}}, {"jobs": {"path": "queue.db"}})
         self.assertEqual(self.check().returncode, 0)
         (self.plugins / "mqbridge-plugin-jobs/jobs/__main__.py").write_text("")

@@ -207,7 +207,7 @@ void reloader::review_plugins(attempt& one) const {
     if (!one.plugins.errors.empty() || one.plugins.affected.empty()) return;
     std::vector<std::string> defects = one.files.defects(current_.files);
     if (source_.separate) source_.separate->read(defects, one.request.files);
-    const loading::rehearsal_scope rehearsal;
+    const loading::rehearsal_scope rehearsal{one.plugins.affected};
     one.loaded = source_.select(one.plugins.unaffected_types(*current_.types), one.plugins.versions);
 }
 

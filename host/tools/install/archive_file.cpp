@@ -3,6 +3,7 @@
 #include "core/sha256_sum.hpp"
 #include "host/loading/regular_file.hpp"
 
+#include <mqb/base/files.hpp>
 #include <mqb/base/hex.hpp>
 #include <mqb/base/text_decoding.hpp>
 
@@ -11,6 +12,7 @@
 
 #include <cerrno>
 #include <sstream>
+#include <string_view>
 #include <system_error>
 #include <vector>
 
@@ -39,7 +41,9 @@ std::string sum_in_file(const std::string& path) {
     return checked_sum(first_word, path);
 }
 
-std::string sum_of_descriptor(int file) {
+// Passes each block to `use`, and returns the SHA-256 of them all.
+template <class Use>
+std::string read_with_sum(int file, const Use& use) {
     core::sha256_sum sum;
     std::vector<char> block(std::size_t{64} << 10U);
     for (off_t offset = 0;;) {
@@ -47,6 +51,7 @@ std::string sum_of_descriptor(int file) {
         if (size < 0) refuse_unreadable();
         if (size == 0) return sum.finish();
         sum.add(block.data(), static_cast<std::size_t>(size));
+        use(std::string_view{block.data(), static_cast<std::size_t>(size)});
         offset += size;
     }
 }
@@ -60,9 +65,20 @@ archive_file::archive_file(const std::string& path, const std::string& sha256)
     if (file_.get() < 0 || ::fstat(file_.get(), &facts) != 0) refuse_unreadable();
     if (!S_ISREG(facts.st_mode)) throw refused_archive{"is not a regular file; name a plugin's .tar.gz archive"};
     const std::string expected = sha256.empty() ? sum_in_file(path + ".sha256") : checked_sum(sha256, "--sha256");
-    sha256_ = sum_of_descriptor(file_.get());
+    sha256_ = read_with_sum(file_.get(), [](std::string_view) {});
     if (sha256_ != expected)
         throw refused_archive{"has the SHA-256 " + sha256_ + ", not " + expected + "; it is incomplete or changed, so download it again"};
+}
+
+void archive_file::copy_to(const std::filesystem::path& path) const {
+    const unique_fd copy{::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+    if (copy.get() < 0) throw std::system_error{errno, std::generic_category(), path.string()};
+    const auto append = [&](std::string_view bytes) {
+        if (const int error = base::write_all(copy.get(), bytes); error != 0)
+            throw std::system_error{error, std::generic_category(), path.string()};
+    };
+    if (read_with_sum(file_.get(), append) != sha256_)
+        throw refused_archive{"has changed since its checksum was verified; install it when nothing writes to it"};
 }
 
 }  // namespace mqb::host

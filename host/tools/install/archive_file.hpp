@@ -1,8 +1,9 @@
-// An archive whose checksum has been verified. It stays open, so that the verified file is the one that is unpacked.
+// An archive whose checksum has been verified.
 #pragma once
 
 #include "host/unique_fd.hpp"
 
+#include <filesystem>
 #include <stdexcept>
 #include <string>
 
@@ -18,8 +19,9 @@ public:
     // Without `sha256`, it reads the sum from PATH.sha256. Throws refused_archive.
     archive_file(const std::string& path, const std::string& sha256);
 
-    // At the start of the file.
-    [[nodiscard]] int descriptor() const noexcept { return file_.get(); }
+    // Writes the verified bytes to a new file, because others may be able to change the original.
+    // Throws refused_archive if they have, or std::system_error.
+    void copy_to(const std::filesystem::path& path) const;
     [[nodiscard]] const std::string& sha256() const noexcept { return sha256_; }
 
 private:

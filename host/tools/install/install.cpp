@@ -43,10 +43,11 @@ void warn_unless_found(const fs::path& file, const loading::search_options& sear
 }
 
 void install_into(const fs::path& place, const archive_file& archive, std::uint64_t max_bytes) {
-    tar_reader reader{archive.descriptor(), max_bytes};
     locked_plugin_directory directory{place};
     const fs::path staging = directory.make_staging();
     require_safe_directory(staging);
+    archive.copy_to(directory.scratch_file());
+    tar_reader reader{directory.scratch_file(), max_bytes};
     unpack_archive(reader, staging);
     const staged_plugin plugin = examine_staged_plugin(staging);
 

@@ -30,6 +30,12 @@ bool has_same_checksum(const fs::path& one, const fs::path& other) {
     return first && second && *first == *second;
 }
 
+// See keep_installed_files.
+bool is_kept_by_a_host(const fs::path& version) {
+    const unique_fd directory{::open(version.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+    return directory.get() >= 0 && ::flock(directory.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+}
+
 // Unlike rename, it replaces a directory that has files. That is then at `source`.
 void replace_directory(const fs::path& source, const fs::path& directory) {
     if (::renameat2(AT_FDCWD, source.c_str(), AT_FDCWD, directory.c_str(), RENAME_EXCHANGE) != 0)
@@ -89,9 +95,11 @@ bool locked_plugin_directory::select_staged(const std::string& plugin, const std
     fs::create_symlink(versions_.filename() / version.filename(), new_link);
     if (fs::is_directory(fs::symlink_status(link))) {
         // It was unpacked by hand, and may have files that the user has added.
+        const fs::path unpacked = versions_ / (prefix + "unpacked");
+        fs::remove_all(unpacked);
         replace_directory(new_link, link);
-        remove_versions(prefix, {version});
-        fs::rename(new_link, versions_ / (prefix + "unpacked"));
+        fs::rename(new_link, unpacked);
+        remove_versions(prefix, {version, unpacked});
     } else {
         fs::rename(new_link, link);
         if (previous != version) remove_versions(prefix, {version, previous});
@@ -102,9 +110,10 @@ bool locked_plugin_directory::select_staged(const std::string& plugin, const std
 
 void locked_plugin_directory::remove_versions(const std::string& prefix, const std::vector<fs::path>& kept) const {
     std::error_code ignored;
-    for (const fs::directory_entry& entry : fs::directory_iterator{versions_})
-        if (entry.path().filename().native().starts_with(prefix) && !std::ranges::contains(kept, entry.path()))
-            fs::remove_all(entry.path(), ignored);
+    for (const fs::directory_entry& entry : fs::directory_iterator{versions_}) {
+        const bool is_older = entry.path().filename().native().starts_with(prefix) && !std::ranges::contains(kept, entry.path());
+        if (is_older && !is_kept_by_a_host(entry.path())) fs::remove_all(entry.path(), ignored);
+    }
 }
 
 }  // namespace mqb::host

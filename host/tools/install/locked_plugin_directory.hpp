@@ -1,7 +1,7 @@
 // Changes the version of a plugin in a plugin directory in one step.
 //
-// Each version has a directory in .archives, and the link mqbridge-plugin-NAME selects one. The version before it is kept, because a
-// running host starts the program of a drop-in plugin from there until it is reloaded, and again after a rollback.
+// Each version has a directory in .archives, and the link mqbridge-plugin-NAME selects one. The version before it is kept, and so is
+// one whose directory a host has locked, because the host starts the program of a drop-in plugin from there.
 #pragma once
 
 #include "host/unique_fd.hpp"
@@ -25,6 +25,8 @@ public:
 
     // An empty directory for the new version, where no host looks.
     [[nodiscard]] std::filesystem::path make_staging();
+    // A free name beside that directory, for a file that is deleted at the end.
+    [[nodiscard]] std::filesystem::path scratch_file() const { return work_ / "scratch"; }
     [[nodiscard]] std::filesystem::path link_of(const std::string& plugin) const;
     // Makes the staged files the plugin's version. False if the same archive is installed and unchanged, and then it stays.
     bool select_staged(const std::string& plugin, const std::string& archive_sum, const std::filesystem::path& main_file);

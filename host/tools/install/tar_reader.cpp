@@ -4,7 +4,7 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <fcntl.h>
+#include <sys/stat.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -38,9 +38,9 @@ tar_entry entry_of(archive_entry* header) {
 
 }  // namespace
 
-tar_reader::tar_reader(int file, std::uint64_t max_bytes)
-    : gzip_(::gzdopen(::fcntl(file, F_DUPFD_CLOEXEC, 0), "rb"), ::gzclose), tar_(archive_read_new(), archive_read_free),
-      decompressed_(tar_block_bytes), content_(tar_block_bytes), max_bytes_(max_bytes) {
+tar_reader::tar_reader(const std::filesystem::path& file, std::uint64_t max_bytes)
+    : gzip_(::gzopen(file.c_str(), "rbe"), ::gzclose), tar_(archive_read_new(), archive_read_free), decompressed_(tar_block_bytes),
+      content_(tar_block_bytes), max_bytes_(max_bytes) {
     if (!gzip_ || !tar_) throw std::bad_alloc{};
     if (::gzdirect(gzip_.get()) != 0) throw refused_archive{"is not compressed with gzip; name a plugin's .tar.gz archive"};
     const auto next_block = [](archive*, void* reader, const void** block) -> la_ssize_t {

@@ -6,6 +6,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <span>
@@ -27,7 +28,7 @@ struct tar_entry {
 
 class tar_reader {
 public:
-    tar_reader(int file, std::uint64_t max_bytes);
+    tar_reader(const std::filesystem::path& file, std::uint64_t max_bytes);
     tar_reader(const tar_reader&) = delete;
     tar_reader& operator=(const tar_reader&) = delete;
     ~tar_reader() = default;

@@ -5,6 +5,8 @@
 #include "host/tools/common/files.hpp"
 #include "host/tools/common/starter_files.hpp"
 
+#include <mqb/sdk/version.hpp>
+
 #include <sys/stat.h>
 
 #include <filesystem>
@@ -17,11 +19,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
+void fill_mark(std::string& text, std::string_view mark, std::string_view value) {
+    for (std::size_t at = text.find(mark); at != std::string::npos; at = text.find(mark, at + value.size()))
+        text.replace(at, mark.size(), value);
+}
+
 std::string filled(std::string_view text, const std::string& name) {
-    constexpr std::string_view mark = "@NAME@";
     std::string out{text};
-    for (std::size_t at = out.find(mark); at != std::string::npos; at = out.find(mark, at + name.size()))
-        out.replace(at, mark.size(), name);
+    fill_mark(out, "@NAME@", name);
+    fill_mark(out, "@HOST_VERSION@", MQB_SDK_VERSION);
     return out;
 }
 
