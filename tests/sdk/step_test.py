@@ -1,5 +1,6 @@
 """Steps on sdk::simple_step in real routes, on both sides, with the embedded store. step_plugin.cpp has their commands."""
 
+import contextlib
 import json
 import os
 import signal
@@ -35,6 +36,19 @@ class OnInput(bridge.Case):
         self.last_run = self.start("run", "routes.json", "--drain", "--plugin", LIBRARY, *flags)
         self.assert_ended(self.last_run, failure)
         return self.output()
+
+    def open_gate(self):
+        """Waits until the step `hinder` reads the FIFO `gate`, where it holds its message until the result is closed."""
+        opened = []
+
+        def has_reader():
+            self.last_run.wait_a_moment()
+            with contextlib.suppress(OSError):
+                opened.append(os.open(self.folder / "gate", os.O_WRONLY | os.O_NONBLOCK))
+            return opened
+
+        self.until(has_reader)
+        return os.fdopen(opened[0], "w")
 
     def counts(self, *names):
         return [self.last_run.ledgers()["r"][name] for name in names]
@@ -138,7 +152,7 @@ class OnInput(bridge.Case):
         os.mkfifo(self.folder / "gate")
         self.prepare(["count a gate"], [shared, HINDER])
         self.last_run = self.start("run", "routes.json", "--drain", "--plugin", LIBRARY)
-        with (self.folder / "gate").open("w"):  # it opens when the message has been counted
+        with self.open_gate():
             self.write("other.txt", "count a\n")
             other = {"input": {"file": {"path": "other.txt"}}, "steps": [shared], "output": {"null": {}}}
             self.write("other.json", json.dumps({"routes": {"other": other}}))
