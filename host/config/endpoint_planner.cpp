@@ -184,9 +184,14 @@ void endpoint_planner::plan_unused() {
         typed_config probe = shape.what;
         const bool is_input = factory && (factory->sides() & core::consumer_side) != 0 &&
                               std::ranges::none_of(shape.middlewares, is_for_outputs) && !take_forwarding(probe, factory->schema(), to_);
-        const position type_at = shape.what.at;
-        (void)plan(std::move(shape), is_input ? core::consumer_side : core::publisher_side, {name}, 0);
-        if (factory) to_.drop_errors_at(type_at);  // they are about what it lacks, which its uses may add
+        const core::side which = is_input ? core::consumer_side : core::publisher_side;
+        std::vector<std::string> open{name};
+        shape = names_.resolve(std::move(shape), which, severity::error, open, to_);
+        // Errors at the type are about what it lacks, which its uses may add. A route may share that position, but not the name's.
+        const bool is_known = !shape.what.type.empty() && types_.endpoints.find(shape.what.type) != nullptr;
+        if (is_known) shape.what.at = named.at;
+        (void)plan(std::move(shape), which, std::move(open), 0);
+        if (is_known) to_.drop_errors_at(named.at);
     }
 }
 

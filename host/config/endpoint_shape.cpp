@@ -4,9 +4,11 @@
 #include "host/config/expression_file.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/step_keys.hpp"
+#include "host/config/step_lists.hpp"
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <map>
 
 namespace mqb::config {
@@ -45,7 +47,7 @@ bool is_index(const std::string& key) {
 
 // A list, or a map whose keys are its numbers.
 std::vector<node_ptr> items_of(const entry& list, const std::string& path, findings& to) {
-    if (list.value->what == shape::null || list.value->what == shape::list) return list.value->items;
+    if (list.value->what == shape::null || list.value->what == shape::list) return flattened_steps(*list.value);
     std::map<unsigned long, node_ptr> numbered;
     if (list.value->what == shape::map)
         for (const entry& e : list.value->entries)
@@ -87,7 +89,11 @@ std::vector<typed_config> read_middlewares(const entry& list, const std::string&
         const node& item = *items[i];
         const std::string item_path = path + '[' + std::to_string(i) + ']';
         const entry* const type = type_of_step(item, item_path, to);
-        if (!type) {
+        const bool is_unknown_list = type != nullptr && type->key == "ref";
+        if (is_unknown_list)
+            to.error(type->value->at, joined(item_path, type->key),
+                     std::format(R"(there is no "{}" under "step_lists"; define it, or also name the file that does)", type->value->text));
+        if (!type || is_unknown_list) {
             middlewares.push_back({{}, item.at, nullptr, item_path});
         } else {
             middlewares.push_back(read_typed(*type, item_path, to));

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
+#include <format>
 
 namespace mqb::config {
 
@@ -57,8 +58,8 @@ void name_other_writers(planned_route& mirror, const route_shape& shape, const t
     boost::json::array writers;
     if (const auto in_database = others.find(database_of(output)); in_database != others.end()) {
         for (const auto& [route, table] : in_database->second) {
-            writers.emplace_back(route + ':' + table);
-            const std::string text = "the route " + route + " also writes to the table " + table;
+            writers.emplace_back(std::format("{}:{}", route, table));
+            const std::string text = std::format("the route {} also writes to the table {}", route, table);
             if (names_table(mirror.definition, table))
                 found.warning(shape.output.what.at, shape.output.path,
                               text + ", so `verify --repair` would delete that route's rows; give that route another table");

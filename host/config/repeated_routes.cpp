@@ -84,6 +84,15 @@ node_ptr without_for_each(const node& route) {
     return rest;
 }
 
+// Masking finds a secret by its text, which the filter `json` changes.
+void add_escaped_secrets(const node& row, std::vector<std::string>& secrets) {
+    for (const entry& cell : row.entries) {
+        if (!cell.value->is_secret) continue;
+        const std::string quoted = row_value_as_json(cell.value->text);
+        if (std::string escaped = quoted.substr(1, quoted.size() - 2); escaped != cell.value->text) secrets.push_back(std::move(escaped));
+    }
+}
+
 void refuse_name_without_rows(const entry& route, findings& to) {
     const std::vector<std::string> wanted{std::string{for_each_key}};
     const std::string path = joined("routes", route.key);
@@ -159,6 +168,7 @@ std::vector<entry> route_repeater::routes_of(const entry& definition, const node
     std::map<std::string, position> rows_by_name;
     std::vector<entry> routes;
     for (const node_ptr& row : *rows) {
+        add_escaped_secrets(*row, secrets_);
         row_copier copier{*row, bytes_, to_};
         const auto name = route_name_for_row(definition.key, *row);
         node_ptr route = name ? copier.copy(body, path) : copier.refuse(name.error(), definition.at, path);

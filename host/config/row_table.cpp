@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <format>
+#include <mutex>
 #include <set>
 
 namespace mqb::config {
@@ -106,6 +107,18 @@ void add_csv_row(const std::vector<std::string>& header, const std::vector<std::
     tree.end();
 }
 
+// The start of a table is a valid table, whose last value may be cut. True if the file ended with a line break when this process read it before.
+bool has_lost_last_line_break(const std::string& name, std::string_view text) {
+    static std::mutex mutex;
+    static std::set<std::filesystem::path> files_with_one;
+    std::error_code ignored;
+    const std::filesystem::path file = std::filesystem::absolute(name, ignored);
+    const std::lock_guard lock{mutex};
+    if (!text.ends_with('\n')) return files_with_one.contains(file);
+    files_with_one.insert(file);
+    return false;
+}
+
 node_ptr read_row_file(const node& source, const std::string& path, findings& to) {
     const std::string& name = source.text;
     const std::string extension = base::lower_case(std::filesystem::path{name}.extension().string());
@@ -123,7 +136,11 @@ node_ptr read_row_file(const node& source, const std::string& path, findings& to
     const std::string route_file = to.file();
     to.in_file(name);
     node_ptr rows;
-    if (const auto text = decode_text(*bytes, to)) rows = is_csv ? read_csv_rows(*text, path, to) : read_document(name, *text, to);
+    const auto text = decode_text(*bytes, to);
+    if (text && extension != ".json" && has_lost_last_line_break(name, *text))
+        to.error({}, "", "looks truncated, because it no longer ends with a line break; add one if the file is complete");
+    else if (text)
+        rows = is_csv ? read_csv_rows(*text, path, to) : read_document(name, *text, to);
     to.in_file(route_file);
     return rows;
 }

@@ -79,7 +79,7 @@ std::string with_dollars_as(std::string_view value, std::string_view spelling) {
 // The text to insert, or why the value cannot stand there.
 std::expected<std::string, std::string> spelled_row_value(const std::string& value, const row_token& token, row_target target) {
     const bool is_word = is_plain_word(value) && !(value.starts_with('-') && token.before.ends_with('-'));
-    if (token.filter == "json") return with_dollars_as(json_string(value), "\\u0024");
+    if (token.filter == "json") return row_value_as_json(value);
     if (is_word) return value;
     if (target == row_target::route_name)
         return std::unexpected{R"(cannot be part of a route's name; use only letters, digits, "_", and single "-" and ".")"};
@@ -126,6 +126,9 @@ std::expected<void, row_fault> append_row_value(const row_token& token, const no
     const node& value = *cell->value;
     const auto spelled = spelled_row_value(value.text, token, target);
     if (!spelled) return refuse(std::format(R"(the value in the column "{}" {})", token.column, spelled.error()));
+    // A secret file can be read again only if its place in the final text is known, which escapes and variables would move.
+    if (token.filter != "json" && !into.text.contains('$'))
+        for (const file_span& file : value.files) into.files.push_back({file.path, into.text.size() + file.offset, file.size});
     into.text += *spelled;
     into.is_secret |= value.is_secret;
     into.is_external |= value.is_external;
@@ -153,6 +156,8 @@ std::expected<node, row_fault> substitute_row(const node& scalar, const node& ro
 }  // namespace
 
 bool has_row_token(std::string_view text) noexcept { return find_row_token(text, 0) != std::string_view::npos; }
+
+std::string row_value_as_json(std::string_view value) { return with_dollars_as(json_string(value), "\\u0024"); }
 
 std::expected<node, row_fault> with_row_values(const node& scalar, const node& row) {
     return substitute_row(scalar, row, row_target::option);

@@ -22,6 +22,9 @@ struct row_fault {
 // The result still has its variables to expand, so a `$` of the row is doubled.
 [[nodiscard]] std::expected<node, row_fault> with_row_values(const node& scalar, const node& row);
 
+// What the filter `json` gives.
+[[nodiscard]] std::string row_value_as_json(std::string_view value);
+
 [[nodiscard]] std::expected<std::string, row_fault> route_name_for_row(std::string_view name, const node& row);
 
 }  // namespace mqb::config

@@ -89,14 +89,15 @@ private:
             // Without any list, the planner reports the step, unless it is a plugin's own data.
             if (!lists_.empty() && item->find("ref") != nullptr)
                 made.items.append_range(referred_steps(*item, item_path));
-            else if (is_list_of_steps(*item))
-                made.items.append_range(in_steps(item, item_path)->items);
-            else
+            else if (!is_list_of_steps(*item))
                 made.items.push_back(in_value(item, item_path));
+            else if (const node_ptr inner = in_steps(item, item_path); inner->what == shape::list)
+                made.items.push_back(inner);
         }
-        if (made.items == list->items) return steps_[list] = list;
-        node_ptr result = with_measures(made);
-        if (result->items.size() > max_joined_steps || result->weight > most_values || result->depth > deepest) {
+        const bool is_same = made.items == list->items;
+        if (is_same && flattened_steps(*list) == list->items) return steps_[list] = list;
+        node_ptr result = is_same ? list : with_measures(made);
+        if (result->weight > most_values || result->depth > deepest || flattened_steps(*result).size() > max_joined_steps) {
             to_.error(list->at, path,
                       std::format("has more than {} steps, {} values or {} levels with the lists that it uses", max_joined_steps,
                                   most_values, deepest));
@@ -178,6 +179,17 @@ void substitute_step_lists(const std::vector<node_ptr*>& roots, findings& to) {
     }
     for (node_ptr* const root : roots) *root = inserter.in_value(*root, "");
     inserter.warn_of_unused();
+}
+
+std::vector<node_ptr> flattened_steps(const node& list) {
+    std::vector<node_ptr> steps;
+    for (const node_ptr& item : list.items) {
+        if (is_list_of_steps(*item))
+            steps.append_range(flattened_steps(*item));
+        else
+            steps.push_back(item);
+    }
+    return steps;
 }
 
 }  // namespace mqb::config

@@ -1,6 +1,7 @@
 #include "host/config/steps.hpp"
 
 #include "core/route/component_traits.hpp"
+#include "host/config/step_lists.hpp"
 
 #include <algorithm>
 
@@ -22,7 +23,8 @@ bool contains_retry(const node& options, const core::CustomMiddlewareFactory& ty
         return std::ranges::any_of(step->entries, retries) || core::step_traits(step->text, types).retries;
     };
     const auto has_retry = [&](const entry& option) {
-        return (option.key == "steps" && std::ranges::any_of(option.value->items, is_retry)) || contains_retry(*option.value, types);
+        const bool lists_retry = option.key == "steps" && std::ranges::any_of(flattened_steps(*option.value), is_retry);
+        return lists_retry || contains_retry(*option.value, types);
     };
     return std::ranges::any_of(options.entries, has_retry) ||
            std::ranges::any_of(options.items, [&](const node_ptr& item) { return contains_retry(*item, types); });

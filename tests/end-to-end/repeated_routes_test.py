@@ -164,6 +164,27 @@ class Rows(Case):
                 self.write("r.yaml", TENANTS.replace(old, new))
                 self.assert_one_error("^r.yaml:" + error)
 
+    def test_a_secret_of_a_row_stays_masked_in_its_escaped_form(self):
+        self.write("secret", 'pa$s"w0rd')
+        self.with_step({"transform": "{v: ${row:v | json}}"}, [])
+        self.write("r.yaml", (self.folder / "r.yaml").read_text().replace('"rows.json"', '[{id: 1, v: "${file:secret}"}]'))
+        self.assertIn(json.dumps('{v: "***"}'), self.succeed("explain", "--resolved", "r.yaml"))
+
+    def test_a_faulty_table_among_separate_files_leaves_the_other_files_running(self):
+        (self.folder / "all").mkdir()
+        self.write("all/a.yaml", "- tenant: acme\n")
+        self.write("all/r.yaml", TENANTS.replace("tenants.csv", "all/a.yaml"))
+        self.write("all/s.yaml", json.dumps({"routes": {"s": {"input": routes.file("in"), "output": routes.file("out")}}}))
+        self.write("acme.in", "")
+        source = self.write("in", "")
+        self.succeed("run", "all", "--separate-files", "--drain")
+        self.write("all/a.yaml", "- name: acme\n")
+        with source.open("a") as lines:
+            lines.write("x\n")
+        done = self.bridge("run", "all", "--separate-files", "--drain")
+        self.assertIn('the row has no column "tenant"', done.stderr)
+        self.assertEqual(self.lines("out"), ["x"], done.stderr)
+
     def test_a_token_outside_a_repeated_route_is_refused(self):
         self.write("r.yaml", '{input: {static: x}, output: {file: {path: "${row:tenant}.jsonl"}}}')
         self.assert_one_error('output.file.path: .* works only in the text of a route that has "for_each"')
@@ -216,6 +237,24 @@ class NamedParts(Case):
     def test_an_unused_endpoint_may_be_incomplete(self):
         self.write("r.yaml", "{endpoints: {text: {file: {format: lines}}}, input: {static: x}, output: null}")
         self.assertEqual(self.names(), ["r"])
+        self.write("r.yaml", "{endpoints: {text: {file: {format: lines}}, same: {ref: text}}, input: {static: x}, output: null}")
+        self.assertEqual(self.names(), ["r"])
+
+    def test_an_unused_endpoint_hides_no_error_of_a_route_that_shares_its_text(self):
+        self.write("r.yaml", "{endpoints: {text: &text {file: {format: lines}}}, input: {static: x}, output: *text}")
+        self.assert_one_error("output.file.path: missing")
+
+    def test_a_list_of_a_file_that_is_not_loaded_is_missed(self):
+        self.write("r.yaml", "{input: {static: x}, steps: [ref: clean], output: null}")
+        self.assert_one_error(r'steps\[0\].ref: there is no "clean" under "step_lists"')
+
+    def test_data_with_the_key_steps_keeps_its_inner_lists(self):
+        data = {"steps": [[{"a": 1}], []]}
+        step = {"transform": {"schema": {"type": "object", "properties": {"plan": {"default": data}}}}}
+        self.write("in", "{}\n")
+        self.write("r.yaml", json.dumps({"input": routes.file("in"), "steps": [[step]], "output": routes.file("out")}))
+        self.succeed("run", "r.yaml", "--drain")
+        self.assertEqual([json.loads(line) for line in self.lines("out")], [{"plan": data}])
 
     def test_a_mistake_in_a_shared_part_is_one_error(self):
         doubling = {f"l{n}": [{"ref": f"l{n + 1}"}] * 2 for n in range(60)} | {"l60": [{"filter": "true"}]}
@@ -280,6 +319,8 @@ class Operation(Case):
         self.assertEqual(self.succeed("reload"), "orders-initech: added\nreloaded; 3 unchanged\n")
         self.replace_table("tenant\n")
         self.succeed("reload", code=2)
+        self.replace_table("tenant\nacme\nglob")
+        self.assertIn("tenants.csv: looks truncated", self.bridge("reload").stderr)
         self.replace_table("tenant\nacme\nglobex\n")
         self.assertEqual(
             self.succeed("reload", "--restart", "orders-*"),
@@ -297,6 +338,8 @@ class Operation(Case):
         self.assertEqual(self.succeed("pause", "orders-*"), "orders-acme: pausing\norders-globex: pausing\n")
         self.until(lambda: self.states() == {"orders-acme": "paused", "orders-globex": "paused", "other": "running"})
         self.assertEqual(list(self.states("*-acme", "ot*")), ["orders-acme", "other"])
+        shown = self.succeed("top", "--count", "1", "--interval", "0.1", "orders-*")
+        self.assertEqual([name in shown for name in ("orders-acme", "orders-globex", "other")], [True, True, False])
         self.succeed("resume", "*")
         self.until(lambda: set(self.states().values()) == {"running"})
         for command in ("pause", "status", "tap", "skip", "snapshot"):
@@ -315,7 +358,15 @@ class Operation(Case):
         self.succeed("run", "r.yaml", "--drain", code=3)
         self.assertEqual((len(self.lines("acme.out")), len(self.lines("globex.out"))), (2, 1))
 
+    def test_patterns_select_the_entries_of_the_journal(self):
+        self.write("r.yaml", "journal: {}\n" + TENANTS.replace("    steps:", "    trace_key: total\n    steps:"))
+        self.succeed("run", "r.yaml", "--drain", code=3)
+        entries = json.loads(self.succeed("trace", "1", "--json", "--route", "*x"))["entries"]
+        self.assertEqual([one["route"] for one in entries], ["orders-globex"])
+
     def test_patterns_select_the_routes_of_a_file(self):
+        self.assertIn("orders-globex", self.succeed("try", "r.yaml", "acme.in", "--format", "lines", "--route", "*x", "--json"))
+        self.assertIn("the route orders-globex cannot be verified", self.bridge("verify", "r.yaml", "--route", "*x").stderr)
         explained = self.succeed("explain", "r.yaml", "--route", "orders-*")
         self.assertEqual([name in explained for name in ("acme.out", "globex.out", "other.in")], [True, True, False])
         self.assertEqual(list(json.loads(self.succeed("explain", "--resolved", "r.yaml", "--route", "*x"))["routes"]), ["orders-globex"])

@@ -291,12 +291,13 @@ bool separate_files::drop_cause(const loaded_routes& invalid, const loader& load
     };
     for (candidate& file : candidates_)
         if (file.is_change() && is_cured_by(file, version::previous)) return true;
-    const bool is_in_route_file = std::ranges::count(candidates_, first.file, &candidate::name) != 0;
-    for (candidate& file : candidates_) {
-        const bool is_suspect = file.is_separate && file.text() != nullptr && (!is_in_route_file || file.name == first.file);
-        if (is_suspect && is_cured_by(file, version::none)) return true;
-    }
-    return false;
+    const auto is_cured_without = [&](candidate& file) {
+        return file.is_separate && file.text() != nullptr && is_cured_by(file, version::none);
+    };
+    const auto holder = std::ranges::find(candidates_, first.file, &candidate::name);
+    if (holder != candidates_.end() && !holder->is_separate) return false;
+    // A file of rows is read for as long as another file names it.
+    return (holder != candidates_.end() && is_cured_without(*holder)) || std::ranges::any_of(candidates_, is_cured_without);
 }
 
 // Gives the file its newest version that is valid beside the others. Its errors become those of the versions that are not.

@@ -42,6 +42,16 @@ class Clients(web.Case):
             stub = self.guarded(lambda h: h.headers["x-api-key"])
             self.rotate({"http": {"url": stub.url, "headers": {"X-Api-Key": prefix + self.secret("old-key")}}})
 
+    def test_a_secret_in_the_row_of_a_repeated_route(self):
+        stub = self.guarded(lambda h: h.headers["x-api-key"])
+        output = {"http": {"url": stub.url, "headers": {"x-api-key": "Key ${row:key}"}}}
+        definition = route(self.append(['{"n":1}']), output, for_each=[{"name": "r", "key": self.secret("old-key")}])
+        self.start("run", self.write("routes.json", json.dumps({"routes": {"${row:name}": definition}})))
+        self.until(lambda: self.accepted)
+        self.secret("new-key")
+        self.append(['{"n":2}'])
+        self.until(lambda: self.accepted[-1] == "new-key")
+
     def test_a_rotated_secret_that_the_server_quotes_is_redacted(self):
         for isolate in (False, True):
             stub = self.stub(lambda h: h.reply(int(h.seen.body), f"<{h.headers['x-api-key']}>".encode()))
