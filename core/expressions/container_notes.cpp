@@ -14,6 +14,8 @@ namespace {
 
 // Deeper parts of an element do not affect its hash.
 constexpr int hashed_levels = 4;
+// Notes lie outside the arena, and a slice takes nothing of it. So the limit on steps has to bound the notes of arrays.
+constexpr std::size_t most_steps_of_a_note = 64;
 
 std::size_t mixed_hash(std::size_t first, std::size_t second) noexcept {
     const std::size_t spread = (first * 31 + second) * 0x9e37'79b9'7f4a'7c15;
@@ -130,6 +132,7 @@ const container_index* machine::index_for_search(const node& at, const value& co
     if (container.at != 0) return static_cast<const container_index*>(code_.prepared[container.at].get());
     if (!has_scanned_much(size)) return nullptr;
     container_note& note = notes().of(container);
+    if (is_list && note.searches == 0) spend(at, std::min(size, most_steps_of_a_note));
     const std::uint32_t scans = is_list ? container_notes::scans_by_value : container_notes::scans_by_key;
     if (++note.searches == scans) note.index = build_index(at, container, memory());
     return note.index ? &*note.index : nullptr;

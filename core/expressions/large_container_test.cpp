@@ -52,6 +52,12 @@ TEST_CASE("get and has keep no memory") {
     check_catalogue({{"count([1..11], all(ids, has(price, #)) and none(ids, get(price, #) == null))", "11"}});
 }
 
+TEST_CASE("the limit on steps bounds the notes about slices") {
+    // 250,000 different slices, in which the search ends at once.
+    const std::string result = transformed("count([100..104], size => all(time, (t, i) => t in time[i:i + size]))", catalogue());
+    CHECK_MESSAGE(result.contains("takes more than 10000000 steps"), result);
+}
+
 TEST_CASE("each of 50,000 values can be searched for in an array") {
     check_catalogue(
         {{"count(time, # in value and # + 0.5 not in value and # * 1.00 in value)", "50000"},
