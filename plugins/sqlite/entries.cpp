@@ -97,8 +97,7 @@ void entries::scan(std::size_t prefix, const sdk::store_entry& entry) {
     write_log::entry_map all;
     for (auto row = scan_(from, now_); row && row.bytes(3).starts_with(key_) && all.size() < entry.limit(); row.next())
         if (!log_.find(row.bytes(3))) all.emplace(row.bytes(3), stored{std::string(row.bytes(2)), row.number(0), row.number(1)});
-    log_.collect(from, now_, entry.limit(), all);
-    std::erase_if(all, [this](const auto& one) { return !one.first.starts_with(key_); });
+    log_.collect(key_, from, now_, entry.limit(), all);
     for (const auto& one : leases_)
         if (one.first >= from && one.first.starts_with(key_) && one.second.expires > now_) all.insert(one);
     while (all.size() > entry.limit()) all.erase(std::prev(all.end()));

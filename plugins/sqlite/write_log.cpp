@@ -161,10 +161,10 @@ const stored_entry* write_log::find(std::string_view key) const {
     return nullptr;
 }
 
-void write_log::collect(std::string_view from, std::uint64_t now, std::size_t limit, entry_map& into) const {
+void write_log::collect(std::string_view prefix, std::string_view from, std::uint64_t now, std::size_t limit, entry_map& into) const {
     for (const entry_map* const entries : {&uncommitted_, &unmerged_}) {
         std::size_t count = 0;
-        for (auto one = entries->lower_bound(from); one != entries->end() && count < limit; ++one) {
+        for (auto one = entries->lower_bound(from); one != entries->end() && one->first.starts_with(prefix) && count < limit; ++one) {
             if (find(one->first) != &one->second || !one->second.is_live_at(now)) continue;
             into.insert(*one);
             ++count;

@@ -48,8 +48,8 @@ public:
     void write(std::string_view key, std::uint64_t version, std::uint64_t expires, std::string_view value);
     // Null if the entries have the latest state of the key.
     [[nodiscard]] const stored_entry* find(std::string_view key) const;
-    // Adds the first `limit` entries from a key on that are neither deleted nor expired, and possibly later ones.
-    void collect(std::string_view from, std::uint64_t now, std::size_t limit, entry_map& into) const;
+    // Adds the first `limit` entries with a prefix, from a key on, that are neither deleted nor expired, and possibly later ones.
+    void collect(std::string_view prefix, std::string_view from, std::uint64_t now, std::size_t limit, entry_map& into) const;
     // No unmerged entry expires earlier.
     [[nodiscard]] std::uint64_t first_expiry() const noexcept { return first_expiry_; }
     void committed();

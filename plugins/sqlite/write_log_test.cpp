@@ -128,3 +128,24 @@ TEST_CASE("a store with a write log behaves like a map through merges, rollbacks
     for (std::uint64_t number = 0; number < key_count; ++number)
         REQUIRE(store->apply(MQB_GET, key_of(number)) == live_entries(expected, key_of(number), transactions));
 }
+
+TEST_CASE("a scan of the log stops at the end of its prefix") {
+    const scratch_folder folder;
+    open_store store{folder.path / "store"};
+    const auto transact = [&store](const auto& work) {
+        store.log.prepare_for(1);
+        store.file.run("BEGIN");
+        work();
+        store.file.run("COMMIT");
+        store.log.committed();
+    };
+    transact([&store] { store.log.write("0:many pages", 1, 0, std::string(1U << 20, 'v')); });
+    transact([&store] {
+        for (const char* const key : {"1:a", "1:b", "2:a"}) store.log.write(key, 2, 0, "v");
+    });
+    REQUIRE(store.log.is_active());
+    write_log::entry_map found;
+    store.log.collect("1:", "1:b", 1, open_store::scan_limit, found);
+    REQUIRE(found.size() == 1);
+    CHECK(found.contains("1:b"));
+}
