@@ -1,5 +1,6 @@
 # loading: finds, checks, opens and wraps plugins. The only code that knows dlopen and the C tables.
 add_library(mqb_loading STATIC
+    accepting_consumer.cpp
     catalogue.cpp
     checking.cpp
     child_answer.cpp

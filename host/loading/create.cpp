@@ -2,6 +2,7 @@
 
 #include "core/route/stamp_roles.hpp"
 #include "host/loading/abi_text.hpp"
+#include "host/loading/accepting_consumer.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/layout.hpp"
 #include "host/loading/lent_consumer.hpp"
@@ -235,7 +236,10 @@ core::result<std::unique_ptr<core::consumer>> creation::consumer(core::consumer*
         give_up(true);
         return missing(instance_->door(), "consumer", slot);
     }
-    return std::make_unique<plugin_consumer>(instance_, static_cast<mqb_consumer*>(face_.base.made), *table, inner);
+    std::unique_ptr<core::consumer> made =
+        std::make_unique<plugin_consumer>(instance_, static_cast<mqb_consumer*>(face_.base.made), *table, inner);
+    if (inner != nullptr) made = std::make_unique<accepting_consumer>(std::move(made), context_);
+    return made;
 }
 
 core::result<std::unique_ptr<core::publisher>> creation::publisher(core::publisher* inner, bool is_handler, bool keeps_retry_order) {

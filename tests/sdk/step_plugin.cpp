@@ -4,6 +4,8 @@
 #include <fstream>
 #include <set>
 #include <sstream>
+#include <utility>
+#include <vector>
 
 namespace sdk = mqb::sdk;
 
@@ -83,7 +85,31 @@ struct hinder : sdk::simple_step<sdk::no_config> {
     std::set<std::string> failed;
 };
 
+// A middleware of an input that completes each settle later, in a timer.
+class linger : public sdk::consumer_middleware {
+public:
+    linger(const sdk::context& context, const sdk::no_config& /*settings*/) : consumer_middleware(context) {}
+
+    sdk::status settle(sdk::settle_call& call) {
+        const auto on_timer = [](void* self, bool /*on_time*/) { static_cast<linger*>(self)->complete_settles(); };
+        if (waiting_.empty() && !timer_.start(host(), host().now(), on_timer, this)) throw sdk::bad_config("the host has no timer");
+        waiting_.push_back(call.later());
+        return sdk::status::pending;
+    }
+
+private:
+    void complete_settles() {
+        for (sdk::operation<sdk::settle_call>& call : std::exchange(waiting_, {})) {
+            settle_inner(call->batch(), call->raw().entries, call->raw().outcomes);
+            call.complete(sdk::status::done);
+        }
+    }
+
+    sdk::timer timer_;
+    std::vector<sdk::operation<sdk::settle_call>> waiting_;
+};
+
 }  // namespace
 
 MQB_PLUGIN("steps", "1.0.0", "Apache-2.0", sdk::offer_step<"obey", obey_and_split>, sdk::offer_step<"undeclared", obey>,
-           sdk::offer_step<"hinder", hinder>);
+           sdk::offer_step<"hinder", hinder>, sdk::offer_middleware<"linger", sdk::no_config, linger>);

@@ -10,6 +10,7 @@ import bridge
 LIBRARY = os.environ["MQB_STEP_PLUGIN"]
 OBEY = {"obey": {"store": "kept"}}
 HINDER = {"hinder": {}}
+LINGER = {"linger": {}}
 MORTAL_STORE = bridge.BUILD / "tests/stateful/libmqb_mortal.so"
 
 
@@ -82,7 +83,10 @@ class OnInput(bridge.Case):
         self.assertCountEqual(self.drain(lines[2000:], batch_size=50, concurrency=4), expected[2000:])
 
     def test_counts_are_exact_across_stops(self):
-        self.prepare(["count a"] * 20_000, [OBEY], batch_size=20)
+        self.assert_exact_across_stops([OBEY])
+
+    def assert_exact_across_stops(self, steps):
+        self.prepare(["count a"] * 20_000, steps, batch_size=20)
         for _ in range(3):
             size = (self.folder / "out.txt").stat().st_size
             running = self.start("run", "routes.json", "--plugin", LIBRARY)
@@ -161,9 +165,23 @@ class OnInput(bridge.Case):
         self.assertIn("obey: another writer has changed a key of the store", self.last_run.text)
         self.assertEqual(self.drain([], [shared]), ["count a gate=2"])
 
+    def test_it_can_follow_a_middleware_that_completes_its_settles_later(self):
+        steps = [LINGER, OBEY, LINGER, HINDER]
+        lines = ["count a", "drop", "reject", "split x y", "count b once", "count c refuse"]
+        self.assertCountEqual(self.drain(lines, steps), ["count a=1", "x", "y", "count b once=1"])
+        self.assertEqual(self.counts("delivered", "filtered", "dead_lettered"), [3, 1, 2])
+        self.assertIn("obey: as asked", self.last_run.text)
+        self.assertEqual(self.drain(["get a", "get b", "get c"], steps), ["1", "1", "none"])
+
+    def test_a_stop_waits_for_settles_that_complete_later(self):
+        self.assert_exact_across_stops([LINGER, OBEY, LINGER, HINDER])
+
 
 class OnOutput(OnInput):
     side = "output"
+    # Only an input is settled.
+    test_it_can_follow_a_middleware_that_completes_its_settles_later = None
+    test_a_stop_waits_for_settles_that_complete_later = None
 
 
 if __name__ == "__main__":
