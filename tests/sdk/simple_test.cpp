@@ -38,6 +38,8 @@ void obey(const std::string& function, const std::string& word) {
 struct scripted_input : sdk::simple_input<sdk::no_config, std::shared_ptr<std::string>> {
     using simple_input::simple_input;
 
+    static sdk::promises promise(const sdk::no_config& settings) { return simple_input::promise(settings).takes(MQB_NACK); }
+
     void connect() override { server().calls.push_back(sdk::join("connect with ", *receipts, " receipts")); }
 
     std::optional<delivery> next(std::chrono::milliseconds /*wait*/) override {
@@ -131,6 +133,16 @@ TEST_CASE("a simple input acknowledges the receipts of settled messages and give
     CHECK(reader->receive(1, true)->wait() == sdk::status::end);
     reader.reset();
     CHECK(server().calls == strings{"ack a", "ack b", "give_back c"});
+}
+
+TEST_CASE("a simple input that declares NACK gives such a message back instead of acknowledging it") {
+    auto reader = reader_of({"a"});
+    auto batch = reader->receive(1);
+    REQUIRE(batch->size() == 1);
+    CHECK(reader->settle(batch->raw().batch, {0}, MQB_NACK) == outcomes{MQB_SETTLE_OK});
+    reader->free_batch(*batch);
+    reader.reset();
+    CHECK(server().calls == strings{"give_back a"});
 }
 
 TEST_CASE("a simple input passes on metadata and the defect of a record") {

@@ -27,6 +27,7 @@ void consumer::on_batch(void* batch, const mqb_list& messages) {
 
 sdk::status consumer::advance(const sdk::receive_call& call) {
     for (int turn = 0; turn < max_reads_per_turn; ++turn) {
+        if (is_save_cancelled_ && !is_cancelled()) save();  // no settle may follow that would resume it
         if (has_failed()) break;
         if (is_cancelled()) cancel_read();
         if (is_reading()) return sdk::status::pending;
@@ -187,8 +188,11 @@ void consumer::lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t 
 
 void consumer::save() {
     is_saving_ = false;
+    is_save_cancelled_ = false;
     try {
-        if (!has_failed()) is_saving_ = runner_.save() == sdk::status::pending;
+        const sdk::status outcome = has_failed() ? sdk::status::done : runner_.save();
+        is_saving_ = outcome == sdk::status::pending;
+        is_save_cancelled_ = outcome == sdk::status::cancelled;
         release_acknowledgements();
     } catch (const std::exception& error) {
         fail(error.what());

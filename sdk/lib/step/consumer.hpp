@@ -16,7 +16,7 @@ class consumer : public stateful::input_middleware {
 public:
     consumer(const sdk::context& context, setup step);
 
-    // It completes at once, as a step behind it requires, and holds the acknowledgements that wait for the store.
+    // It completes at once, and holds the acknowledgements that wait for the store.
     void settle(sdk::settle_call& call);
     void free_batch(void* batch);
     void lanes_ending(std::span<const std::uint64_t> lanes, std::uint64_t deadline_ns);
@@ -65,6 +65,7 @@ private:
     std::string retry_error_;       // of a message that waits in front; it fails a receive, so that the host backs off
     bool has_warned_of_retry_ = false;
     bool is_saving_ = false;
+    bool is_save_cancelled_ = false;
     std::vector<held_acknowledgement> held_;
 };
 

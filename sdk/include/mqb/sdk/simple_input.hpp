@@ -172,7 +172,10 @@ private:
     void acknowledge(std::optional<Receipt>& receipt, const settle_entry& entry) {
         if (!receipt) return entry.gone();
         try {
-            this->ack(*receipt);
+            if (entry.disposition() == MQB_NACK)  // only if promise() declares it
+                give_back(*receipt);
+            else
+                this->ack(*receipt);
             entry.ok();
         } catch (const failure& error) {
             if (error.answer != status::rejected) throw;
