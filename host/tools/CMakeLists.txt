@@ -72,8 +72,8 @@ mqb_add_tool(peek USES copy SOURCES command.cpp printer.cpp rules.cpp unsettled_
 mqb_add_tool(state SOURCES
     backup.cpp backup_file.cpp borrowed_files.cpp checkpoint.cpp command.cpp endpoint_checkpoints.cpp entry_table.cpp idle_route.cpp
     list.cpp move.cpp parked_files.cpp rename_check.cpp route_access.cpp workspace.cpp)
-mqb_add_tool(test SOURCES clock_inputs.cpp differences.cpp mocks.cpp output_templates.cpp run_tests.cpp test_case.cpp trial.cpp
-    written_message.cpp)
+mqb_add_tool(test SOURCES clock_inputs.cpp credential_variables.cpp differences.cpp mocks.cpp output_templates.cpp run_tests.cpp
+    test_case.cpp trial.cpp written_message.cpp)
 mqb_add_tool(try USES test SOURCES
     case_printer.cpp case_saver.cpp command.cpp field_notes.cpp message_changes.cpp message_forms.cpp report_printer.cpp sample_case.cpp
     sample_file.cpp sample_parser.cpp step_recorder.cpp template_notes.cpp)

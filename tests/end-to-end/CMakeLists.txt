@@ -9,7 +9,7 @@ foreach(entry IN ITEMS
         broken_plugins
         buffer
         builtin_defaults:json_schema
-        ci_checks:mqtt,nats
+        ci_checks:http,mqtt,nats,sqlx
         command_forms:all
         command_line
         command_line_check

@@ -63,6 +63,18 @@ class WithoutSecrets(bridge.Case):
         done = self.check('r: {input: {file: {path: "${CI_IN}"}}, output: {file: {path: out.jsonl, encryption: {key: "${file:absent}"}}}}')
         self.assertEqual(done.returncode, 0, done.stderr)
 
+    def test_settings_of_the_host_may_be_absent(self):
+        route = {"input": {"file": {"path": "in.jsonl"}}, "output": {"file": {"path": "out.jsonl"}}}
+        settings = {"state": {"url": "${CI_STATE}"}, "log": {"level": "${CI_LEVEL}", "format": "${CI_LOG}"}, "memory_limit": "${CI_MEMORY}"}
+        self.write("r.json", json.dumps({"routes": {"r": route}} | settings))
+        done = self.bridge("check", "--without-secrets", "--strict", "r.json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_a_variable_in_the_path_of_a_secret_file_stays_an_error(self):
+        done = self.check(ROUTE.replace("/run/secrets/absent}", "${CI_SECRETS}/token}"))
+        self.assertEqual(done.returncode, 2)
+        self.assertIn("output.nats.token: ${CI_SECRETS cannot be read", done.stderr)
+
     def test_a_variable_that_is_set_is_checked(self):
         done = self.check(ROUTE.replace("${CI_QOS}", "${HOME}"))
         self.assertEqual(done.returncode, 2)
@@ -116,6 +128,45 @@ class RouteTests(bridge.Case):
                 self.assertEqual(done.returncode, 2)
                 self.assertEqual(done.stderr.count("is not set"), 1, done.stderr)
                 self.assertIn("the variable CI_LIMIT is not set", done.stderr)
+
+    def run_file(self, document, expect):
+        tests = [{"name": "t", "input": [{"payload": {"n": 1}}], "expect": expect}]
+        route = {"input": {"queue": {}}, "output": {"null": {}}} | document.pop("route")
+        return self.bridge("test", self.write("r.json", json.dumps(document | {"routes": {"r": route}, "tests": tests})).name)
+
+    def test_a_variable_of_a_real_part_is_required_in_shared_parts_too(self):
+        step = {"filter": "n > 5", "when": "n == '${CI_LIMIT}'"}
+        switch = {"switch": {"metadata_key": "k", "cases": {"a": {"null": {}}}, "default": {"null": {}}}}
+        for document in (
+            {"step_lists": {"shared": [step]}, "route": {"steps": [{"ref": "shared"}]}},
+            {"endpoints": {"shared": {"null": {}, "steps": [step]}}, "route": {"output": {"ref": "shared"}}},
+            {"endpoints": {"shared": switch}, "route": {"output": {"ref": "shared", "metadata_key": "${CI_LIMIT}"}}},
+        ):
+            with self.subTest(str(document)):
+                done = self.run_file(document, {"settled": ["delivered"]})
+                self.assertEqual(done.returncode, 2, done.stdout)
+                self.assertIn("the variable CI_LIMIT is not set", done.stderr)
+
+    def test_a_mock_inside_a_real_endpoint_needs_no_secret(self):
+        branches = [{"nats": {"url": "${CI_NATS}", "subject": "a", "token": "${CI_TOKEN}"}}, {"ref": "bus", "token": "${CI_OTHER}"}]
+        document = {"endpoints": {"bus": {"nats": {"url": "${CI_NATS}", "subject": "b"}}}, "route": {"output": {"fanout": branches}}}
+        done = self.run_file(document, {"settled": ["delivered"]})
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_a_url_is_rendered_although_its_server_is_absent(self):
+        output = {"http": {"url": "${CI_API}/orders/${payload:id}"}}
+        done = self.run_file({"route": {"output": output}}, {"dead_letters": [{"error": "url: ${payload:id} has no value"}]})
+        self.assertEqual(done.returncode, 0, done.stdout)
+
+    def test_a_failed_comparison_shows_no_credentials(self):
+        self.write(".env", "CI_API_KEY=first-s3cret\nCI_LOGIN=second-s3cret\n")
+        http = {"url": "https://h/${payload:n}?key=${CI_API_KEY}", "headers": {"Authorization": "Bearer ${CI_LOGIN} ${payload:n}"}}
+        expect = {"sent": {"output": [{"rendered": {"url": "other", "headers.Authorization": "other"}}]}}
+        done = self.run_file({"route": {"output": {"http": http}}}, expect)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn("+ https://h/1?key=***\n", done.stdout)
+        self.assertIn("+ (another value, which is not shown)\n", done.stdout)
+        self.assertNotIn("s3cret", done.stdout)
 
 
 class HomePaths(bridge.Case):

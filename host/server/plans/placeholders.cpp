@@ -5,7 +5,10 @@
 #include "host/config/absent_values.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/surface/surface.hpp"
+#include "host/server/plans/local_files.hpp"
 #include "host/server/plans/option_place.hpp"
+
+#include <mqb/base/text.hpp>
 
 #include <fmt/format.h>
 
@@ -54,15 +57,28 @@ placeholder_list typed_placeholders(const config::schema& option) {
     return values;
 }
 
+// For the settings of the host that have no schema, and that no general placeholder suits. Empty for any other path.
+placeholder_list setting_placeholders(std::string_view path, const distinct_texts& own) {
+    if (path == "state.url") return {"postgres://" + own.host + '/' + own.word};
+    if (path == "log.level") return {"info"};
+    if (path == "log.format") return {"human"};
+    if (path == "memory_limit") return {"none"};
+    return {};
+}
+
 // What the option's schema and its component's examples suggest.
 placeholder_list suggested_placeholders(const option_place& place, const config::absent_use& use, const distinct_texts& own) {
     if (!use.before.empty()) return {use.before.ends_with(':') ? own.number : own.word};
+    if (placeholder_list of_setting = setting_placeholders(use.path, own); !of_setting.empty()) return of_setting;
     const config::schema* const option = place.option;
     if (option != nullptr && (!option->takes(config::is_string) || !option->choices.empty() || option->duration_step_ms != 0))
         return typed_placeholders(*option);
+    const std::vector<std::string> examples = example_values(place);
+    // A stand-in has no examples and accepts any text, but its mock renders only a URL that has a scheme.
+    if (examples.empty() && place.key == "url") return {"https://" + own.host, own.word};
     placeholder_list urls;
     placeholder_list others{own.word};
-    for (const std::string& example : example_values(place)) {
+    for (const std::string& example : examples) {
         const std::size_t scheme_end = example.find("://");
         if (scheme_end == std::string::npos) {
             others.push_back(example.contains(':') ? example : own.word + std::filesystem::path{example}.extension().string());
@@ -184,15 +200,45 @@ std::string placeholder_note(const std::map<std::string, config::absent_value>& 
     return "note: checked with placeholders for " + names;
 }
 
+bool is_stand_in(const config::schema& endpoint) noexcept { return endpoint.takes_others && endpoint.properties.empty(); }
+
+// These parts stand beside the settings of the host, but routes use them.
+bool is_shared_with_routes(std::string_view path) noexcept {
+    return path.starts_with("env_vars.") || path.starts_with("envVars.") || path.starts_with("step_lists.") || path.contains(".steps[");
+}
+
 bool is_mocked_use(const config::absent_use& use, const config::known_types& types) {
     const option_place place = locate_option(use.path, types);
     switch (place.holder) {
-        case option_holder::setting: return !use.path.starts_with("env_vars.") && !use.path.starts_with("envVars.");
+        case option_holder::setting: return !is_shared_with_routes(use.path);
         case option_holder::route: return false;
         case option_holder::store: return true;
         case option_holder::step: return core::step_traits(place.type, types.middlewares).connects;  // a test has to skip it
-        case option_holder::endpoint:
-            return place.component == nullptr || (place.component->takes_others && place.component->properties.empty());  // a stand-in
+        case option_holder::endpoint: return place.component == nullptr || is_stand_in(*place.component);
+    }
+    return false;
+}
+
+// The path of an option beside `ref` does not tell whether its endpoint is real, as a `switch` is. The planned routes do.
+std::string options_of_real_endpoints(const loaded_routes& loaded) {
+    std::string options;
+    const auto add_if_real = [&](const core::endpoint_definition& endpoint) {
+        const auto factory = loaded.types.endpoints.find(endpoint.type);
+        if (!factory) return;
+        const auto schema = config::read_schema(factory->schema());
+        if (schema && !is_stand_in(**schema)) options += endpoint.config;
+    };
+    for (const config::planned_route& route : loaded.routes) {
+        visit_endpoints(route.definition.input, add_if_real);
+        visit_endpoints(route.definition.output, add_if_real);
+    }
+    return options;
+}
+
+bool has_word(std::string_view text, std::string_view word) noexcept {
+    for (std::size_t at = text.find(word); at != std::string_view::npos; at = text.find(word, at + 1)) {
+        const std::string_view rest = text.substr(at + word.size());
+        if (rest.empty() || (!base::is_alphanumeric(rest.front()) && rest.front() != '_')) return true;
     }
     return false;
 }
@@ -213,7 +259,9 @@ loaded_routes load_without_mocked_secrets(const std::function<loaded_routes()>& 
     loaded_routes first = load();
     if (absent.all().empty()) return first;
     const auto is_mocked = [&](const config::absent_use& use) { return is_mocked_use(use, first.types); };
-    for (auto& [name, value] : absent.all()) value.is_required = !std::ranges::all_of(value.uses, is_mocked);
+    const std::string real_options = options_of_real_endpoints(first);
+    for (auto& [name, value] : absent.all())
+        value.is_required = !std::ranges::all_of(value.uses, is_mocked) || has_word(real_options, value.placeholder);
     return search_placeholders(load, absent, first.types);
 }
 

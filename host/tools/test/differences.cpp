@@ -6,6 +6,7 @@
 #include "host/config/validation.hpp"
 #include "host/state/letter_json.hpp"
 
+#include <mqb/base/credential_names.hpp>
 #include <mqb/base/hex.hpp>
 
 namespace mqb::host {
@@ -27,6 +28,13 @@ std::string visible(std::string_view text, std::size_t from) {
     for (const char c : text.substr(from, longest))
         out += c == '\n' ? "\\n" : (c & ~0x1f) == 0 ? "\\x" + base::to_hex(std::string_view{&c, 1}) : std::string{c};
     return text.size() > from + longest ? out + "…" : out;
+}
+
+// An option such as headers.Authorization can hold a credential that no variable's name gives away.
+std::string shown_text(const rendered_option& rendered) {
+    if (!rendered.text) return '(' + rendered.error + ')';
+    if (base::is_credential_name(rendered.source->option, base::credential_use::shown)) return "(another value, which is not shown)";
+    return *rendered.text;
 }
 
 class comparison {
@@ -95,8 +103,7 @@ private:
         for (const rendered_option& one : seen.rendered) {
             names += (names.empty() ? "; it has: " : ", ") + one.source->option;
             if (one.source->option != option.key) continue;
-            if (one.text != (expects_value ? std::optional{wanted} : std::nullopt))
-                differ(option.at, path, wanted, one.text.value_or('(' + one.error + ')'));
+            if (one.text != (expects_value ? std::optional{wanted} : std::nullopt)) differ(option.at, path, wanted, shown_text(one));
             return;
         }
         differ(option.at, path, wanted, "(the output has no such template" + names + ')');

@@ -9,6 +9,7 @@
 #include "host/tools/common/xml_text.hpp"
 #include "host/tools/test/clock_inputs.hpp"
 #include "host/tools/test/commands.hpp"
+#include "host/tools/test/credential_variables.hpp"
 #include "host/tools/test/differences.hpp"
 #include "host/tools/test/trial.hpp"
 
@@ -45,6 +46,7 @@ public:
         }
         for (const config::planned_route& one : loaded_.routes)
             if (!one.broken.empty()) loaded_.found.error({}, one.definition.name, one.broken);
+        add_credential_variables(loaded_);
         if (!tell_findings(loaded_)) return;
         for (const config::entry& list : lists_)
             for (test_case& one : read_tests(list, loaded_.routes, loaded_.types, found_)) tests_.push_back(std::move(one));

@@ -1,8 +1,6 @@
 #include "host/tools/try/command.hpp"
 
 #include "host/config/document.hpp"
-#include "host/config/dotenv.hpp"
-#include "host/config/env_file.hpp"
 #include "host/config/expression_file.hpp"
 #include "host/config/route_sources.hpp"
 #include "host/config/scalar.hpp"
@@ -12,14 +10,13 @@
 #include "host/server/plans/route_files.hpp"
 #include "host/tools/common/file_extension.hpp"
 #include "host/tools/common/terminal.hpp"
+#include "host/tools/test/credential_variables.hpp"
 #include "host/tools/try/case_saver.hpp"
 #include "host/tools/try/field_notes.hpp"
 #include "host/tools/try/report_printer.hpp"
 #include "host/tools/try/sample_case.hpp"
 #include "host/tools/try/sample_file.hpp"
 #include "host/tools/try/template_notes.hpp"
-
-#include <mqb/base/credential_names.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -39,34 +36,6 @@ std::vector<std::string> test_files_of(const std::string& name) {
     for (const std::string& file : config::list_route_files({name}, reported_later))
         if (std::string path = file_beside(file); !path.empty()) paths.push_back(std::move(path));
     return paths;
-}
-
-std::string all_options_of(const core::endpoint_definition& endpoint) {
-    std::string text = endpoint.config;
-    for (const core::nested_definition& nested : endpoint.nested) text += all_options_of(nested.endpoint);
-    for (const core::middleware_definition& step : endpoint.middlewares) {
-        text += step.config;
-        for (const core::nested_definition& nested : step.nested) text += all_options_of(nested.endpoint);
-    }
-    return text;
-}
-
-// A step can copy a variable into a message, and mocks have no schema that marks secrets, so the variable's name decides.
-void add_credential_variables(loaded_routes& loaded) {
-    std::string options;
-    for (const config::planned_route& route : loaded.routes)
-        options += all_options_of(route.definition.input) + all_options_of(route.definition.output);
-    config::environment variables = config::process_environment();
-    config::findings reported_already;
-    config::read_dotenv_file(".env", variables, reported_already);
-    for (const auto& [name, value] : variables) {
-        if (value.empty() || !base::is_credential_name(name, base::credential_use::shown)) continue;
-        const std::string quoted = config::json_string(value);
-        const std::string escaped = quoted.substr(1, quoted.size() - 2);
-        if (options.find(escaped) == std::string::npos && !config::mentions_variable(options, name)) continue;
-        loaded.secrets.push_back(value);
-        if (escaped != value) loaded.secrets.push_back(escaped);
-    }
 }
 
 // As `mqbridge test` does, so that a saved test sees the same route.
