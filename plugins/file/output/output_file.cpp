@@ -22,6 +22,12 @@ namespace {
 
 std::string reason(int error) { return std::generic_category().message(error); }
 
+std::string directory_advice(const std::filesystem::path& file) {
+    std::error_code ignored;
+    if (!file.has_parent_path() || std::filesystem::exists(file.parent_path(), ignored)) return {};
+    return sdk::join("; create the directory '", file.parent_path().string(), "'");
+}
+
 }  // namespace
 
 output_file::opened output_file::open(std::string_view delimiter, bool durable, const std::optional<csv_row_end>& row) {
@@ -40,8 +46,9 @@ output_file::opened output_file::open(std::string_view delimiter, bool durable, 
     if (descriptor_ < 0 && errno == EISDIR) throw sdk::bad_config("file target '", path_, "' is a directory, not a file");
     if (descriptor_ < 0) {
         const int error = errno;
-        throw sdk::failure(files::may_pass(error) ? sdk::status::retry : sdk::status::bad_config,
-                           sdk::join("cannot open file target '", path_, "': ", reason(error)));
+        throw sdk::failure(
+            files::may_pass(error) ? sdk::status::retry : sdk::status::bad_config,
+            sdk::join("cannot open file target '", path_, "': ", reason(error), error == ENOENT ? directory_advice(path_) : ""));
     }
     struct stat is {};
     if (::fstat(descriptor_, &is) != 0) throw sdk::retry_later("cannot stat file target '", path_, "': ", reason(errno));

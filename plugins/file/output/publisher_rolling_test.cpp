@@ -221,7 +221,8 @@ TEST_CASE("where no new file can be made, the messages wait") {
     p.send({"a"});
     std::filesystem::rename(dir / "logs", dir / "old");
     CHECK(p.send({"b"}) == MQB_RETRY);
-    CHECK(p.why == "cannot open file target '" + (dir / "logs/out") + "': No such file or directory");
+    CHECK(p.why ==
+          "cannot open file target '" + (dir / "logs/out") + "': No such file or directory; create the directory '" + (dir / "logs") + "'");
     CHECK(p.outcomes == results{MQB_UNSENT});
     std::filesystem::create_directory(dir / "logs");
     CHECK(p.send({"b"}) == MQB_OK);

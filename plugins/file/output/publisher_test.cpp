@@ -114,7 +114,8 @@ TEST_CASE("a file that was removed is told and made again") {
 TEST_CASE("what cannot be written is refused with path and reason") {
     scratch dir;
     CHECK(refused(config(dir.path)) == "4: file target '" + dir.path + "' is a directory, not a file");
-    CHECK(refused(config(dir / "none/out")) == "4: cannot open file target '" + (dir / "none/out") + "': No such file or directory");
+    CHECK(refused(config(dir / "none/out")) == "4: cannot open file target '" + (dir / "none/out") +
+                                                   "': No such file or directory; create the directory '" + (dir / "none") + "'");
     CHECK(refused(config("/dev/null")) == "4: file target '/dev/null' is a device; besides files only /dev/stdout can be written");
 }
 

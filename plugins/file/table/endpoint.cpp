@@ -85,7 +85,8 @@ bool endpoint::finish_connect(sdk::operation<sdk::connect_call>& connecting, con
 void endpoint::announce(const shared_table::report& result) {
     if (result.has_loaded) {
         const std::shared_ptr<const row_index> rows = table_->rows();
-        host().info(describe(sdk::join("loaded ", rows->size(), " rows, which take ", rows->bytes(), " bytes")));
+        const char* const words = rows->size() == 1 ? " row, which takes " : " rows, which take ";
+        host().info(describe(sdk::join("loaded ", rows->size(), words, rows->bytes(), " bytes")));
     }
     if (result.problem == std::exchange(reported_problem_, result.problem) || result.problem.empty()) return;
     if (!result.is_being_written) host().count("table_errors", 1);
