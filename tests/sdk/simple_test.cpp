@@ -7,6 +7,7 @@
 #include <deque>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace sdk = mqb::sdk;
@@ -30,6 +31,10 @@ scripted_server& server() {
 // Fails as `word` says, such as "ack:lost" for the function "ack".
 void obey(const std::string& function, const std::string& word) {
     if (word == function + ":lost") throw sdk::disconnected("lost");
+    if (word == function + ":stuck") {
+        std::this_thread::sleep_for(std::chrono::seconds(1));
+        throw sdk::disconnected("timed out");
+    }
     if (word == function + ":busy") throw sdk::retry_later("busy");
     if (word == function + ":rejected") throw sdk::rejected("rejected");
     if (word == function + ":odd") throw std::runtime_error("odd");
@@ -187,6 +192,26 @@ TEST_CASE("the receipts of a lost connection are destroyed, and never reach the 
         reader.reset();
         CHECK(server().calls == strings{"connect with 0 receipts", "ack c"});
     }
+}
+
+TEST_CASE("a next that blocks until it fails is named as the reason why its receipts are gone") {
+    auto reader = reader_of({"a", "next:stuck"});
+    batches taken(*reader, 1);
+    auto failed = reader->receive(1);
+    CHECK(failed->wait() == sdk::status::disconnected);
+    CHECK(failed->text().starts_with("timed out (`next` blocked for "));
+
+    mqb_entry entry{0, MQB_ACK, 0, nullptr, {nullptr, 0}};
+    mqb_outcome outcome{};
+    testing::operation<mqb_settle> call(reader->host);
+    call.raw().batch = taken.all.front()->raw().batch;
+    call.raw().entries = mqb_list_of(&entry, 1, sizeof entry);
+    call.raw().outcomes = mqb_list_of(&outcome, 1, sizeof outcome);
+    call.started(reader->raw()->table->settle(reader->raw(), &call.raw()));
+    CHECK(call.wait() == sdk::status::done);
+    CHECK(outcome.result == MQB_SETTLE_GONE);
+    CHECK(call.text() == failed->text());
+    taken.free();
 }
 
 TEST_CASE("a temporary failure of next comes after the messages before it, and keeps their receipts") {

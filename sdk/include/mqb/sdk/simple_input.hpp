@@ -63,7 +63,7 @@ public:
 
     // Does the whole set-up, at the start and after each lost connection.
     virtual void connect() = 0;
-    // Takes the next message, or returns nothing. It may wait up to `wait` for one, but need not.
+    // Takes the next message, or returns nothing. It may wait up to `wait` for one, but need not. A `wait` of 0 means no waiting.
     virtual std::optional<delivery> next(std::chrono::milliseconds wait) = 0;
     // Returns an unacknowledged message to the source. Without this, the source must take it back when the connection ends.
     virtual void give_back(Receipt& /*receipt*/) {}
@@ -80,7 +80,7 @@ public:
         const clock::time_point start = clock::now();
         auto batch = batches_.open();
         receipt_lists_.push_back(&batch->extra);
-        if (!error_) attempt([&] { fill(*batch, call, wait, start + max_wait); });
+        if (!error_) attempt([&] { fill(*batch, call, wait, start); });
         if (batch->size() > 0) {  // an error waits for the next call
             note_activity();
             return batch.give(call);
@@ -97,6 +97,7 @@ public:
     void settle(settle_call& call) {
         receipt_list& receipts = batches_.of(call)->extra;
         note_activity();  // a source that limits its unacknowledged messages may have more now
+        if (!is_connected_ && error_) call.explain(reason_of(error_));  // why the receipts are gone
         try {
             for (const settle_entry entry : call) acknowledge(receipts[entry.index()], entry);
         } catch (...) {
@@ -139,20 +140,33 @@ private:
     static constexpr std::chrono::milliseconds max_wait{50};
     // If a server pushes its messages, one empty result does not show that it has no more.
     static constexpr std::chrono::milliseconds quiet_before_end{500};
+    static constexpr std::chrono::seconds notable_block{1};
 
-    // The deadline keeps a slow source from delaying the messages that it has already given.
-    void fill(batch_type& batch, const receive_call& call, std::chrono::milliseconds wait, clock::time_point deadline) {
+    // The time limit keeps a slow source from delaying the messages that it has already given.
+    void fill(batch_type& batch, const receive_call& call, std::chrono::milliseconds wait, clock::time_point start) {
         if (surplus_) add(batch, *surplus_);
         surplus_.reset();
         while (batch.takes(call)) {
-            std::optional<delivery> taken = next(batch.size() == 0 ? wait : std::chrono::milliseconds(0));
+            std::optional<delivery> taken = take(batch.size() == 0 ? wait : std::chrono::milliseconds(0), start);
             if (!taken) return;
             if (!batch.takes(call, taken->payload.size())) {
                 surplus_.emplace(std::move(*taken));
                 return;
             }
             add(batch, *taken);
-            if (clock::now() >= deadline) return;
+            if (clock::now() >= start + max_wait) return;
+        }
+    }
+
+    // Many clients take a wait of 0 for no limit. Their timeout then looks like a lost connection, so its error names the wait.
+    std::optional<delivery> take(std::chrono::milliseconds wait, clock::time_point start) {
+        try {
+            return next(wait);
+        } catch (...) {
+            const auto blocked = std::chrono::floor<std::chrono::seconds>(clock::now() - start);
+            if (blocked < notable_block || !is_lost_connection()) throw;
+            throw disconnected(reason_of(std::current_exception()), " (`next` blocked for ", blocked.count(), " s with a `wait` of ",
+                               wait.count(), " ms)");
         }
     }
 
@@ -213,6 +227,14 @@ private:
         } catch (const failure& error) { return error.answer == status::disconnected; } catch (const std::bad_alloc&) {
             return false;
         } catch (...) { return true; }
+    }
+
+    static std::string reason_of(const std::exception_ptr& cause) {
+        try {
+            std::rethrow_exception(cause);
+        } catch (const std::exception& error) { return error.what(); } catch (...) {
+            return "an unknown exception";
+        }
     }
 
     // The source redelivers what was not acknowledged.
