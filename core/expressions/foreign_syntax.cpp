@@ -15,11 +15,11 @@ struct foreign_function {
 
 constexpr foreign_function foreign_functions[] = {
     {"del delete delpaths remove unset without", "omit($root, \"a\", \"b.c\")"},
-    {"deleted drop abort empty", "omit(x, \"a\") to remove a field, or a filter step to drop the message"},
+    {"deleted drop abort empty", "omit($root, \"a\") to remove a field, or a filter step to drop the message"},
     {"with", "pick($root, \"a\", \"b.c\")"},
-    {"getpath json", "get(x, \"a.b\")"},
-    {"setpath put", "set(x, \"a.b\", value)"},
-    {"exists hasKey", "has(x, \"a.b\")"},
+    {"getpath json", "get($root, \"a.b\")"},
+    {"setpath put", "set($root, \"a.b\", value)"},
+    {"exists hasKey", "has($root, \"a.b\")"},
     {"assign squash", "merge(a, b) or mergeDeep(a, b)"},
     {"toEntries keyValues items", "entries(x)"},
     {"withEntries", "fromEntries(map(entries(x), …))"},

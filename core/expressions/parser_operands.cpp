@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace mqb::core::expressions {
@@ -23,6 +24,25 @@ bool looks_like_unquoted_text(std::string_view source) {
 namespace {
 
 std::string in_quotes(std::string_view text) { return '"' + std::string{text} + '"'; }
+
+constexpr std::array<std::string_view, 6> comparison_signs{"==", "!=", "<", ">", "<=", ">="};
+
+// `a.b` for a source that starts with `[a][b]`, and the length of that start.
+std::pair<std::string, std::uint32_t> bracketed_path(std::string_view source) {
+    std::string dotted;
+    std::size_t length = 0;
+    while (source.substr(length).starts_with('[')) {
+        const std::size_t end = source.find_first_of("[]", length + 1);
+        if (end == std::string_view::npos || source[end] != ']') break;
+        const std::string_view part = source.substr(length + 1, end - length - 1);
+        if (part.find_first_not_of("0123456789") == std::string_view::npos)
+            dotted += source.substr(length, end + 1 - length);
+        else
+            dotted.append(length == 0 ? "" : ".").append(part);
+        length = end + 1;
+    }
+    return {dotted, static_cast<std::uint32_t>(length)};
+}
 
 std::string_view between_quotes(const token& t) { return t.text.substr(1, t.text.size() - 2); }
 
@@ -334,6 +354,16 @@ std::uint32_t parser::square_bracket(const token& t) {
     }
     expect("]", "the elements of the array");
     leave();
+    // As an array, Logstash's `[a][b]` and `[a] == 1` would be valid, and never match.
+    const word next = words_->next.what;
+    const bool is_indexed = words_->now.is("[") && next == word::name;
+    const bool is_compared = (next == word::text || next == word::number) &&
+                             std::ranges::any_of(comparison_signs, [&](std::string_view sign) { return words_->now.is(sign); });
+    if (items.size() == 1 && code_.nodes[items.front()].what == op::field && (is_indexed || is_compared)) {
+        const std::string_view rest = std::string_view{code_.source}.substr(t.offset);
+        if (const auto [dotted, length] = bracketed_path(rest); length != 0)
+            throw mistake{t.offset, length, "square brackets make an array; write the field as " + dotted};
+    }
     return add(op::list, t.offset, items);
 }
 

@@ -58,6 +58,7 @@ add_library(mqb_config STATIC
     plan.cpp
     references.cpp
     repeated_routes.cpp
+    repair/assignments.cpp
     repair/fix_text.cpp
     repair/key_edits.cpp
     repair/move_edits.cpp

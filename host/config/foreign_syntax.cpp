@@ -200,6 +200,28 @@ void warn_of_source_key(const node& value, const std::string& path, const std::v
 
 }  // namespace
 
+std::string with_hidden_url_secrets(std::string url) {
+    if (!url.contains("://")) return url;
+    if (url.size() > longest_checked_value) return "***";
+    const auto hide = [&](std::size_t start, std::size_t end) {
+        const std::string_view secret = std::string_view{url}.substr(start, end - start);
+        const bool is_variable = secret.starts_with("${") && secret.find('}') == secret.size() - 1 && !secret.contains(":-");
+        if (!secret.empty() && !is_variable) url.replace(start, secret.size(), "***");
+    };
+    std::size_t start = 0;
+    while (start < url.size() && !may_be_in_password(url, start)) ++start;
+    std::size_t end = start;
+    while (end < url.size() && may_be_in_password(url, end)) ++end;
+    if (end != start && url[start - 1] == ':') hide(start, end);  // otherwise it is a parameter
+    for (std::size_t sign = url.find('='); sign != std::string::npos; sign = url.find('=', sign + 1)) {
+        const std::size_t before = url.find_last_of("?&;", sign);
+        if (before == std::string::npos) continue;
+        const std::string name = base::lower_case(url.substr(before + 1, sign - before - 1));
+        if (has_listed_word("secret_key", name) || name.ends_with("key")) hide(sign + 1, url.find_first_of("&;", sign));
+    }
+    return url;
+}
+
 std::string as_our_template(std::string_view text) {
     std::string result{text};
     const std::vector<marked_token> tokens = marked_tokens(text);
@@ -236,7 +258,7 @@ std::string foreign_template_error(std::string_view text, const text_option& opt
     const std::vector<marked_token> tokens = marked_tokens(text);
     const bool is_plain_template = option.takes_template && !option.is_secret && tokens.empty() && !text.contains('@');
     if (const std::string ours = is_plain_template ? with_date_token(text) : ""; !ours.empty() && !holds_free_text(option.name))
-        return std::format("%Y is not replaced by the date; write {}{}", in_yaml_quotes(ours), literal_advice);
+        return std::format("%Y is not replaced by the date; write {}{}", in_yaml_quotes(with_hidden_url_secrets(ours)), literal_advice);
     const auto foreign = std::ranges::find(tokens, false, &marked_token::is_ours);
     if (foreign == tokens.end() || text.substr(foreign->offset).starts_with("${")) return {};  // that is left of `$${`
     if (holds_free_text(option.name) || !is_plain_around(text, tokens, option.takes_template)) return {};
@@ -248,7 +270,7 @@ std::string foreign_template_error(std::string_view text, const text_option& opt
     if (!option.takes_template)
         return cause + R"(, and this option is the same for all messages; write fixed text, or "${NAME}" for a variable)" +
                std::string{literal_advice};
-    const std::string ours = as_our_template(text);
+    const std::string ours = with_hidden_url_secrets(as_our_template(text));
     const std::string fix = ours.empty() ? R"("${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}")" : in_yaml_quotes(ours);
     return std::format("{}; write {}{}", cause, fix, literal_advice);
 }

@@ -18,6 +18,9 @@ namespace mqb::config {
 // The same for an expression, which takes no tokens at all: `${payload:total} > 1` becomes `total > 1`.
 [[nodiscard]] std::string as_our_expression(std::string_view text);
 
+// The URL with `***` for its password, and for the parameters whose names suggest a secret. Variables and other text stay as they are.
+[[nodiscard]] std::string with_hidden_url_secrets(std::string url);
+
 struct text_option {
     std::string_view name;  // or a path of keys that ends with it
     bool takes_template = false;

@@ -76,7 +76,7 @@ std::string reference_advice(std::string_view text, std::string_view written, bo
     const std::string_view name = name_at(written.substr(2));
     if (!name.empty() && std::ranges::none_of(name, base::is_lower) && written.substr(2 + name.size()).starts_with('-'))
         return std::format(R"(write "${{{}:-…}}" for a variable with a default)", name);
-    std::string ours = may_show_text ? as_our_template(text) : std::string{};
+    std::string ours = may_show_text ? with_hidden_url_secrets(as_our_template(text)) : std::string{};
     if (ours.empty()) ours = as_our_template(written);
     if (!ours.empty()) return ours.contains('"') ? "write '" + ours + '\'' : "write \"" + ours + '"';
     if (written.starts_with("${!")) return R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}" in place of Bloblang)";
@@ -277,13 +277,19 @@ private:
             if (at->second && !at->second->empty()) secrets_.push_back(*at->second);
             if (at->second) rotated_secrets::of_process().watch(name, *at->second);
         }
-        if (std::error_code denied; !at->second && !name.starts_with('~') && !std::filesystem::exists(name, denied)) {
+        const bool is_mistyped = name.starts_with('~') || name.contains("${");  // no host has such a file
+        if (std::error_code denied; !at->second && !is_mistyped && !std::filesystem::exists(name, denied)) {
             if (const auto placeholder = absent_values::placeholder_for("file:" + name, {path, into.at, into.text})) {
                 into.is_quoted = true;
                 into.is_secret = true;
                 return add(*placeholder, into, path);
             }
         }
+        if (std::error_code denied; !at->second && name.contains(':') && !std::filesystem::exists(name, denied))
+            return fail(into, path,
+                        name.substr(0, name.find(':')) +
+                            R"( is followed by a key or a default, but "${file:PATH}" gives a whole file; put the value into a file )"
+                            R"(of its own, or into a variable and write "${NAME}")");
         if (!at->second) return fail(into, path, at->second.error().text);
         into.is_quoted = true;
         into.is_secret = true;

@@ -103,6 +103,59 @@ class Edits(Case):
                     self.assertIn("***", report)
                     self.assertNotIn("pw1", report)
 
+    def test_a_secret_is_hidden_in_any_place(self):
+        typed = INPUT + "output:\n  type: http\n"
+        for text in (
+            typed + "  url: http://localhost/x?a=1&api_key=pw1\n",
+            typed + "  url: http://u:p/pw1@localhost/x\n",
+            typed + "  url: http://localhost\n  token: {pw1}\n",
+            typed + "  url: http://localhost\n  vaultSecret: pw1\n",
+            INPUT + "output: {http: {url: 'http://localhost/{{id}}?sig=pw1'}}\n",
+            INPUT + "output: {http: {url: 'http://localhost/${! this.id }?token=pw1'}}\n",
+            "env_vars:\n  - PART=pw1\n" + INPUT + "output: {http: {url: 'http://localhost', token: 'a${PART}'}}\n",
+        ):
+            with self.subTest(text):
+                report = self.report(text)
+                self.assertIn("***", report)
+                self.assertNotIn("pw1", report)
+
+    def test_a_setting_with_a_wrong_value_keeps_its_name(self):
+        error = self.error("env_vars:\n  - A=b\n" + INPUT + OUTPUT)
+        self.assertIn("env_vars: is a map, not a list", error)
+
+    def test_a_line_that_starts_with_a_bracket_gets_its_error(self):
+        self.assertRegex(self.report('[sources.in]\ntype = "file"\n'), r"^r\.yaml:[12]:")
+
+    def test_options_whose_job_a_step_does_become_that_step(self):
+        output = INPUT + "output:\n  http:\n    url: http://localhost\n"
+        for theirs, ours in (
+            ("    batching: {count: 100, period: 1s}\n", "buffer: {max_messages: 100, every: 1s}"),
+            ("    batch: {max_events: 9, timeout_secs: 2}\n", "buffer: {max_messages: 9, every: 2s}"),
+            ("    retry: {max_retries: 3, backoff: 1s}\n", "retry: {max_attempts: 3, initial_interval: 1s}"),
+        ):
+            with self.subTest(theirs):
+                self.assertIn(f"\n  steps:\n    - {ours}\n", self.error(output + theirs))
+
+    def test_assignments_become_one_expression(self):
+        for step, ours in (
+            ("mapping: |\n      root = this\n      root.big = this.total > 1.5", 'set($root, "big", total > 1.5)'),
+            ('mapping: |\n      root.a = this.b.c\n      root.d = "this.e"', 'set({}, "a", b.c, "d", "this.e")'),
+            ("mutation: root.a = deleted()", 'omit($root, "a")'),
+            ("transform: |\n      .a = .b + .c\n      del(.b)", 'omit(set($root, "a", b + c), "b")'),
+        ):
+            with self.subTest(step):
+                self.assertIn(ours, self.error(f"{INPUT}{OUTPUT}steps:\n  - {step}\n"))
+
+    def test_assignments_that_would_change_their_meaning_get_no_fix(self):
+        for step in ("transform: |\n      .a = 1\n      .b = .a", "filter: .a = 1"):
+            with self.subTest(step):
+                self.assertNotIn("replace", self.error(f"{INPUT}{OUTPUT}steps:\n  - {step}\n"))
+
+    def test_a_size_of_another_tool_shows_ours(self):
+        for key, theirs, ours in (("memory_limit", "512m", "512MiB"), ("batch_bytes", "16mb", "16MiB"), ("batch_bytes", "64Ki", "64KiB")):
+            with self.subTest(theirs):
+                self.assertIn(f"\n{key}: {ours}\n", self.error(f"{key}: {theirs}\n{INPUT}{OUTPUT}"))
+
     def test_an_edit_that_only_hides_an_error_is_no_fix(self):
         report = self.report(INPUT + OUTPUT + "steps:\n  - retry: {colour: red}\n  - no_such_step: {a: 1}\n")
         self.assertIn("steps[0].retry.colour: unknown key; expected", report)
@@ -149,6 +202,15 @@ class OtherSyntax(Case):
         error = self.error(self.output("subject: a, username: u, password: '${vault:secret/nats#password}'"))
         self.assertIn('the secret store "vault" is not supported; put the secret into a file or a variable', error)
         self.assertNotIn("secret/nats", error)
+
+    def test_a_key_after_the_path_of_a_secret_file_is_explained(self):
+        self.write("secrets.properties", "nats=x\n")
+        error = self.error(self.output("subject: a, username: u, password: '${file:secrets.properties:nats}'"))
+        self.assertIn('secrets.properties is followed by a key or a default, but "${file:PATH}" gives a whole file', error)
+
+    def test_a_field_in_square_brackets_is_refused_but_an_array_is_not(self):
+        self.assertIn("write the field as a.b\n", self.error(INPUT + OUTPUT + "steps: [filter: '[a][b] == 1']\n"))
+        self.assertEqual(self.report(INPUT + OUTPUT + "steps: [filter: '[a] == b or [a, b][c] == 1 or 1 in [a]']\n", 0), "")
 
     def test_a_wildcard_is_shown_as_the_broker_spells_it(self):
         for kind, options, ours in (

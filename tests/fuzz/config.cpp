@@ -1,7 +1,9 @@
 // Checks a route file, in YAML or, where its first byte is a brace, in JSON, as `check` does with types of its own: every mistake has a place in
 // the file and a text on its line; the same file gives the same findings.
 #include "host/config/fake_types.hpp"
+#include "host/config/foreign_syntax.hpp"
 #include "host/config/plan.hpp"
+#include "host/config/repair/assignments.hpp"
 #include "host/config/repair/repair.hpp"
 
 #include <cstdint>
@@ -49,6 +51,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     for (const std::string& line : lines)
         if (!line.starts_with("f.")) std::abort();
     if (lines != findings_of(text)) std::abort();
+    (void)repair::assignments_as_expression(text, size % 2 == 0);
+    (void)with_hidden_url_secrets(text);
     if (size % 32 == 0 && size < 1024) search_for_fixes(text);  // it checks many versions of the file
     return 0;
 }

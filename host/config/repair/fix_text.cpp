@@ -1,12 +1,16 @@
 #include "host/config/repair/fix_text.hpp"
 
 #include "host/config/equivalents.hpp"
+#include "host/config/foreign_syntax.hpp"
+#include "host/config/near_match.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/secret_file.hpp"
 
 #include <mqb/base/text.hpp>
 
 #include <algorithm>
+#include <array>
+#include <map>
 #include <ranges>
 #include <set>
 
@@ -31,6 +35,9 @@ bool needs_quotes(std::string_view text, bool is_in_flow) {
 }
 
 bool is_one_variable(std::string_view text) { return text.starts_with("${") && text.find('}') == text.size() - 1 && !text.contains(":-"); }
+
+// YAML reads `{text}` as a map with one key.
+bool is_text_in_braces(const node& value) { return value.entries.size() == 1 && value.entries.front().value->is_omitted; }
 
 // Writes a document in the style and with the indentation of its file.
 class line_writer {
@@ -74,9 +81,17 @@ private:
 
     [[nodiscard]] bool is_secret_key(const std::string& key) const {
         if (key.ends_with("_file") || key.ends_with("_url")) return false;
+        const auto [answer, is_new] = secret_keys_.try_emplace(key, false);
+        if (!is_new) return answer->second;
         const std::string name = base::lower_case(key);
         const bool may_be_secret = !secrets_.is_complete || name.contains("api") || name.contains("access");
-        return has_listed_word("secret_key", key) || (name.ends_with("key") && may_be_secret);
+        // A key that is still invalid may be misspelled, or be in camel case.
+        const std::array<std::string, 3> words{"password", "secret", "token"};
+        const bool resembles_secret =
+            !near_match(name, words).empty() || std::ranges::any_of(words, [&](const std::string& word) { return name.ends_with(word); });
+        answer->second =
+            has_listed_word("secret_key", key) || (name.ends_with("key") && may_be_secret) || (resembles_secret && !secrets_.is_complete);
+        return answer->second;
     }
 
     [[nodiscard]] std::string without_secrets(const node& value, bool is_secret) const {
@@ -87,7 +102,7 @@ private:
         std::vector<std::string> passwords;
         collect_password(value.text, passwords);
         collect_login(value.text, passwords);
-        std::string text = value.text;
+        std::string text = with_hidden_url_secrets(value.text);
         for (const std::string& password : passwords)
             if (const std::size_t at = text.find(':' + password + '@'); at != std::string::npos && !is_one_variable(password))
                 text.replace(at + 1, password.size(), hidden_secret);
@@ -102,6 +117,7 @@ private:
             const std::string text = without_secrets(value, is_secret);
             return anchor + (value.is_quoted || needs_quotes(text, is_in_flow) ? quoted_text(text) : text);
         }
+        if (is_secret && is_text_in_braces(value)) return anchor + quoted_text(std::string{hidden_secret});
         std::string members;
         for (const node_ptr& item : value.items) members += (members.empty() ? "" : ", ") + flow(*item, true, is_secret);
         for (const entry& member : value.entries)
@@ -115,7 +131,8 @@ private:
 
     // The keys of a map say themselves whether they are secret.
     [[nodiscard]] bool hides(const entry& member, bool is_in_secret) const {
-        if (member.value->what == shape::map) return member.key.ends_with("keys");
+        if (member.key == "env_vars" || member.key == "envVars") return true;  // any of them can be a part of a password
+        if (member.value->what == shape::map && !is_text_in_braces(*member.value)) return member.key.ends_with("keys");
         return is_in_secret || is_secret_key(member.key);
     }
 
@@ -159,6 +176,7 @@ private:
     const secret_values& secrets_;
     std::vector<written_line> lines_;
     std::set<position> anchors_;
+    mutable std::map<std::string, bool> secret_keys_;  // the answers of is_secret_key
     std::set<std::pair<position, std::string>> keys_;
 };
 

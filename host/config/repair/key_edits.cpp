@@ -2,6 +2,7 @@
 
 #include "host/config/equivalents.hpp"
 #include "host/config/near_match.hpp"
+#include "host/config/repair/assignments.hpp"
 #include "host/config/repair/move_edits.hpp"
 #include "host/config/repair/place_schema.hpp"
 #include "host/config/repair/value_edits.hpp"
@@ -17,6 +18,8 @@
 namespace mqb::config::repair {
 
 namespace {
+
+constexpr std::size_t most_translated_options = 20;
 
 // The name that an error proposes. Only the search for plugins knows the names of all types.
 std::string proposed_name(std::string_view error) {
@@ -50,7 +53,7 @@ std::vector<std::string> possible_names(const trail& way, const finding& error, 
     const bool is_at_error = way.back().at().line == error.at.line && way.back().at().column == error.at.column;
     if (is_at_error) names.push_back(proposed_name(error.text));
     if (!unit.empty()) names.push_back(stem);
-    names.push_back(near_match(key, known));
+    if (way.size() > 1 || !is_setting(key)) names.push_back(near_match(key, known));
     std::vector<std::string> distinct;
     for (std::string& name : names)
         if (!name.empty() && name != key && !std::ranges::contains(distinct, name)) distinct.push_back(std::move(name));
@@ -99,12 +102,51 @@ void join_port(const member_place& member, std::vector<tree_edit>& edits) {
                      {url.at}});
 }
 
+// The option of `step` that `inner` stands for under the key `outer` of another tool.
+entry as_step_option(const entry& inner, std::string_view outer, const std::string& step) {
+    const auto [stem, unit] = name_and_unit(inner.key);
+    const std::string prefix = step + '.';
+    for (const std::string& theirs : {std::format("{}.{}", outer, stem), stem})
+        for (const std::string& ours : equivalent_names(theirs))
+            if (ours.starts_with(prefix)) return {ours.substr(prefix.size()), inner.at, value_forms(inner.value, unit).front()};
+    return inner;
+}
+
 }  // namespace
+
+void translate_to_step(const trail& way, std::vector<tree_edit>& edits) {
+    const member_place& member = way.back();
+    const node& theirs = *member.value();
+    if (theirs.entries.size() > most_translated_options || (way.size() > 1 && way[way.size() - 2].is_item())) return;
+    std::vector<std::string> steps = equivalent_names(member.key());
+    steps.emplace_back(member.key());
+    // An input refuses most of these steps, so only a valid result counts there.
+    const bool is_on_input = std::ranges::contains(way, "input", &member_place::key);
+    for (const std::string& step : steps) {
+        std::vector<entry> options;
+        std::vector<position> translated;
+        for (const entry& inner : theirs.entries) {
+            options.push_back(as_step_option(inner, member.key(), step));
+            if (options.back().key != inner.key) translated.push_back(inner.at);
+        }
+        const node_ptr map = translated.empty() ? nullptr : with_entries(theirs, 0, theirs.entries.size(), options);
+        if (!map) continue;
+        const std::size_t first = edits.size();
+        make_step(way, {step, member.at(), map}, edits);
+        for (tree_edit& edit : std::span{edits}.subspan(first)) {
+            edit.keys = translated;
+            if (!is_on_input) edit.proof = evidence::all_keys;
+        }
+    }
+}
 
 void rename_key(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits) {
     const member_place& member = way.back();
     join_port(member, edits);
-    const std::vector<node_ptr> values = value_forms(member.value(), name_and_unit(std::string{member.key()}).second);
+    std::vector<node_ptr> values = value_forms(member.value(), name_and_unit(std::string{member.key()}).second);
+    // Only the key tells whether a script starts with the message.
+    const std::string ours = assignments_as_expression(member.value()->text, is_listed("empty_script", member.key()));
+    if (!ours.empty() && is_listed("script_key", member.key())) values.insert(values.begin(), scalar_node(ours, member.value()->at));
     for (const std::string& name : possible_names(way, error, types)) {
         const std::size_t dot = name.find('.');
         const std::string cause = name == member.key() ? "a dot in a key does not nest it" : rename_cause(error, name);

@@ -7,6 +7,8 @@
 namespace mqb::config::repair {
 
 void rename_key(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits);
+// For a map of options whose job a step does here, such as `batching: {count: 100, period: 1s}`.
+void translate_to_step(const trail& way, std::vector<tree_edit>& edits);
 // For a map such as `{type: NAME, OPTION: …}`.
 void unwrap_type(const trail& way, const known_types& types, std::vector<tree_edit>& edits);
 void remove_key(const trail& way, std::vector<tree_edit>& edits);

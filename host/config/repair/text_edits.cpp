@@ -74,7 +74,9 @@ public:
     [[nodiscard]] std::vector<text_edit> take() { return std::move(edits_); }
 
     void replace_tabs() {
-        const auto has_tab = [](const std::string& line) { return line.find('\t') < line.find_first_not_of(" \t") && !is_blank(line); };
+        const auto has_tab = [](const std::string& line) {
+            return line.size() <= longest_edited_line && line.find('\t') < line.find_first_not_of(" \t") && !is_blank(line);
+        };
         const auto first = std::ranges::find_if(lines_, has_tab);
         const auto last = std::find_if(lines_.rbegin(), lines_.rend(), has_tab).base();
         if (first == lines_.end()) return;
@@ -171,9 +173,8 @@ private:
         const std::string& line = lines_[index];
         std::string all = line;
         for (std::size_t start = line.size() - 1; start > opening; --start) {
-            const bool follows_key = line.compare(start - 2, 2, ": ") == 0;
-            const bool follows_item = line[start - 1] == '[' || line.compare(start - 2, 2, ", ") == 0;
-            if (!follows_key && !follows_item) continue;
+            const std::string_view before = std::string_view{line}.substr(0, start);
+            if (!before.ends_with(": ") && !before.ends_with('[') && !before.ends_with(", ")) continue;
             const std::size_t end = value_end(line, start, ",]}");
             if (end == start) continue;
             add(cause, index, with_quotes(line, start, end));

@@ -4,11 +4,14 @@
 #include "host/config/repair/move_edits.hpp"
 #include "host/config/repair/value_edits.hpp"
 
+#include <algorithm>
+
 namespace mqb::config::repair {
 
 namespace {
 
 constexpr std::size_t most_keys_of_item = 8;
+constexpr std::size_t most_copied_members = 10'000;  // each of the many moves copies the maps that it changes
 
 // The keys that the error can be about. One about a list item is about all of its keys.
 std::vector<trail> suspected_keys(trail way, const finding& error) {
@@ -35,10 +38,16 @@ std::vector<tree_edit> tree_edits(const node_ptr& root, const finding& error, co
         const std::vector<trail> keys = way.empty() ? std::vector<trail>{} : suspected_keys(way, error);
         if (!keys.empty()) unwrap_type(keys.front(), types, edits);
         for (const trail& key : keys) rename_key(key, error, types, edits);
+        for (const trail& key : keys) translate_to_step(key, edits);
         if (!keys.empty()) quote_map(keys.front(), types, edits);
         if (!way.empty()) reshape_value(way, types, edits);
-        if (!keys.empty()) move_outer_key(keys.front(), edits);
-        for (const trail& key : keys) move_key(key, types, edits);
+        const auto is_large = [](const member_place& one) {
+            return one.owner->entries.size() + one.owner->items.size() > most_copied_members;
+        };
+        if (!keys.empty() && std::ranges::none_of(keys.front(), is_large)) {
+            move_outer_key(keys.front(), edits);
+            for (const trail& key : keys) move_key(key, types, edits);
+        }
         for (const trail& key : keys) remove_key(key, edits);
     }
     std::erase_if(edits, [](const tree_edit& edit) { return !edit.fresh; });

@@ -35,11 +35,15 @@ node_ptr with_replaced(const node_ptr& root, const node* old, const node_ptr& fr
     std::unordered_map<const node*, node_ptr> done{{old, fresh}};
     const auto replace = [&](this const auto& self, const node_ptr& value) -> node_ptr {
         if (const auto known = done.find(value.get()); known != done.end()) return known->second;
-        node_ptr result = value;
+        std::shared_ptr<node> copy;
         for (std::size_t i = 0; i < member_count(*value); ++i) {
-            const member_place member{result, i};
-            if (node_ptr changed = self(member.value()); changed != member.value()) result = with_member(member, std::move(changed));
+            const member_place member{value, i};
+            node_ptr changed = self(member.value());
+            if (changed == member.value()) continue;
+            if (!copy) copy = std::make_shared<node>(*value);
+            (member.is_item() ? copy->items[i] : copy->entries[i].value) = std::move(changed);
         }
+        node_ptr result = copy ? node_ptr{copy} : value;
         if (member_count(*value) != 0) done.emplace(value.get(), result);
         return result;
     };
@@ -84,8 +88,11 @@ node_ptr with_entries(const node& map, std::size_t first, std::size_t count, std
     changed->is_omitted = false;
     const auto start = changed->entries.begin() + static_cast<std::ptrdiff_t>(first);
     changed->entries.insert_range(changed->entries.erase(start, start + static_cast<std::ptrdiff_t>(count)), added);
-    const auto is_repeated = [&](const entry& one) { return std::ranges::count(changed->entries, one.key, &entry::key) > 1; };
-    return std::ranges::any_of(added, is_repeated) ? nullptr : changed;
+    std::unordered_map<std::string_view, std::size_t> uses;
+    for (const entry& one : added) uses.emplace(one.key, 0);
+    for (const entry& one : changed->entries)
+        if (const auto found = uses.find(one.key); found != uses.end() && ++found->second > 1) return nullptr;
+    return changed;
 }
 
 }  // namespace mqb::config::repair

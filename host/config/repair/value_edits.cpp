@@ -2,6 +2,7 @@
 
 #include "host/config/equivalents.hpp"
 #include "host/config/foreign_syntax.hpp"
+#include "host/config/repair/assignments.hpp"
 #include "host/config/repair/fix_text.hpp"
 #include "host/config/repair/place_schema.hpp"
 #include "host/config/scalar.hpp"
@@ -70,6 +71,7 @@ node_ptr list_as_map(const node& list, bool is_named) {
 
 node_ptr entries_as_items(const node& map) {
     std::vector<node_ptr> items;
+    items.reserve(map.entries.size());
     for (const entry& one : map.entries) items.push_back(map_node({one}, one.at));
     return list_node(std::move(items), map.at);
 }
@@ -85,6 +87,18 @@ node_ptr components_as_items(const node& map) {
 }
 
 node_ptr as_fanout(const node_ptr& list) { return map_node({{"fanout", before(*list), list}}, before(*list)); }
+
+// `512m`, `512mb` and `512Mi` as `512MiB`, which is what Compose, Logstash and Kubernetes mean. Empty for other text.
+std::string as_our_size(const std::string& text) {
+    const std::size_t digits = text.find_first_not_of("0123456789");
+    if (digits == 0 || digits == std::string::npos || read_size(text)) return {};
+    const std::string unit = base::lower_case(base::trim(std::string_view{text}.substr(digits)));
+    for (const std::string_view ours : {"KiB", "MiB", "GiB"}) {
+        const std::string full = base::lower_case(ours);
+        if (!unit.empty() && (full.starts_with(unit) || unit == std::string{full.front(), 'b'})) return text.substr(0, digits).append(ours);
+    }
+    return {};
+}
 
 class reshaper {
 public:
@@ -230,6 +244,12 @@ void rewrite_text(const trail& way, const finding& error, const known_types& typ
     // Only an error in an expression or a template has an excerpt.
     if (const std::string ours = as_our_expression(value->text); !ours.empty() && !error.excerpt.empty())
         edits.push_back({"takes an expression, not a template; write " + quoted_text(ours), value.get(), quoted_node(ours, value->at)});
+    const bool is_payload = way.back().key() == "transform" || (way.size() > 1 && way[way.size() - 2].key() == "transform");
+    if (const std::string ours = assignments_as_expression(value->text, false); !ours.empty() && is_payload && !error.excerpt.empty())
+        edits.push_back(
+            {"fields cannot be assigned to; the result of the expression is the new payload", value.get(), quoted_node(ours, value->at)});
+    if (const std::string ours = as_our_size(value->text); !ours.empty())
+        edits.push_back({std::format(R"("{}" is not a size; write "{}")", value->text, ours), value.get(), scalar_node(ours, value->at)});
     const schema* const option = schema_at(way, types);
     if (option == nullptr || std::ranges::contains(option->choices, value->text)) return;
     for (const std::string& word : equivalent_values(value->text))

@@ -15,7 +15,7 @@ void reshape_value(const trail& way, const known_types& types, std::vector<tree_
 void reshape_root(const node_ptr& root, std::vector<tree_edit>& edits);
 // For an expression that YAML has read as the map with this key.
 void quote_map(const trail& way, const known_types& types, std::vector<tree_edit>& edits);
-// For a template in an expression, and for another tool's word for a choice.
+// For a template or assignments in an expression, and for another tool's notation of a size or a choice.
 void rewrite_text(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits);
 
 }  // namespace mqb::config::repair
