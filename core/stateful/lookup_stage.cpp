@@ -91,6 +91,7 @@ lookup_stage::question lookup_stage::question_about(const message& m, const look
     };
     // What says where the message was going, and who waits for it, is not for the one who is asked.
     std::vector<text_edit> edits{{"http_path"}, {"http_method"}, {"http_query"}, {"reply_to"}};
+    if (entry.keyed_parts.omits_record_key) edits.push_back({"key"});
     for (const auto& [key, from] : entry.metadata) edits.push_back({key, rendered(from)});
     const counted_block metadata = edited(entry.payload ? buffer{} : m.metadata, edits);
     question out{

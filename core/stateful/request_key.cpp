@@ -24,6 +24,8 @@ void append_payload(std::string& key, const message& request) {
     append_key_text(key, request.payload.text());
 }
 
+bool has_indexes(const templates::path_step& step) { return step.name.ends_with(']'); }
+
 void append_id(std::string& key, const message& request) { key.append(request.id.begin(), request.id.end()); }
 
 }  // namespace
@@ -51,7 +53,10 @@ bool request_key_builder::append_token(std::string& key, const templates::text_t
         case random_uuid: return true;  // it only identifies the request
         case message_id: append_id(key, request); return true;
         case message_payload: append_payload(key, request); return true;
-        case payload_field: append_key_text(key, written_field(part, request.payload.text())); return true;
+        case payload_field:
+            if (std::ranges::any_of(part.path, has_indexes)) break;  // only the renderer reads `items[0]`
+            append_field(key, part, request.payload.text());
+            return true;
         case metadata: append_entries(key, request.metadata, [&](std::string_view name) { return name == part.text; }); return true;
         default: break;
     }
@@ -61,15 +66,16 @@ bool request_key_builder::append_token(std::string& key, const templates::text_t
     return result.is_whole();
 }
 
-std::string_view request_key_builder::written_field(const templates::template_part& token, std::string_view payload) {
-    if (!document_.read(payload).empty()) return payload;
+void request_key_builder::append_field(std::string& key, const templates::template_part& token, std::string_view payload) {
+    if (!document_.read(payload).empty()) return append_key_text(key, payload);
     std::uint32_t place = 0;
     for (const templates::path_step& step : token.path) {
-        if (step.name.ends_with(']') || (!document_.is_object(place) && !document_.is_list(place))) break;
+        if (!document_.is_object(place) && !document_.is_list(place)) break;
+        key += '.';  // so that the path `a.b` tells {"a":7} from {"a":{"b":7}}
         place = document_.is_object(place) ? document_.place_of_member(place, step.name) : document_.place_of_element(place, step.index);
-        if (place == 0) return {};
+        if (place == 0) return append_key_text(key, {});
     }
-    return document_.raw(place);
+    append_key_text(key, document_.raw(place));
 }
 
 std::vector<std::string> keyed_metadata(const request_parts& parts, const message& request) {

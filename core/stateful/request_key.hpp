@@ -17,8 +17,8 @@ public:
 
 private:
     [[nodiscard]] bool append_token(std::string& key, const templates::text_template& token, const message& request);
-    // The field as it is written, because an endpoint may tell "7" from 7. Where that is not certain, the whole payload.
-    [[nodiscard]] std::string_view written_field(const templates::template_part& token, std::string_view payload);
+    // Appends the field as it is written, because an endpoint may tell "7" from 7. A payload that is not JSON counts as a whole.
+    void append_field(std::string& key, const templates::template_part& token, std::string_view payload);
 
     templates::renderer renderer_;
     expressions::json_document document_;

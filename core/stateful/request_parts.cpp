@@ -58,6 +58,22 @@ void add_mentioned_parts(const std::string& options, request_parts& parts) {
     add_tokens(lenient::parse(options), parts);
 }
 
+bool may_read_record_key(const templates::text_template& token) {
+    const templates::template_part& part = token.internal().parts.front();
+    if (part.from == templates::token_source::expression) return token.source().contains("meta");
+    return part.from == templates::token_source::metadata && part.text == "key";
+}
+
+// A record's key identifies its payload, so it would make the cache useless for an endpoint that gets the metadata but no payload.
+// It is removed rather than ignored, because it can also be a caller's credential.
+bool can_omit_record_key(const endpoint_definition& endpoint, const request_parts& parts) {
+    if (parts.has_payload || !parts.has_metadata || parts.has_source_metadata) return false;
+    const auto may_read_metadata = [](const middleware_definition& step) {
+        return step.config.contains("meta") || step.when.contains("meta");
+    };
+    return std::ranges::none_of(parts.tokens, may_read_record_key) && std::ranges::none_of(endpoint.middlewares, may_read_metadata);
+}
+
 class part_finder {
 public:
     part_finder(const CustomEndpointFactory& endpoints, const CustomMiddlewareFactory& steps) : endpoints_(endpoints), steps_(steps) {}
@@ -103,6 +119,7 @@ request_parts request_parts_of(const endpoint_definition& endpoint, const Custom
     parts.has_source_metadata = declares_part(request, "source_metadata", endpoint.config, false);
     parts.ignored_keys = lenient::texts(request, "ignored_keys");
     add_tokens(lenient::parse(endpoint.config), parts);
+    parts.omits_record_key = can_omit_record_key(endpoint, parts);
     return parts;
 }
 

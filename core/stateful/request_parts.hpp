@@ -15,7 +15,8 @@ struct request_parts {
     bool has_metadata = true;                      // except the keys `mqb.src.…`
     bool has_source_metadata = false;              // those keys
     bool has_id = false;                           // otherwise the id only identifies the request
-    std::vector<std::string> ignored_keys;         // of `has_metadata`, for the same reason
+    bool omits_record_key = false;                 // the metadata `key` is removed from the request
+    std::vector<std::string> ignored_keys;         // of `has_metadata`; they only identify the request too
     std::vector<templates::text_template> tokens;  // of the endpoint's options, one in each template, escaped for JSON
 };
 

@@ -35,6 +35,23 @@ class LookupCache(web.Case):
         self.assertEqual(self.look_up(orders, metadata_headers=False), [1, 1, 1])
         self.assertEqual(self.look_up(orders, metadata_headers=False, headers={"x-tenant": "${metadata:tenant}"}), [1, 2, 1])
 
+    def test_the_key_of_a_record_is_sent_only_if_it_counts(self):
+        records = [message({"key": key, "timestamp": str(n)}, id=n, c=1) for n, key in enumerate("aba")]
+        for options, answers, headers in (
+            ({}, [1, 1, 1], [None]),
+            ({"path": "/${metadata:key}"}, [1, 2, 1], ["a", "b"]),
+            ({"path": "/${expr:upper(meta.key)}"}, [1, 2, 1], ["a", "b"]),
+            ({"entry": {"metadata": {"key": "${metadata:key}"}}}, [1, 2, 1], ["a", "b"]),
+            ({"method": "POST"}, [1, 2, 3], ["a", "b", "a"]),
+        ):
+            with self.subTest(options):
+                self.assertEqual(self.look_up(records, **options), answers)
+                self.assertEqual([one.headers.get("key") for one in self.requests], headers)
+
+    def test_an_element_counts_without_the_rest_of_the_payload(self):
+        orders = [message(id=n, items=[{"sku": sku}]) for n, sku in enumerate("aba")]
+        self.assertEqual(self.look_up(orders, "/${payload:items[0].sku}"), [1, 2, 1])
+
     def test_the_payload_counts_where_it_is_sent(self):
         self.assertEqual(self.look_up([message(id=n, c=1) for n in (1, 2, 1)], method="POST"), [1, 2, 1])
 

@@ -19,6 +19,9 @@ class LookupCache(routes.Case):
         documents = [{"id": n, "c": value} for n, value in enumerate([7, "7", "", None] * 2)]
         self.assertEqual(self.look_up("SELECT quote(${payload:c}) AS v", documents), (["7", "'7'", "''", "NULL"] * 2, 4))
 
+    def test_a_value_is_not_taken_for_a_field_inside_it(self):
+        self.assertEqual(self.look_up("SELECT quote(${payload:c.id}) AS v", [{"c": {"id": 7}}, {"c": 7}]), (["7", "NULL"], 2))
+
     def test_a_placeholder_makes_the_whole_payload_count(self):
         self.assertEqual(self.look_up("SELECT length(?) AS v", [{"a": 1}, {"a": 10}, {"a": 1}]), ([8, 9, 8], 2))
 
