@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "progress/tracking_rules.hpp"
 #include "whole/file_bytes.hpp"
 
 namespace mqb::file::table {
@@ -52,13 +53,19 @@ shared_table::report shared_table::refresh(const table_reader& reader) {
     }
 }
 
+// Of another user's file, only a change without a closing may be known. That closing may never come.
+bool shared_table::has_writer(int descriptor) const {
+    const writer_state state = writers_->writers_of(descriptor, path_);
+    if (state != writer_state::unclosed) return state == writer_state::present;
+    return std::chrono::steady_clock::now() - seen_since_ < std::chrono::nanoseconds(default_quiet_time);
+}
+
 shared_table::report shared_table::load(const table_reader& reader) {
     if (seen_.error != 0) return {.problem = std::generic_category().message(seen_.error)};
     if (!seen_.is_regular) return {.problem = "it is not a regular file"};
     const sdk::unique_fd file(::open(path_.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
     if (!file) return {.problem = std::generic_category().message(errno)};
-    if (writers_->writers_of(file.get(), path_) == writer_state::present)
-        return {.problem = "a process has it open for writing", .is_being_written = true};
+    if (has_writer(file.get())) return {.problem = "a process has it open for writing", .is_being_written = true};
 
     std::shared_ptr<const row_index> loaded;
     std::string fault;

@@ -41,6 +41,7 @@ private:
     };
     // Of the descriptor, or of the path if that is negative.
     [[nodiscard]] version look(int descriptor = -1) const;
+    [[nodiscard]] bool has_writer(int descriptor) const;
     report load(const table_reader& reader);
 
     const std::string path_;

@@ -6,6 +6,7 @@ import os
 
 import bridge
 import routes
+from other_user import OtherUser
 from routes import file, route
 
 BY_ID = {"id": "${payload:c}"}
@@ -92,7 +93,7 @@ class Finding(Case):
                 self.assertEqual((done.returncode, done.stderr.count(text)), (2, 1), done.stderr)
 
 
-class Replacing(Case):
+class Serving(Case):
     def serve(self):
         self.running = self.host(r=route(self.append([]), file("out"), steps=[lookup()]))
         self.assertTrue(self.running.wait_for("loaded 2 rows"))
@@ -103,6 +104,21 @@ class Replacing(Case):
         self.until(lambda: len(self.lines()) == before + len(keys))
         return [row and row["v"] for row in self.rows()[before:]]
 
+
+class OfAnotherUser(Serving, OtherUser):
+    def test_a_file_that_is_being_overwritten_leaves_the_old_rows(self):
+        table = self.write("t.csv", "id,v\n1,old\n2,old\n")
+        self.serve()
+        with table.open("w") as writer:
+            print("id,v\n1,new", file=writer, flush=True)
+            self.assertTrue(self.running.wait_for("a process has it open for writing|loaded 1 rows"))
+            self.assertEqual(self.values(1, 2), ["old", "old"])
+            print("2,new", file=writer)
+        self.until(lambda: self.values(1, 2) == ["new", "new"])
+        self.stop(self.running)
+
+
+class Replacing(Serving):
     def test_a_renamed_file_and_a_swapped_link_replace_all_rows(self):
         for version in "ab":
             (self.folder / version).mkdir()
