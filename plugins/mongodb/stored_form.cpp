@@ -60,10 +60,11 @@ value document_writer::of(sdk::message_view message, const broker::addressing* a
     return made;
 }
 
-// An `_id` from the option `key` replaces that of the payload.
+// An `_id` from the option `key` replaces that of the payload, which keeps its form even if its type has an encoding.
 void document_writer::add_fields(sdk::message_view message, value fields) {
     const auto parse = [](std::string_view json) { return document::copy_of(parsed_json(json).object()); };
     const std::optional<document> typed = types_.apply(message, message.text(), parse);
+    if (typed && whole_.is_empty() && fields["_id"].exists()) whole_.add("_id", fields["_id"]);
     if (typed) fields = *typed;
     if (whole_.is_empty()) {
         whole_.add_members(fields);

@@ -3,8 +3,10 @@
 #include "exact_number.hpp"
 #include "types/message_types.hpp"
 
+#include <mqb/base/decimal.hpp>
 #include <mqb/base/text.hpp>
 #include <mqb/base/time_scanner.hpp>
+#include <mqb/sdk/broker/destination.hpp>
 #include <mqb/sdk/broker/values.hpp>
 
 namespace mqb::mongodb {
@@ -15,6 +17,19 @@ using types::type_kind;
 
 [[noreturn]] void refuse_value(const std::string& path, std::string_view problem) {
     throw sdk::rejected("the field ", sdk::broker::quoted(path), ' ', problem);
+}
+
+// The digits of a whole number, which may be written as 7.0 or 1e3. Empty for any other text.
+std::string whole_number_text(std::string_view text) {
+    constexpr std::int64_t max_digits = 20;
+    const auto number = base::scan_number(text);
+    if (!number) return {};
+    const base::decimal_digits digits = number->digits();
+    if (digits.is_zero()) return "0";
+    if (!digits.is_exact_at(0) || digits.whole_digits() > max_digits) return {};
+    std::string result = digits.is_negative ? "-" : "";
+    digits.append_unscaled(result, 0);
+    return result;
 }
 
 // BSON has only int32 and int64. A uint64 beyond them becomes a decimal.
@@ -86,7 +101,7 @@ value type_applier::convert_scalar(const json::node& written, const types::value
         case type_kind::timestamp:
         case type_kind::local_timestamp: return date_of(written, type.kind, path);
         case type_kind::signed_integer:
-        case type_kind::unsigned_integer: converted = integer_of_type(written.text, type); break;
+        case type_kind::unsigned_integer: converted = integer_of_type(whole_number_text(written.text), type); break;
         case type_kind::floating: converted = double_of_text(written.text); break;
         case type_kind::decimal: converted = exact_decimal(written.text); break;
         case type_kind::binary:
@@ -110,6 +125,7 @@ value type_applier::convert_scalar(const json::node& written, const types::value
 
 value type_applier::date_of(const json::node& written, type_kind kind, const std::string& path) {
     constexpr int millisecond_digits = 3;
+    if (written.string() == "infinity" || written.string() == "-infinity") return {};  // BSON has no such dates
     if (written.is_number()) refuse_value(path, "is a number; name its unit in its type, as in `timestamp as ms` or `date as days`");
     const base::scanned_time time = base::scan_time(written.string());
     if (!time) refuse_value(path, sdk::join("is not an ISO 8601 time: ", time.fault(), "; convert it with parseDate"));

@@ -21,7 +21,7 @@ public:
     explicit type_applier(sdk::host_ref host) : host_(host) {}
 
     // `row` is the message's JSON object, and `parse` converts such a text. Nothing if the message has no types.
-    // The field `_id` is not converted, so a document keeps its identity whether or not its message has types.
+    // The field `_id` is only decoded. Callers take it from `row`, so that types never change a document's identity.
     std::optional<document> apply(sdk::message_view message, std::string_view row, const parser& parse);
 
 private:

@@ -45,9 +45,12 @@ class Types(WithServer):
             "in_utc": ("timestamp as utc", "2026-01-31 10:00:00.5", TIME),
             "day": ("date", "2026-01-31", TIME.replace(hour=0, microsecond=0)),
             "wrapped": ("timestamp", {"$date": TEXT}, TIME),
+            "endless": ("timestamp", "infinity", "infinity"),
             "nothing": ("timestamp", None, None),
             "small": ("int32", "-7", -7),
             "large": ("int64", 7, bson.Int64(7)),
+            "whole": ("int32", 70.0, 70),
+            "zero": ("uint8", 0, 0),
             "real": ("double", 20, 20.0),
             "price": ("decimal(9,2)", "19.90", bson.Decimal128("19.90")),
             "bytes": ("binary", "AAE=", b"\0\1"),
@@ -67,6 +70,11 @@ class Types(WithServer):
                 with self.subTest(options | more):
                     document = {"machine": "m", "ts": TEXT} | ({} if options else {"_id": TEXT})
                     self.assertEqual(self.store([document], steps, **options, **more), [{"_id": identity, "machine": "m", "ts": TIME}])
+
+    def test_an_encoded_id_is_not_decoded(self):
+        count = int(TIME.timestamp() * 1000)
+        steps = [{"types": {"_id": "timestamp(ms) as ms", "ts": "timestamp(ms) as ms"}}]
+        self.assertEqual(self.store([{"ts": count, "_id": count}], steps), [{"_id": count, "ts": TIME}])
 
     def test_a_parsed_date_is_stored_as_a_date(self):
         steps = [{"transform": '{_id: 1, day: parseDate(day, "%d.%m.%Y")}'}, {"types": {"day": "timestamp"}}]
