@@ -23,7 +23,7 @@ export interface _RouteConfigHandler {
 
 export interface RouteConfig {
   "input": InputConfig;
-  "steps"?: ReadonlyArray<StepConfig>;
+  "steps"?: ReadonlyArray<StepConfig | ReadonlyArray<StepConfig>>;
   "output"?: null | "null" | OutputConfig;
   "description"?: string;
   "enabled"?: boolean | Variable;
@@ -51,6 +51,7 @@ export interface RouteConfig {
   "exit_on_empty"?: boolean | Variable;
   "allow_fault_injection"?: boolean | Variable;
   "handler"?: _RouteConfigHandler;
+  "for_each"?: ReadonlyArray<unknown> | string;
   "edition"?: 2;
 }
 
@@ -1297,7 +1298,7 @@ export interface InputConfig {
   "zeromq"?: _InputZeromq;
   "zmq"?: _InputZeromq;
   "stdin"?: _InputStdin | null;
-  "steps"?: ReadonlyArray<InputMiddlewareConfig>;
+  "steps"?: ReadonlyArray<InputMiddlewareConfig | ReadonlyArray<InputMiddlewareConfig>>;
 }
 
 export interface _OutputAbfsCsv {
@@ -1626,6 +1627,15 @@ export interface _OutputFile {
   "idempotency"?: boolean | Variable;
   "length_prefix"?: "rdw" | "rdw_le" | "uint16" | "uint16_le" | "uint32" | "uint32_le" | Variable;
   "length_includes_rdw"?: boolean | Variable;
+}
+
+export interface _OutputFileTable {
+  "path": string;
+  "find": Record<string, string>;
+  "format"?: "csv" | "tsv" | "jsonl" | "json_array" | Variable;
+  "encoding"?: string;
+  "csv"?: _InputAbfsCsv;
+  "max_table_bytes"?: number | bigint | string | Variable;
 }
 
 export interface _OutputGrpc {
@@ -2409,6 +2419,7 @@ export interface OutputConfig {
   "elasticsearch"?: _OutputElasticsearch;
   "fanout"?: ReadonlyArray<null | "null" | OutputConfig>;
   "file"?: _OutputFile;
+  "file_table"?: _OutputFileTable;
   "gcs"?: _OutputAbfs;
   "grpc"?: _OutputGrpc;
   "grpcs"?: _OutputGrpc;
@@ -2466,7 +2477,7 @@ export interface OutputConfig {
   "zeromq"?: _OutputZeromq;
   "zmq"?: _OutputZeromq;
   "stdout"?: _OutputStdout | null;
-  "steps"?: ReadonlyArray<OutputMiddlewareConfig>;
+  "steps"?: ReadonlyArray<OutputMiddlewareConfig | ReadonlyArray<OutputMiddlewareConfig>>;
 }
 
 export interface _InputMiddlewareAggregateEntries {
@@ -2962,6 +2973,7 @@ export interface StepConfig {
   "weak_join"?: _InputMiddlewareWeakJoin;
   "window"?: _InputMiddlewareWindow;
   "xml"?: _InputMiddlewareXml;
+  "ref"?: string;
   "name"?: string;
   "when"?: string | boolean;
   "on_error"?: "fail" | "drop" | "pass";
@@ -3049,6 +3061,7 @@ export interface InputMiddlewareConfig {
   "weak_join"?: _InputMiddlewareWeakJoin;
   "window"?: _InputMiddlewareWindow;
   "xml"?: _InputMiddlewareXml;
+  "ref"?: string;
   "name"?: string;
   "when"?: string | boolean;
   "on_error"?: "fail" | "drop" | "pass";
@@ -3122,6 +3135,7 @@ export interface OutputMiddlewareConfig {
   "transform"?: string | _InputMiddlewareTransform | null;
   "types"?: Record<string, unknown> | null;
   "xml"?: _InputMiddlewareXml;
+  "ref"?: string;
   "name"?: string;
   "when"?: string | boolean;
   "on_error"?: "fail" | "drop" | "pass";
@@ -3131,6 +3145,7 @@ export interface RouteFileConfig {
   "edition"?: 2;
   "routes"?: Record<string, RouteConfig> | null;
   "endpoints"?: Record<string, InputConfig | null | "null" | OutputConfig>;
+  "step_lists"?: Record<string, ReadonlyArray<StepConfig | ReadonlyArray<StepConfig> | InputMiddlewareConfig | OutputMiddlewareConfig>>;
   "env_vars"?: Record<string, unknown>;
   "envVars"?: Record<string, unknown>;
 }

@@ -28,7 +28,7 @@ _RouteConfigHandler = TypedDict("_RouteConfigHandler", {
 
 RouteConfig = TypedDict("RouteConfig", {
     "input": Required["InputConfig"],
-    "steps": "Sequence[StepConfig]",
+    "steps": "Sequence[StepConfig | Sequence[StepConfig]]",
     "output": "None | Literal['null'] | OutputConfig",
     "description": "_String",
     "enabled": "bool",
@@ -56,6 +56,7 @@ RouteConfig = TypedDict("RouteConfig", {
     "exit_on_empty": "bool",
     "allow_fault_injection": "bool",
     "handler": "_RouteConfigHandler",
+    "for_each": "Sequence[Any] | _String",
     "edition": "Literal[2]",
 }, total=False)
 
@@ -1302,7 +1303,7 @@ InputConfig = TypedDict("InputConfig", {
     "zeromq": "_InputZeromq",
     "zmq": "_InputZeromq",
     "stdin": "_InputStdin | None",
-    "steps": "Sequence[InputMiddlewareConfig]",
+    "steps": "Sequence[InputMiddlewareConfig | Sequence[InputMiddlewareConfig]]",
 }, total=False)
 
 _OutputAbfsCsv = TypedDict("_OutputAbfsCsv", {
@@ -1631,6 +1632,15 @@ _OutputFile = TypedDict("_OutputFile", {
     "idempotency": "bool",
     "length_prefix": "Literal['rdw'] | Literal['rdw_le'] | Literal['uint16'] | Literal['uint16_le'] | Literal['uint32'] | Literal['uint32_le']",
     "length_includes_rdw": "bool",
+}, total=False)
+
+_OutputFileTable = TypedDict("_OutputFileTable", {
+    "path": Required["_String"],
+    "find": Required["Mapping[str, _String]"],
+    "format": "Literal['csv'] | Literal['tsv'] | Literal['jsonl'] | Literal['json_array']",
+    "encoding": "_String",
+    "csv": "_InputAbfsCsv",
+    "max_table_bytes": "int | _String",
 }, total=False)
 
 _OutputGrpc = TypedDict("_OutputGrpc", {
@@ -2414,6 +2424,7 @@ OutputConfig = TypedDict("OutputConfig", {
     "elasticsearch": "_OutputElasticsearch",
     "fanout": "Sequence[None | Literal['null'] | OutputConfig]",
     "file": "_OutputFile",
+    "file_table": "_OutputFileTable",
     "gcs": "_OutputAbfs",
     "grpc": "_OutputGrpc",
     "grpcs": "_OutputGrpc",
@@ -2471,7 +2482,7 @@ OutputConfig = TypedDict("OutputConfig", {
     "zeromq": "_OutputZeromq",
     "zmq": "_OutputZeromq",
     "stdout": "_OutputStdout | None",
-    "steps": "Sequence[OutputMiddlewareConfig]",
+    "steps": "Sequence[OutputMiddlewareConfig | Sequence[OutputMiddlewareConfig]]",
 }, total=False)
 
 _InputMiddlewareAggregateEntries = TypedDict("_InputMiddlewareAggregateEntries", {
@@ -2967,6 +2978,7 @@ StepConfig = TypedDict("StepConfig", {
     "weak_join": "_InputMiddlewareWeakJoin",
     "window": "_InputMiddlewareWindow",
     "xml": "_InputMiddlewareXml",
+    "ref": "_String",
     "name": "_String",
     "when": "_String | bool",
     "on_error": "Literal['fail'] | Literal['drop'] | Literal['pass']",
@@ -3054,6 +3066,7 @@ InputMiddlewareConfig = TypedDict("InputMiddlewareConfig", {
     "weak_join": "_InputMiddlewareWeakJoin",
     "window": "_InputMiddlewareWindow",
     "xml": "_InputMiddlewareXml",
+    "ref": "_String",
     "name": "_String",
     "when": "_String | bool",
     "on_error": "Literal['fail'] | Literal['drop'] | Literal['pass']",
@@ -3127,6 +3140,7 @@ OutputMiddlewareConfig = TypedDict("OutputMiddlewareConfig", {
     "transform": "_String | _InputMiddlewareTransform | None",
     "types": "Mapping[str, Any] | None",
     "xml": "_InputMiddlewareXml",
+    "ref": "_String",
     "name": "_String",
     "when": "_String | bool",
     "on_error": "Literal['fail'] | Literal['drop'] | Literal['pass']",
@@ -3136,6 +3150,7 @@ RouteFileConfig = TypedDict("RouteFileConfig", {
     "edition": "Literal[2]",
     "routes": "Mapping[str, RouteConfig] | None",
     "endpoints": "Mapping[str, InputConfig | None | Literal['null'] | OutputConfig]",
+    "step_lists": "Mapping[str, Sequence[StepConfig | Sequence[StepConfig] | InputMiddlewareConfig | OutputMiddlewareConfig]]",
     "env_vars": "Mapping[str, Any]",
     "envVars": "Mapping[str, Any]",
 }, total=False)
