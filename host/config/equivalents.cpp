@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <unordered_map>
 
 namespace mqb::config {
 
@@ -33,13 +34,28 @@ bool is_among(std::string_view name, std::string_view spaced_names) {
     return std::ranges::any_of(std::views::split(spaced_names, ' '), is_same);
 }
 
-// For a section whose values are the lists.
-std::vector<std::string> keys_that_list(std::string_view section, std::string_view name) {
-    std::vector<std::string> keys;
-    for (const auto& row : equivalents_of(section))
-        if (is_among(name, row.value().as_string())) keys.emplace_back(row.key());
-    return keys;
-}
+// Finds the keys that list a name, in a section whose values are the lists. A file can ask for each of its keys.
+class listing_keys {
+public:
+    explicit listing_keys(std::string_view section) {
+        for (const auto& row : equivalents_of(section)) {
+            const std::string_view names = row.value().as_string();
+            const std::string key{row.key()};
+            for (const auto name : std::views::split(names, ' ')) {
+                std::vector<std::string>& keys = keys_[without_spelling(std::string_view{name})];
+                if (!std::ranges::contains(keys, key)) keys.push_back(key);
+            }
+        }
+    }
+
+    [[nodiscard]] std::vector<std::string> of(std::string_view name) const {
+        const auto found = keys_.find(without_spelling(name));
+        return found == keys_.end() ? std::vector<std::string>{} : found->second;
+    }
+
+private:
+    std::unordered_map<std::string, std::vector<std::string>> keys_;
+};
 
 // For a section whose keys are the lists.
 std::string text_for(std::string_view section, std::string_view name) {
@@ -61,9 +77,15 @@ std::string unknown_type_text(std::string_view kind, std::string_view name, std:
     return "no plugin offers the " + std::string{kind} + " \"" + std::string{name} + "\"; use " + replacement;
 }
 
-std::vector<std::string> equivalent_names(std::string_view key) { return keys_that_list("names", key); }
+std::vector<std::string> equivalent_names(std::string_view key) {
+    static const listing_keys names{"names"};
+    return names.of(key);
+}
 
-std::vector<std::string> equivalent_values(std::string_view value) { return keys_that_list("values", value); }
+std::vector<std::string> equivalent_values(std::string_view value) {
+    static const listing_keys values{"values"};
+    return values.of(value);
+}
 
 std::string why_unneeded(std::string_view key) { return text_for("unneeded", key); }
 
@@ -73,7 +95,10 @@ std::string key_hint(std::string_view key, std::span<const std::string> known) {
     return did_you_mean(key, known);
 }
 
-bool is_listed(std::string_view list, std::string_view word) { return is_among(word, equivalents_of("words").at(list).as_string()); }
+bool is_listed(std::string_view list, std::string_view word) {
+    static const listing_keys lists{"words"};
+    return std::ranges::contains(lists.of(word), list);
+}
 
 bool has_listed_word(std::string_view list, std::string_view name) {
     std::string words{name};
