@@ -94,7 +94,7 @@ public:
         const std::size_t content = content_start(line);
         const std::size_t colon = line.find(": ", content);
         const std::size_t whole = colon == no_offset ? content : line.find_first_not_of(' ', colon + 1);
-        if (whole >= line.size()) return;
+        if (whole >= line.size() || line[whole] == '&') return;  // quotes would remove an anchor that other lines use
         if (line[whole] == '{' || line[whole] == '[') quote_inside_brackets(index, whole, cause);
         if (colon == no_offset && content == indent_of(line)) return;
         const std::size_t end = value_end(line, whole, "");
