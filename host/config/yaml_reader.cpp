@@ -172,9 +172,12 @@ void read_yaml(const std::string& text, tree_builder& to, findings& warnings) {
         if (!to.root()) to.null({1, 1});
         tree_builder second;
         events ignored{second, source, warnings};
-        if (parser.HandleNextDocument(ignored))
+        if (parser.HandleNextDocument(ignored)) {
+            const bool has_marker = text.contains("---") || text.contains("\n...");
             throw unreadable(second.root() ? second.root()->at : position{},
-                             "more than one document; remove the \"---\" or use separate files");
+                             has_marker ? "more than one document; remove the \"---\" or use separate files"
+                                        : "the document ends before this line; check the indentation, and that the file is YAML, not TOML");
+        }
     } catch (const YAML::Exception& e) {
         warn_of_swallowed_bracket(text, warnings);
         throw explain_yaml_error(text, static_cast<std::size_t>(e.mark.pos), e.msg);

@@ -114,7 +114,7 @@ BAD = {
     "22-same-file.yaml": '4:27: routes.r.output.file.path: "in.jsonl" is read by the same route, at routes.r.input.file.path (22-same-file.yaml:3:26)',
     "23-delivery-not-met.yaml": "3:22: routes.r.require: requires effectively_once, but the route is at least once: input.file ",
     "24-unknown-endpoint.yaml": '4:13: routes.r.output.kafak: no plugin offers the endpoint "kafak"',
-    "25-yaml-syntax.yaml": "3:3: ",
+    "25-yaml-syntax.yaml": "2:3: a closing } is missing; replace line 2 with:",
     "26-memory-no-topic.yaml": "3:12: routes.r.input.memory.topic: missing",
     "27-panic-not-allowed.yaml": '6:22: routes.r.output.middlewares[0].random_panic: injects faults, which needs "allow_fault_injection: true" in the route',
     "28-aggregate-no-store.yaml": "6:…: routes.r.input.middlewares[0].aggregate…store",

@@ -124,7 +124,7 @@ class Edits(Case):
         self.assertIn("env_vars: is a map, not a list", error)
 
     def test_a_line_that_starts_with_a_bracket_gets_its_error(self):
-        self.assertRegex(self.report('[sources.in]\ntype = "file"\n'), r"^r\.yaml:[12]:")
+        self.assertRegex(self.report('[sources.in]\ntype = "file"\n'), r"^r\.yaml:2:1: .* YAML, not TOML")
 
     def test_options_whose_job_a_step_does_become_that_step(self):
         output = INPUT + "output:\n  http:\n    url: http://localhost\n"
