@@ -50,10 +50,17 @@ void connection::open_at(const broker::url& server, const container& identity) {
     put_string(properties, "mqbridge");
     pn_connection_open(driver_.connection);
     dispatch_events();  // binds the transport, which holds the properties of the server
-    await("complete the login", [this] {
-        const bool will_close = flag_entry(pn_connection_remote_properties(driver_.connection), "amqp:connection-establishment-failed");
-        return (pn_connection_state(driver_.connection) & PN_REMOTE_ACTIVE) != 0 && !will_close;
-    });
+    try {
+        await("complete the login", [this] {
+            const bool will_close = flag_entry(pn_connection_remote_properties(driver_.connection), "amqp:connection-establishment-failed");
+            return (pn_connection_state(driver_.connection) & PN_REMOTE_ACTIVE) != 0 && !will_close;
+        });
+    } catch (const sdk::failure& failed) {
+        // A TLS port may hang up without a byte. The socket then fails before Proton does.
+        const bool is_silent = pn_transport_get_frames_input(driver_.transport) == 0 && !pn_connection_driver_read_closed(&driver_);
+        if (failed.answer != sdk::status::disconnected || !is_silent || config_.uses_tls(server)) throw;
+        throw sdk::disconnected(failed.what(), broker::tls_port_advice());
+    }
     is_open_ = true;
 }
 

@@ -53,7 +53,7 @@ class Files(Case):
         self.assertEqual((route["input"]["kafka"]["topic"], route["output"]["file"]["path"]), (["a", "b"], "€😀é\\#"))
 
     def test_values_survive_the_route_file(self):
-        for path in ("no", "012", "a: b #c", 'it\'s "x"', "a\nb", "{x}", "~"):
+        for path in ("no", "012", "a: b #c", 'it\'s "x"', "a\nb", "{x}", "null"):
             self.assertEqual(self.imported(SINK | {"file": path})["out"]["output"]["file"]["path"], path)
 
     def test_a_paused_connector_is_disabled(self):

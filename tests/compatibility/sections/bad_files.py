@@ -10,7 +10,7 @@ from rows import Like, Line, Row, Section
 def line_of(place, path, mistake, _peer):
     name, numbers = place.split(":")
     # A finding may be more exact than the index, by one key. One about the translated file has its path.
-    translated = "routes." + path.removeprefix("routes.").replace("middlewares", "steps").replace("required_delivery", "require")
+    translated = "routes." + path.removeprefix("routes.").replace("required_delivery", "require")
     key = "" if path == "–" else rf"({re.escape(path)}|{re.escape(translated)})(\.\w+)?: "
     at_its_place = Like(rf"^{name}:({re.sub('[-,]', '|', numbers)}):\d+: {key}")
 

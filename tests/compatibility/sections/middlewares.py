@@ -131,7 +131,7 @@ ROWS = [
     Row("aggregate expression", lambda s: [(r["run"], r["prev"]) for r in german_aggregates(s)], [(1, None), (2, 1), (3, 2)]),
     Row("aggregate key without a token",
         refused_on_an_input({"aggregate": {"consistency": "single_writer", "key": "all", "into": "x", "fields": {"n": "count"}}}),
-        (2, Like(r"r\.input\.steps\[0\]\.aggregate.*token"))),
+        (2, Like(r"r\.input\.middlewares\[0\]\.aggregate.*token"))),
     Row("unknown field inside static", lambda s: s.attempt({"static": {"body": "x", "rwa": True}}, None),
         (2, Like('r.input.static.rwa: unknown key .*did you mean "raw"')), differs="a route file error, which suggests `raw`"),
 ]
