@@ -15,7 +15,7 @@ mqb_add_fuzz(uri SOURCES ../../host/config/uri_text.cpp ../../host/config/url_pa
 mqb_add_fuzz(config LIBS mqb_config CORPUS ../golden ../golden/bad RUNS 30000)
 mqb_add_fuzz(mq_bridge_dialect LIBS mqb_config Boost::json CORPUS ../golden RUNS 20000)
 mqb_add_fuzz(samples LIBS mqb::core RUNS 10000 SOURCES ../../host/tools/try/sample_parser.cpp ../../host/tools/test/written_message.cpp)
-mqb_add_fuzz(elf_file SOURCES ../../host/loading/elf_file.cpp LIBS mqb::core mqb::plugin_api RUNS 10000)
+mqb_add_fuzz(elf_file SOURCES ../../host/loading/elf_file.cpp LIBS mqb::core mqb::plugin_api mqb_crash RUNS 10000)
 mqb_add_fuzz(plugin_manifest LIBS mqb_dropin RUNS 10000)
 mqb_add_fuzz(plugin_file_checks LIBS mqb_dropin CORPUS corpus/elf_file RUNS 10000)
 mqb_add_fuzz(rows LIBS mqb_config RUNS 10000)
