@@ -1,9 +1,10 @@
-"""What the compiler prints for a mistake in the generated plugin project."""
+"""What the compiler prints for a mistake in a plugin on the batch interfaces, in the generated project."""
 
 import json
 import re
 import shlex
 import shutil
+from pathlib import Path
 
 import bridge
 import installed_sdk
@@ -60,7 +61,7 @@ class Mistakes(installed_sdk.Case):
         entries = json.loads((cls.project / "build/compile_commands.json").read_text())
         [command] = [entry["command"] for entry in entries if "plugin_demo.dir/plugin.cpp" in entry["command"]]
         cls.command = [*shlex.split(command.partition(" -o ")[0]), "-Wall"]
-        cls.source = (cls.project / "plugin.cpp").read_text()
+        cls.source = Path(__file__).with_name("batch_plugin.txt").read_text()
         # Only the standard library is precompiled, so that the messages have the same chain of includes as without it.
         headers = ("chrono", "condition_variable", "fstream", "functional", "map", "memory", "mutex", "optional", "random", "set", "thread")
         (cls.project / "standard.hpp").write_text("".join(f"#include <{name}>\n" for name in headers))

@@ -241,8 +241,10 @@ void quote_map(const trail& way, const known_types& types, std::vector<tree_edit
 void rewrite_text(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits) {
     const node_ptr& value = way.back().value();
     if (value->what != shape::scalar) return;
+    const schema* const option = schema_at(way, types);
     // Only an error in an expression or a template has an excerpt.
-    if (const std::string ours = as_our_expression(value->text); !ours.empty() && !error.excerpt.empty())
+    const bool is_in_expression = !error.excerpt.empty() && (option == nullptr || !option->is_template);
+    if (const std::string ours = as_our_expression(value->text); !ours.empty() && is_in_expression)
         edits.push_back({"takes an expression, not a template; write " + quoted_text(ours), value.get(), quoted_node(ours, value->at)});
     const bool is_payload = way.back().key() == "transform" || (way.size() > 1 && way[way.size() - 2].key() == "transform");
     if (const std::string ours = assignments_as_expression(value->text, false); !ours.empty() && is_payload && !error.excerpt.empty())
@@ -250,7 +252,6 @@ void rewrite_text(const trail& way, const finding& error, const known_types& typ
             {"fields cannot be assigned to; the result of the expression is the new payload", value.get(), quoted_node(ours, value->at)});
     if (const std::string ours = as_our_size(value->text); !ours.empty())
         edits.push_back({std::format(R"("{}" is not a size; write "{}")", value->text, ours), value.get(), scalar_node(ours, value->at)});
-    const schema* const option = schema_at(way, types);
     if (option == nullptr || std::ranges::contains(option->choices, value->text)) return;
     for (const std::string& word : equivalent_values(value->text))
         if (std::ranges::contains(option->choices, word))
