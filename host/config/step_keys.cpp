@@ -31,7 +31,13 @@ bool check_step_name(const entry& name, const std::string& path, findings& to) {
 bool check_step_condition(const entry& when, const std::string& path, findings& to) {
     const node& source = *when.value;
     if (source.what != shape::scalar || source.text.empty()) {
-        to.error(when.at, path, R"(must be an expression, such as "total > 100")", finding_code::wrong_shape);
+        const std::string text = R"(must be an expression, such as "total > 100")";
+        // No edit of the file's shape supplies a missing expression.
+        if (source.what == shape::map || source.what == shape::list) {
+            to.error(when.at, path, text, finding_code::wrong_shape);
+        } else {
+            to.error(when.at, path, text);
+        }
         return false;
     }
     const auto condition = core::expressions::compile(source.text, core::expressions::purpose::filter);

@@ -27,7 +27,7 @@ foreach(entry IN ITEMS
         dead_letters_store
         describe:redis_streams
         dialect:all
-        error_fixes:mqtt,nats
+        error_fixes:http,mqtt,nats
         eval
         expression_places
         fanout

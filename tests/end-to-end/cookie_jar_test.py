@@ -85,7 +85,7 @@ class CookieJar(bridge.Case):
         for what, said in [("{max_cookies: -1}", "37: routes.r.output.steps[0].cookie_jar.max_cookies: must be at least 0"),
                            ("{max_cookie: 1}", "24: routes.r.output.steps[0].cookie_jar.max_cookie: unknown key (did you mean \"max_cookies\"?)"),
                            ("{cookie_metadata_key: set-cookie}", "24: routes.r.output.steps[0].cookie_jar.cookie_metadata_key: must differ from set_cookie_metadata_key"),
-                           ("{inject_metadata: {a: [1]}}", "45: routes.r.output.steps[0].cookie_jar.inject_metadata.a: a list is not valid here; expected string")]:
+                           ("{inject_metadata: {a: [1]}}", "45: routes.r.output.steps[0].cookie_jar.inject_metadata.a: takes one value, not a list")]:
             with self.subTest(what):
                 self.write_routes(f"r:\n  input: {{file: {{path: in.jsonl}}}}\n  output:\n    file: {{path: out.jsonl, format: envelope}}\n    steps:\n      - cookie_jar: {what}\n")
                 done = self.bridge("check", "routes.yaml")

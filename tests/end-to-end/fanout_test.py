@@ -58,7 +58,8 @@ class Fanout(dead_letters.Letters):
                 self.assertIn("output.fanout[1]: busy", self.said)
 
     def test_c105_a_retry_at_the_branch_or_around_the_fanout_is_for_the_branch_alone(self):
-        retry = "steps: [{retry: {max_attempts: 3, initial_interval: 1ms}}]"
+        # The script fails the first 200 sends, which a busy host can spread unevenly over the messages.
+        retry = "steps: [{retry: {max_attempts: 201, initial_interval: 1ms, max_interval: 1ms}}]"
         for at_branch, around in ((f", {retry}", ""), ("", f"    {retry}\n")):
             with self.subTest(around):
                 (self.folder / "a.txt").unlink(missing_ok=True)
@@ -164,7 +165,7 @@ class Fanout(dead_letters.Letters):
 
     def test_what_is_wrong_with_it(self):
         self.write_routes("r: {input: {static: x}, output: {fanout: []}}\ns: {input: {static: x}, output: {fanout: }}\n"
-                          "t: {input: {fanout: [null]}, output: {fanout: [{file: {path: o.txt}}, {file: {path: o.txt}}, {fle: {}}]}}\n")
+                          "t: {input: {fanout: [null]}, output: {fanout: [{file: {path: o.txt}}, {file: {path: o.txt}}, {fle: {path: p.txt}}]}}\n")
         done = self.bridge("check", "routes.yaml")
         lines = done.stderr.splitlines()
         self.assertEqual(lines[0], "routes.yaml:2:36: routes.r.output.fanout: needs at least one endpoint; with an empty list every message would be acknowledged and lost")

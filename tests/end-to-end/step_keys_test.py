@@ -100,7 +100,7 @@ class BuiltIn(KeysCase):
             ([DOUBLE | {"when": None}], "steps[0].when: must be an expression"),
             ([DOUBLE | {"on_error": "skip"}], "must be fail, drop or pass"),
             ([DOUBLE | {"if": "a"}], 'did you mean "when"'),
-            ([DOUBLE | {"filter": "a"}], "can stand beside it"),
+            ([DOUBLE | {"filter": "a"}], '"filter" needs a list item of its own'),
             ([DOUBLE | {"name": "steps[1]"}], "must have 1 to 64 letters"),
             ([DOUBLE | {"name": "a"}] * 2, 'steps[1].name: "a" is also the name of steps[0]'),
         ):

@@ -115,8 +115,9 @@ any: {input: {file: {path: a.txt}}, output: {switch: {metadata_key: k, cases: {a
 """)
         lines = [line.split(": ", 1)[1] for line in self.bridge("check", "routes.yaml").stderr.splitlines() if line.startswith("routes.yaml")]
         self.assertEqual([line.split(":")[0] for line in lines], [
-            "routes.r.input.steps[0].transform.expression", "routes.r.input.steps[0].transform.coerse", "routes.r.output.switch.when[0].if",
-            "routes.r.output.switch.when[0].iff", "routes.r.output.switch.when[1].if", "routes.r.output.switch.when[2].if", "routes.r.output.switch.when[3]"], lines)
+            "routes.r.input.steps[0].transform.expression", "routes.r.input.steps[0].transform.coerse",
+            "routes.r.output.switch.when[0].iff", "routes.r.output.switch.when[1].if", "routes.r.output.switch.when[2].if",
+            "routes.r.output.switch.when[3].to", "routes.r.output.switch.when[3]"], lines)
 
     def test_a_condition_from_a_place_for_secrets_is_not_shown_and_one_beside_it_is(self):
         self.write("hidden.txt", "pass_word >")

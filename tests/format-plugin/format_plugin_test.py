@@ -71,7 +71,7 @@ class Host(Commands):
         for target, text in (
             (file("out", format="jsonll"), 'format: "jsonll" is not a valid value (did you mean "jsonl"?)'),
             (file("out", format="framd"), "did you mean framed?"),
-            (file("out", format=["framed"]), "format: a list is not valid here"),
+            (file("out", format=["framed"]), "format: takes one value, not a list"),
             (framed(max_record_byte=1), 'format_options.max_record_byte: unknown key (did you mean "max_record_bytes"?)'),
             (framed(max_record_bytes="2 GiB"), "format_options.max_record_bytes: must be at most"),
             (file("out", format="framed", format_options=5), 'format_options: "5" is not valid here'),

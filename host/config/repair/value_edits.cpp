@@ -210,7 +210,7 @@ void reshape_value(const trail& way, const known_types& types, std::vector<tree_
     reshaper shapes{member, edits};
     if (value.what == shape::scalar) shapes.scalar();
     if (value.what == shape::list) shapes.list();
-    if (value.what == shape::map) shapes.map();
+    if (value.what == shape::map && !member.is_item()) shapes.map();
     const schema* const options = schema_at(way, types);
     if (options != nullptr && value.what != shape::map && !options->is_endpoint) shapes.wrap(*options);
     const bool is_expression =
