@@ -88,7 +88,7 @@ class Spellings(Case):
             ("${payload.id}", 2, "${payload:id}"),
             ("${! this.id }", 2, "${payload:id}"),
             ("${meta.k}", 2, "${metadata:k}"),
-            ("${! uuid_v4() }", 2, "${expr:EXPRESSION}"),
+            ("${! uuid_v4() }", 2, "${gen:uuid4}"),
         ):
             self.route({"metadata": {"set": {"k": text}}})
             self.assertIn(advice, self.diagnostics(code))
