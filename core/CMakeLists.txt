@@ -46,46 +46,46 @@ add_library(mqb_engine STATIC
     reconnect/reconnecting_publisher.cpp
     reconnect/reconnecting_store.cpp
     reconnect/source_activity.cpp
-    route/component_description.cpp
-    route/component_traits.cpp
-    route/crossing_publisher.cpp
-    route/dead_letter_expiry.cpp
-    route/dispatch_queue.cpp
-    route/flight_sender.cpp
-    route/flusher.cpp
-    route/front_finder.cpp
-    route/keyed_queue.cpp
-    route/leaf_gate.cpp
-    route/message_skipper.cpp
-    route/nested_chain.cpp
+    route/chain/dead_letter_expiry.cpp
+    route/chain/delete_guard.cpp
+    route/chain/nested_chain.cpp
+    route/chain/route_chain.cpp
+    route/chain/screening_publisher.cpp
+    route/chain/stamp_roles.cpp
+    route/chain/state_path.cpp
+    route/chain/step_identity.cpp
+    route/controls/position_exchange.cpp
+    route/controls/route_tasks.cpp
+    route/losses.cpp
     route/operator_requests.cpp
     route/outage_log.cpp
-    route/output_inquiry.cpp
-    route/position_exchange.cpp
-    route/route_chain.cpp
+    route/path/dispatch_queue.cpp
+    route/path/flight_sender.cpp
+    route/path/flusher.cpp
+    route/path/keyed_queue.cpp
+    route/path/route_reader.cpp
+    route/path/send_plan.cpp
+    route/path/send_review.cpp
+    route/path/waiting_place.cpp
     route/route_context.cpp
     route/route_endpoints.cpp
-    route/losses.cpp
     route/route_health.cpp
-    route/route_reader.cpp
     route/route_shutdown.cpp
     route/route_startup.cpp
     route/route_status.cpp
-    route/route_tasks.cpp
-    route/route_worker.cpp
     route/running_route.cpp
-    route/delete_guard.cpp
-    route/screening_publisher.cpp
-    route/send_plan.cpp
-    route/send_review.cpp
-    route/stall_watch.cpp
-    route/stamp_roles.cpp
-    route/state_path.cpp
-    route/step_identity.cpp
-    route/table_exchange.cpp
-    route/table_report.cpp
-    route/waiting_place.cpp
+    route/stalls/front_finder.cpp
+    route/stalls/message_skipper.cpp
+    route/stalls/output_inquiry.cpp
+    route/stalls/stall_watch.cpp
+    route/workers/crossing_publisher.cpp
+    route/workers/leaf_gate.cpp
+    route/workers/route_worker.cpp
+    schema/component_description.cpp
+    schema/component_traits.cpp
     steps/step_place.cpp
+    tables/table_exchange.cpp
+    tables/table_report.cpp
     text/encoding.cpp
     text/lenient_json.cpp
     text/near_match.cpp
@@ -321,11 +321,12 @@ endforeach()
 set_source_files_properties(ledger/ledger_lanes.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 mqb_add_test(core_engine LABEL unit SOURCES engine_test.cpp route/route_shutdown_test.cpp LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb::engine>" TIMEOUT 30)
-mqb_add_test(core_route_parts SINGLE_THREADED LABEL unit SOURCES route/dispatch_queue_test.cpp route/flight_sender_test.cpp route/flusher_test.cpp
-    route/retry_order_test.cpp route/route_health_test.cpp route/route_reader_test.cpp route/route_tasks_test.cpp route/send_plan_test.cpp route/stall_test.cpp
-    LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_route_parts SINGLE_THREADED LABEL unit SOURCES route/path/dispatch_queue_test.cpp route/path/flight_sender_test.cpp
+    route/path/flusher_test.cpp route/path/retry_order_test.cpp route/route_health_test.cpp route/path/route_reader_test.cpp
+    route/controls/route_tasks_test.cpp route/path/send_plan_test.cpp route/stalls/stall_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_waiting SINGLE_THREADED LABEL unit SOURCES waiting/waiting_room_test.cpp LIBS mqb::core TIMEOUT 60)
-mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/keyed_queue_test.cpp route/leaf_gate_test.cpp mailbox_test.cpp released_texts_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_calls LABEL unit SOURCES call_test.cpp reconnect/connection_test.cpp route/path/keyed_queue_test.cpp
+    route/workers/leaf_gate_test.cpp mailbox_test.cpp released_texts_test.cpp source_lag_test.cpp timers_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_ledger SINGLE_THREADED LABEL unit SOURCES ledger/ledger_test.cpp ledger/ledger_again_test.cpp ledger/ledger_dead_test.cpp ledger/ledger_late_test.cpp ledger/ledger_prefix_test.cpp ledger/ledger_random_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
@@ -336,7 +337,8 @@ mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/
     expressions/golden_test.cpp expressions/json_document_test.cpp expressions/large_container_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
 mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp
     templates/text_forms_test.cpp LIBS mqb::core TIMEOUT 60)
-mqb_add_test(core_route_chain LABEL unit SOURCES route/component_description_test.cpp route/nested_chain_test.cpp route/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
+mqb_add_test(core_route_chain LABEL unit SOURCES schema/component_description_test.cpp route/chain/nested_chain_test.cpp
+    route/chain/route_chain_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_structural SINGLE_THREADED LABEL unit SOURCES structural/branching_test.cpp structural/fanin_test.cpp structural/fanout_memory_test.cpp structural/fanout_test.cpp structural/reader_test.cpp structural/request_ending_test.cpp structural/request_test.cpp structural/response_test.cpp structural/sequence_test.cpp structural/static_test.cpp
     structural/switch_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_middlewares SINGLE_THREADED LABEL unit

@@ -3,7 +3,7 @@
 #include "core/handlers/handling_publisher.hpp"
 #include "core/handlers/whole_answers.hpp"
 #include "core/reconnect/judging_publisher.hpp"
-#include "core/route/nested_chain.hpp"
+#include "core/route/chain/nested_chain.hpp"
 
 #include <utility>
 

@@ -2,7 +2,7 @@
 
 #include "core/masked_metadata.hpp"
 #include "core/metadata_entries.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/sha256_sum.hpp"
 #include "core/step_builder.hpp"
 #include "core/text/lenient_json.hpp"

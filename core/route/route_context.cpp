@@ -1,8 +1,8 @@
 #include "core/route/route_context.hpp"
 
 #include "core/fallible_order_key.hpp"
-#include "core/route/stamp_roles.hpp"
-#include "core/route/waiting_place.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/route/path/waiting_place.hpp"
 
 namespace mqb::core {
 

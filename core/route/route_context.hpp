@@ -3,10 +3,10 @@
 
 #include "core/chain_links.hpp"
 #include "core/limits/limit_meter.hpp"
-#include "core/route/inner_retries.hpp"
 #include "core/route/operator_requests.hpp"
 #include "core/route/route_status.hpp"
 #include "core/route/route_waiter.hpp"
+#include "core/route/stalls/inner_retries.hpp"
 #include "core/route_observer.hpp"
 #include "core/waiting/resume_notes.hpp"
 

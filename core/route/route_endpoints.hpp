@@ -2,11 +2,11 @@
 #pragma once
 
 #include "core/limits/chain_probes.hpp"
-#include "core/route/flusher.hpp"
-#include "core/route/leaf_gate.hpp"
-#include "core/route/route_chain.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/route/path/flusher.hpp"
 #include "core/route/route_health.hpp"
-#include "core/route/route_worker.hpp"
+#include "core/route/workers/leaf_gate.hpp"
+#include "core/route/workers/route_worker.hpp"
 
 namespace mqb::core {
 

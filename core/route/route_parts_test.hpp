@@ -3,7 +3,7 @@
 
 #include "core/middlewares/hand_source_test.hpp"
 #include "core/middlewares/scripted_publisher_test.hpp"
-#include "core/route/route_chain.hpp"
+#include "core/route/chain/route_chain.hpp"
 #include "core/route/route_health.hpp"
 
 #include <boost/asio/co_spawn.hpp>

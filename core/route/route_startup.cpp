@@ -3,9 +3,9 @@
 #include "core/ledger/endpoint_dead_letters.hpp"
 #include "core/middlewares/config_fields.hpp"
 #include "core/passing.hpp"
-#include "core/route/lag_probe.hpp"
-#include "core/route/nested_chain.hpp"
-#include "core/route/output_distance.hpp"
+#include "core/route/chain/nested_chain.hpp"
+#include "core/route/path/output_distance.hpp"
+#include "core/route/stalls/lag_probe.hpp"
 
 #include <utility>
 

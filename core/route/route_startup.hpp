@@ -1,9 +1,9 @@
 // Creates the endpoints of a route and connects them, within its startup timeout.
 #pragma once
 
+#include "core/route/controls/route_tasks.hpp"
+#include "core/route/path/send_plan.hpp"
 #include "core/route/route_endpoints.hpp"
-#include "core/route/route_tasks.hpp"
-#include "core/route/send_plan.hpp"
 
 namespace mqb::core {
 

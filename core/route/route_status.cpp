@@ -1,6 +1,6 @@
 #include "core/route/route_status.hpp"
 
-#include "core/route/lack_of_space.hpp"
+#include "core/route/stalls/lack_of_space.hpp"
 
 #include "core/route/losses.hpp"
 #include "core/text/quotations.hpp"

@@ -1,10 +1,10 @@
 #include "core/route/running_route.hpp"
 
 #include "core/points/route_points.hpp"
-#include "core/route/flight_sender.hpp"
-#include "core/route/message_skipper.hpp"
-#include "core/route/route_reader.hpp"
+#include "core/route/path/flight_sender.hpp"
+#include "core/route/path/route_reader.hpp"
 #include "core/route/route_startup.hpp"
+#include "core/route/stalls/message_skipper.hpp"
 #include "core/waiting/waiting_room.hpp"
 
 #include <boost/asio/co_spawn.hpp>

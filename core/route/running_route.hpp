@@ -1,12 +1,12 @@
 // running_route: the one coroutine of a route, which drives its parts from their creation to the final status. Use core/route.hpp.
 #pragma once
 
-#include "core/route/flight.hpp"
-#include "core/route/keyed_queue.hpp"
-#include "core/route/leaf_gate.hpp"
-#include "core/route/route_chain.hpp"
-#include "core/route/route_worker.hpp"
-#include "core/route/state_announcer.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/route/controls/state_announcer.hpp"
+#include "core/route/path/flight.hpp"
+#include "core/route/path/keyed_queue.hpp"
+#include "core/route/workers/leaf_gate.hpp"
+#include "core/route/workers/route_worker.hpp"
 #include "core/route_observer.hpp"
 
 #include <boost/asio/awaitable.hpp>

@@ -1,7 +1,7 @@
 #include "core/stateful/request_parts.hpp"
 
 #include "core/expressions/evaluator.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/template_code.hpp"
 #include "core/text/lenient_json.hpp"

@@ -1,7 +1,7 @@
 // Finds the parts of a message on which an endpoint's response can depend (docs/surface.md#requests).
 #pragma once
 
-#include "core/route/asked_endpoint.hpp"
+#include "core/route/chain/asked_endpoint.hpp"
 #include "core/templates/text_template.hpp"
 
 #include <string>

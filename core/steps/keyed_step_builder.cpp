@@ -1,6 +1,6 @@
 #include "core/steps/keyed_step_builder.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "core/steps/step_adapter.hpp"
 #include "core/steps/step_keys.hpp"
 

@@ -1,6 +1,6 @@
 #include "core/structural/branch.hpp"
 
-#include "core/route/nested_chain.hpp"
+#include "core/route/chain/nested_chain.hpp"
 
 #include <utility>
 

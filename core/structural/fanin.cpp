@@ -1,6 +1,6 @@
 #include "core/structural/fanin.hpp"
 
-#include "core/route/nested_chain.hpp"
+#include "core/route/chain/nested_chain.hpp"
 #include "core/structural/fanin_consumer.hpp"
 
 #include <boost/json/parse.hpp>

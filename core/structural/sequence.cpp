@@ -1,7 +1,7 @@
 #include "core/structural/sequence.hpp"
 
 #include "core/chain_links.hpp"
-#include "core/route/nested_chain.hpp"
+#include "core/route/chain/nested_chain.hpp"
 #include "core/structural/sequence_consumer.hpp"
 
 #include <boost/json/parse.hpp>

@@ -1,8 +1,8 @@
 #include "host/cli/check_connect.hpp"
 
-#include "core/route/component_traits.hpp"
-#include "core/route/lag_probe.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/route/stalls/lag_probe.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/cli/built_tools.hpp"
 #include "host/cli/check_coordinator.hpp"
 #include "host/cli/check_partner.hpp"

@@ -1,6 +1,6 @@
 #include "host/config/declared_ids.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/option_text.hpp"
 #include "host/config/stamp_rules.hpp"
 

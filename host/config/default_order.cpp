@@ -1,7 +1,7 @@
 #include "host/config/default_order.hpp"
 
-#include "core/route/component_traits.hpp"
-#include "core/route/route_chain.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/schema/component_traits.hpp"
 
 #include <algorithm>
 

@@ -2,9 +2,9 @@
 
 #include "core/call.hpp"
 #include "core/handlers/handler_stage.hpp"
-#include "core/route/component_description.hpp"
-#include "core/route/component_traits.hpp"
-#include "core/route/route_chain.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/schema/component_description.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/content_warnings.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/field_warnings.hpp"

@@ -3,8 +3,8 @@
 #include "core/expressions/program.hpp"
 #include "core/middlewares/telemetry/steps.hpp"
 #include "core/middlewares/types/types_step.hpp"
-#include "core/route/route_chain.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 #include "host/config/stamp_rules.hpp"
 #include "host/config/stamp_scopes.hpp"
 

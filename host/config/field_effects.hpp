@@ -1,7 +1,7 @@
 // What a middleware does to the fields of a JSON payload, as far as its options show.
 #pragma once
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/endpoint_shape.hpp"
 
 #include <string>

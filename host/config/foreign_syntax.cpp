@@ -1,6 +1,6 @@
 #include "host/config/foreign_syntax.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/surface/surface.hpp"
 #include "host/config/url_password.hpp"

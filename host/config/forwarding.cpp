@@ -1,6 +1,6 @@
 #include "host/config/forwarding.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/endpoint_planner.hpp"
 #include "host/config/surface/option_tree.hpp"
 

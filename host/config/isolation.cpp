@@ -1,6 +1,6 @@
 #include "host/config/isolation.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 
 #include <mqb/base/url.hpp>
 

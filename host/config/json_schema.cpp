@@ -1,6 +1,6 @@
 #include "host/config/json_schema.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"

@@ -1,6 +1,6 @@
 #include "host/config/load_checks.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <filesystem>

@@ -1,6 +1,6 @@
 #include "host/config/other_writers.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/option_text.hpp"
 #include "host/config/shared_copies.hpp"

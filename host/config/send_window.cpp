@@ -1,7 +1,7 @@
 #include "host/config/send_window.hpp"
 
-#include "core/route/route_chain.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 
 #include <algorithm>
 

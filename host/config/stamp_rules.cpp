@@ -1,6 +1,6 @@
 #include "host/config/stamp_rules.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/option_text.hpp"
 

@@ -1,6 +1,6 @@
 #include "host/config/state_placement.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/scalar.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/state/server_store.hpp"

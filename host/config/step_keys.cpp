@@ -1,7 +1,7 @@
 #include "host/config/step_keys.hpp"
 
 #include "core/expressions/program.hpp"
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/equivalents.hpp"
 #include "host/config/text_place.hpp"
 

@@ -1,6 +1,6 @@
 #include "host/config/steps.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/step_lists.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // Follows the fields of a source that has only text, such as CSV, through a route. There a string may well stand for a number.
 #pragma once
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/endpoint_shape.hpp"
 
 #include <set>

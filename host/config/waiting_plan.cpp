@@ -1,8 +1,8 @@
 #include "host/config/waiting_plan.hpp"
 
-#include "core/route/component_description.hpp"
-#include "core/route/stamp_roles.hpp"
-#include "core/route/waiting_place.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/route/path/waiting_place.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/shared_positions.hpp"
 
 #include <boost/json/array.hpp>

@@ -1,6 +1,6 @@
 #include "host/loading/create.hpp"
 
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/loading/accepting_consumer.hpp"
 #include "host/loading/disposable_thread.hpp"

@@ -1,7 +1,7 @@
 #include "host/loading/instance.hpp"
 
 #include "core/chain_links.hpp"
-#include "core/route/output_distance.hpp"
+#include "core/route/path/output_distance.hpp"
 #include "core/steps/step_keys.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/final_store_calls.hpp"

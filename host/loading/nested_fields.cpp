@@ -2,7 +2,7 @@
 
 #include "core/json_pointer.hpp"
 #include "core/registry.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 
 #include <boost/json/parse.hpp>
 

@@ -1,6 +1,6 @@
 #include "host/loading/nested_parts.hpp"
 
-#include "core/route/nested_chain.hpp"
+#include "core/route/chain/nested_chain.hpp"
 
 namespace mqb::loading {
 

@@ -1,6 +1,6 @@
 #include "host/loading/promise.hpp"
 
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 #include "host/loading/abi_text.hpp"
 #include "host/loading/disposable_thread.hpp"
 #include "host/loading/enter.hpp"

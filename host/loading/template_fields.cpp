@@ -2,7 +2,7 @@
 #include "core/expressions/code.hpp"
 #include "core/expressions/json_document.hpp"
 #include "core/expressions/json_text.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/templates/expression_token.hpp"
 #include "core/templates/renderer.hpp"
 #include "host/loading/host_object.hpp"

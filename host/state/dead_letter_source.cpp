@@ -1,7 +1,7 @@
 #include "host/state/dead_letter_source.hpp"
 
 #include "core/ledger/branch_receipts.hpp"
-#include "core/route/dead_letter_expiry.hpp"
+#include "core/route/chain/dead_letter_expiry.hpp"
 #include "core/wall_time.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/replay_claim.hpp"

@@ -1,7 +1,7 @@
 #include "host/state/dead_letter_source.hpp"
 
 #include "core/ledger/branch_receipts.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>

@@ -3,9 +3,9 @@
 #include "core/departed_senders.hpp"
 #include "core/ledger/branch_receipts.hpp"
 #include "core/released_texts.hpp"
-#include "core/route/component_traits.hpp"
-#include "core/route/dead_letter_expiry.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/dead_letter_expiry.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/state/letter_stamp.hpp"
 #include "host/state/state_server.hpp"
 

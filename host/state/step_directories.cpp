@@ -1,7 +1,7 @@
 #include "host/state/step_directories.hpp"
 
-#include "core/route/state_path.hpp"
-#include "core/route/step_identity.hpp"
+#include "core/route/chain/state_path.hpp"
+#include "core/route/chain/step_identity.hpp"
 #include "host/state/state_directory.hpp"
 
 #include <mqb/base/files.hpp>

@@ -4,7 +4,7 @@
 #include "core/chain_links.hpp"
 #include "core/outcome_attempts.hpp"
 #include "core/route.hpp"
-#include "core/route/retry_order.hpp"
+#include "core/route/path/retry_order.hpp"
 #include "core/timers.hpp"
 
 #include <algorithm>

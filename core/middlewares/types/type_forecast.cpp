@@ -5,7 +5,7 @@
 #include "core/middlewares/types/declaration.hpp"
 #include "core/middlewares/types/path_shapes.hpp"
 #include "core/middlewares/types/types_step.hpp"
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 
 #include <algorithm>
 

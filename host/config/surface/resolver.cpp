@@ -1,6 +1,6 @@
 #include "host/config/surface/resolver.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/schema_validator.hpp"
 #include "host/config/steps.hpp"
 #include "host/config/surface/option_forms.hpp"

@@ -1,6 +1,6 @@
 #include "host/server/plans/local_files.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <filesystem>

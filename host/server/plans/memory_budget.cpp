@@ -1,6 +1,6 @@
 #include "host/server/plans/memory_budget.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/scalar.hpp"
 #include "host/runtime/process_limits.hpp"
 

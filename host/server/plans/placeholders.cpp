@@ -1,6 +1,6 @@
 #include "host/server/plans/placeholders.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/absent_values.hpp"
 #include "host/config/duration.hpp"

@@ -1,6 +1,6 @@
 #include "host/server/routes/replay.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 
 #include <algorithm>
 #include <utility>

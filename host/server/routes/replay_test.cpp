@@ -1,7 +1,7 @@
 // The host treats a step by the traits in its schema. Only a released plugin without them is known by its name.
 #include "host/server/routes/replay.hpp"
 
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 #include "core/stamp_entry.hpp"
 #include "host/config/declared_ids.hpp"
 #include "host/config/fake_types.hpp"

@@ -1,7 +1,7 @@
 // The host's observer of one run of a route.
 #pragma once
 
-#include "core/route/table_observer.hpp"
+#include "core/tables/table_observer.hpp"
 #include "host/server/routes/route_metrics.hpp"
 #include "host/server/routes/tap_point.hpp"
 #include "host/server/services/lease.hpp"

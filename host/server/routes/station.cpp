@@ -3,7 +3,7 @@
 #include "core/expressions/date_precision.hpp"
 #include "core/expressions/json_text.hpp"
 #include "core/middlewares/telemetry/steps.hpp"
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "core/step_builder.hpp"
 #include "core/text/readable.hpp"
 

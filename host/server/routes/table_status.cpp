@@ -1,6 +1,6 @@
 #include "host/server/routes/table_status.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/tables/table_report.hpp"
 #include "core/text/controls.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/state/utf8.hpp"

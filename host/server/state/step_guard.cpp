@@ -1,6 +1,6 @@
 #include "host/server/state/step_guard.hpp"
 
-#include "core/route/step_identity.hpp"
+#include "core/route/chain/step_identity.hpp"
 #include "core/sha256_sum.hpp"
 #include "host/config/option_text.hpp"
 #include "host/runtime/scrubber.hpp"

@@ -1,7 +1,7 @@
 #include "host/server/tracing/route_map.hpp"
 
-#include "core/route/component_description.hpp"
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_description.hpp"
+#include "core/schema/component_traits.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 

@@ -1,7 +1,7 @@
 #include "host/server/tracing/source_positions.hpp"
 
 #include "core/broken_record.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/state/metadata_entry.hpp"
 

@@ -1,7 +1,7 @@
 #include "host/server/tracing/span_attributes.hpp"
 
 #include "core/passing.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"

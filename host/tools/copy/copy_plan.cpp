@@ -1,6 +1,6 @@
 #include "host/tools/copy/copy_plan.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/document.hpp"
 #include "host/config/dotenv.hpp"
 #include "host/config/mq_bridge/expressions.hpp"

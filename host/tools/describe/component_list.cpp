@@ -1,6 +1,6 @@
 #include "host/tools/describe/component_list.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/option_text.hpp"
 #include "host/runtime/type_lookup.hpp"
 #include "host/tools/describe/examples.hpp"

@@ -1,4 +1,4 @@
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/route_options.hpp"
 #include "host/config/scalar.hpp"
@@ -12,8 +12,8 @@
 #include "host/tools/describe/option_rows.hpp"
 
 #include "core/expressions/functions.hpp"
-#include "core/route/component_traits.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/server/exit_code.hpp"
 #include "host/tools/describe/commands.hpp"
 

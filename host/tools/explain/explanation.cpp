@@ -1,7 +1,7 @@
 #include "host/tools/explain/explanation.hpp"
 
-#include "core/route/route_chain.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/route_chain.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 #include "host/config/waiting_plan.hpp"
 #include "host/server/plans/memory_budget.hpp"
 

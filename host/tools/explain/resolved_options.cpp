@@ -1,6 +1,6 @@
 #include "host/tools/explain/resolved_options.hpp"
 
-#include "core/route/state_path.hpp"
+#include "core/route/chain/state_path.hpp"
 #include "core/step_builder.hpp"
 #include "host/config/surface/surface.hpp"
 

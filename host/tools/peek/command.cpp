@@ -1,6 +1,6 @@
 #include "host/tools/peek/command.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/route_text.hpp"
 #include "host/config/text_expressions.hpp"

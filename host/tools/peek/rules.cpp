@@ -1,6 +1,6 @@
 #include "host/tools/peek/rules.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/surface/option_tree.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 #include "host/tools/state/rename_check.hpp"
 
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
 #include "core/sha256_sum.hpp"
 #include "host/config/shared_positions.hpp"
 #include "host/config/stamp_scopes.hpp"

@@ -1,6 +1,6 @@
 #include "host/tools/test/clock_inputs.hpp"
 
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/tools/test/mocks.hpp"
 
 #include <boost/json/parse.hpp>

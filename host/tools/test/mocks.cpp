@@ -3,8 +3,8 @@
 #include "core/errand.hpp"
 #include "core/expressions/evaluator.hpp"
 #include "core/points/route_points.hpp"
-#include "core/route/component_description.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/tools/test/clock_inputs.hpp"
 
 #include <deque>

@@ -2,7 +2,7 @@
 
 #include "core/metadata_edit.hpp"
 #include "core/middlewares/absent_fields/field_search.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/templates/renderer.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/tools/test/mocks.hpp"

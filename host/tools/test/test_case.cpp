@@ -1,7 +1,7 @@
 #include "host/tools/test/test_case.hpp"
 
 #include "core/expressions/dates.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "host/config/duration.hpp"
 #include "host/config/near_match.hpp"
 #include "host/config/surface/option_forms.hpp"

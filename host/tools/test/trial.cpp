@@ -1,8 +1,8 @@
 #include "host/tools/test/trial.hpp"
 
 #include "core/points/route_points.hpp"
-#include "core/route/component_description.hpp"
-#include "core/route/stamp_roles.hpp"
+#include "core/route/chain/stamp_roles.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/structural/sequence.hpp"
 #include "host/tools/test/passive_observer.hpp"
 

@@ -1,7 +1,7 @@
 #include "host/tools/try/sample_case.hpp"
 
 #include "core/points/route_points.hpp"
-#include "core/route/component_description.hpp"
+#include "core/schema/component_description.hpp"
 #include "core/wall_time.hpp"
 #include "host/config/secret_file.hpp"
 #include "host/tools/test/mocks.hpp"

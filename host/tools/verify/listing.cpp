@@ -1,6 +1,6 @@
 #include "host/tools/verify/listing.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/tables/table_report.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/config/scalar.hpp"
 #include "host/server/exit_code.hpp"

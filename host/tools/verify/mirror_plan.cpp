@@ -1,6 +1,6 @@
 #include "host/tools/verify/mirror_plan.hpp"
 
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "host/config/near_match.hpp"
 #include "host/route_pattern.hpp"
 #include "host/tools/verify/repeatable_steps.hpp"

@@ -2,7 +2,7 @@
 
 #include "core/expressions/program.hpp"
 #include "core/released_texts.hpp"
-#include "core/route/component_traits.hpp"
+#include "core/schema/component_traits.hpp"
 #include "core/templates/text_template.hpp"
 #include "core/text/lenient_json.hpp"
 #include "host/tools/verify/mirror_plan.hpp"

@@ -1,6 +1,6 @@
 #include "host/tools/verify/route_waits.hpp"
 
-#include "core/route/table_report.hpp"
+#include "core/tables/table_report.hpp"
 #include "core/text/lenient_json.hpp"
 
 #include <fmt/format.h>
