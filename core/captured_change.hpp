@@ -1,4 +1,4 @@
-// Recognises a captured change by the metadata that names its operation (docs/deletions.md).
+// Recognises a captured change by the metadata that names its operation (docs/details/mirrors-in-detail.md#deletions).
 #pragma once
 
 #include "core/metadata_edit.hpp"

@@ -1,4 +1,4 @@
-// Recognises a marker, by which a capture tells a mirror about a whole table (docs/verify.md#steps).
+// Recognises a marker, by which a capture tells a mirror about a whole table (docs/tasks/mirror-a-database.md#steps).
 #pragma once
 
 #include "core/metadata_edit.hpp"

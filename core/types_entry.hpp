@@ -1,4 +1,4 @@
-// The metadata entry that holds the types of a payload (docs/types.md). Patterns and `$meta` do not include it.
+// The metadata entry that holds the types of a payload (docs/details/types.md). Patterns and `$meta` do not include it.
 #pragma once
 
 #include "core/metadata_edit.hpp"

@@ -47,7 +47,8 @@ public:
         functions_.on<Value>(std::move(kind), std::move(function));
         return use_functions();
     }
-    // Any other key of a route, as in docs/routes.md: set("concurrency", 4), set("on_error", "reject"), set("exit_on_empty", true).
+    // Any other key of a route, as in docs/components/route-files.md: set("concurrency", 4), set("on_error", "reject"),
+    // set("exit_on_empty", true).
     route& set(std::string key, std::int64_t number) { return put(std::move(key), std::to_string(number)); }
     route& set(std::string key, int number) { return put(std::move(key), std::to_string(number)); }
     route& set(std::string key, bool value) { return put(std::move(key), value ? "true" : "false"); }

@@ -1,10 +1,10 @@
-"""What docs/embedding.md and docs/handlers.md quote stands in the file that they name, line by line."""
+"""What docs/extend/embedding.md and docs/extend/handlers.md quote stands in the file that they name, line by line."""
 import pathlib
 import re
 import sys
 
 tree = pathlib.Path(sys.argv[1])
-page = (tree / "docs/embedding.md").read_text() + (tree / "docs/handlers.md").read_text()
+page = (tree / "docs/extend/embedding.md").read_text() + (tree / "docs/extend/handlers.md").read_text()
 quotes = re.findall(r"<!-- from (\S+) -->\n```\w+\n(.*?)```\n", page, re.S)
 assert len(quotes) >= 2 and len(quotes) == page.count("<!-- from "), quotes
 

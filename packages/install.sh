@@ -18,7 +18,7 @@ require_version() {
   if [[ -n $found ]] && printf '%s\n' "$2" "$found" | sort --check=quiet --version-sort; then return; fi
   problem="'$3' is version $found"
   [[ -n $found ]] || problem="'$3' is missing"
-  die "this needs $1 $2 or later, but $problem. Put a newer one first in the PATH; see 'The toolchain' in docs/installing.md."
+  die "this needs $1 $2 or later, but $problem. Put a newer one first in the PATH; see 'The toolchain' in docs/start/installing.md."
 }
 
 require_toolchain() {

@@ -25,7 +25,7 @@ def navigation_entries(text: str) -> list[dict[str, str]]:
 
 def navigation(pages: dict[str, str]) -> list[object]:
     parts = {part.partition("\n")[0]: part for part in pages[CONTENTS].split("\n## ")[1:]}
-    parts["Components"] += "\n" + pages["docs/endpoints.md"]
+    parts["Components"] += "\n" + pages["docs/components/endpoints.md"]
     sections = {title: navigation_entries(text) for title, text in parts.items()}
     sections["Components"] += [{"All components": "reference/index.md"}, {"Metadata keys": "reference/metadata.md"}]
     return [{"Home": "README.md"}, {"Contents": CONTENTS}, *({title: entries} for title, entries in sections.items())]

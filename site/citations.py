@@ -8,11 +8,11 @@ from site_pages import LISTED_SOURCES, link_error
 CITATION = re.compile(r"(?<![\w/])((?:docs|plugins)/[\w/-]+\.md)(#[\w-]+)?")
 SOURCE_DIRECTORIES = ("bindings", "cmake", "core", "examples", "host", "packaging", "plugin-api", "plugins", "sdk")
 RELEASED_CITATIONS = (
-    "docs/abi.md",
-    "docs/exactly-once.md",
-    "docs/expressions.md",
-    "docs/stores.md",
-    "docs/templates.md",
+    "docs/extend/plugin-abi.md",
+    "docs/tasks/deliver-exactly-once.md",
+    "docs/components/expressions.md",
+    "docs/components/stores.md",
+    "docs/components/templates.md",
     "plugins/file/README.md",
 )
 

@@ -53,12 +53,12 @@ def find_components(root: Path, program: str) -> list[Component]:
 
 def guide(root: Path, component: Component) -> str:
     if component.kind == "store":
-        return "docs/stores.md"
-    for page in ("docs/middleware.md", "docs/structural.md"):
+        return "docs/components/stores.md"
+    for page in ("docs/components/steps.md", "docs/components/structural-endpoints.md"):
         if f"\n## {component.name}\n" in (root / page).read_text():
             return f"{page}#{component.name}"
     if not component.plugin:
-        return "docs/routes.md"
+        return "docs/components/route-files.md"
     for readme in (root / "plugins" / component.plugin).rglob("*.md"):
         if f"<!-- options: {component.name} -->" in readme.read_text():
             return str(readme.relative_to(root))

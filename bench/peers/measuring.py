@@ -19,7 +19,7 @@ EARLIER = "mqbridge, earlier build"
 BARE = "bare client"
 PEERS = ["mq-bridge", "Bento"]
 PROGRAMS = [OURS, *PEERS]
-COST_PROGRAMS = [OURS, EARLIER, BARE, *PEERS]  # of the table in docs/performance.md
+COST_PROGRAMS = [OURS, EARLIER, BARE, *PEERS]  # of the table in docs/details/performance.md
 
 Config = dict[str, object]
 Figures = dict[str, float]
@@ -74,7 +74,7 @@ class Setting:
         return [str(self.peers / "bento"), "-c", "bento.json"]
 
     def compare_costs(self, runs: Mapping[str, Callable[[], Figures]]) -> Rounds:
-        """For a row of docs/performance.md. `runs` has those of COST_PROGRAMS that can do the work."""
+        """For a row of docs/details/performance.md. `runs` has those of COST_PROGRAMS that can do the work."""
         return self.compare({name: run for name, run in runs.items() if name != EARLIER or self.earlier}, is_clearly_costlier)
 
     def compare(self, runs: Mapping[str, Callable[[], Figures]], is_beaten: Callable[[str, Rounds], bool] = is_outrun) -> Rounds:

@@ -1,4 +1,4 @@
-"""Replaces the tables of docs/performance.md and bench/README.md for which a file has results. The others stay as they are.
+"""Replaces the tables of docs/details/performance.md and bench/README.md for which a file has results. The others stay as they are.
 
 A table and its caption stand between the lines `<!-- Results: NAME -->` and `<!-- End of results -->`.
 """
@@ -13,7 +13,7 @@ from rows import Row, read_rows
 from tables import exactly_once_table, many_routes_table, rates_table
 from targets import has_target, target_table
 
-PAGES = ("docs/performance.md", "bench/README.md")
+PAGES = ("docs/details/performance.md", "bench/README.md")
 SECTION = re.compile(r"^<!-- Results: (\w+) -->\n.*?^<!-- End of results -->$", re.M | re.S)
 FORMATS = {"cost": target_table, "exactly_once": exactly_once_table, "many_routes": many_routes_table}
 

@@ -1,4 +1,4 @@
-"""The table of docs/performance.md: its rows, their targets, and whether the results meet them."""
+"""The table of docs/details/performance.md: its rows, their targets, and whether the results meet them."""
 
 from rows import BARE, EARLIER, OURS, Row, is_peer
 from tables import cpu_time, many_routes_cell, markdown, number

@@ -102,7 +102,7 @@ std::string_view filter_factory::schema() const noexcept {
   },
   "description": "Passes the messages for which an expression is true, and counts the rest as filtered. A plain string is taken as the expression.",
   "properties": {
-    "expression": {"type": "string", "description": "The condition that a message must meet. See docs/expressions.md."},
+    "expression": {"type": "string", "description": "The condition that a message must meet. See docs/components/expressions.md."},
     "expression_file": {"type": "string", "description": "The path of a file that contains the expression. It cannot be combined with `expression`."},
     "on_error": {"type": "string", "enum": ["fail", "drop"], "default": "fail", "description": "Sets what happens when the expression cannot be evaluated. `fail` applies the route's error policy. `drop` discards and counts the message."}
   },

@@ -70,7 +70,7 @@ std::string_view id_factory::schema() const noexcept {
   },
   "description": "Sets the metadata `mqb.id`, which deduplication and other programs use to identify a message. A plain string is taken as the template.",
   "properties": {
-    "template": {"type": "string", "x-mqb-template": true, "description": "The template for `mqb.id`. It must contain at least one token. See docs/templates.md."}
+    "template": {"type": "string", "x-mqb-template": true, "description": "The template for `mqb.id`. It must contain at least one token. See docs/components/templates.md."}
   },
   "required": ["template"],
   "additionalProperties": false

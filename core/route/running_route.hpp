@@ -21,7 +21,7 @@ class route_tasks;
 enum class route_wait : std::uint8_t;
 
 // A run is create -> connect -> move_messages -> come_to_rest -> close -> finish. A stop or a failure skips ahead to come_to_rest, or to
-// close if not everything was created. docs/architecture.md describes the parts.
+// close if not everything was created. docs/extend/architecture.md describes the parts.
 //
 // Invariants:
 //   - Nothing is closed before everything is at rest, which means that no call or timer is pending.

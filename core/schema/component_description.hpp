@@ -1,4 +1,5 @@
-// What a component declares in its schema (docs/abi.md#traits and docs/surface.md). Each schema is parsed once for the process.
+// What a component declares in its schema (docs/extend/plugin-abi.md#traits and docs/extend/plugin-surface.md). Each schema is parsed once
+// for the process.
 #pragma once
 
 #include "core/schema/component_traits.hpp"

@@ -1,4 +1,4 @@
-// What a component does, as it declares in the keyword x-mqb-traits of its schema (docs/abi.md#traits).
+// What a component does, as it declares in the keyword x-mqb-traits of its schema (docs/extend/plugin-abi.md#traits).
 #pragma once
 
 #include "core/route.hpp"

@@ -70,7 +70,7 @@ std::string_view aggregate_factory::schema() const noexcept {
   "properties": {)json" + entry + R"(,
     "entries": {"type": "array", "description": "Additional aggregations that each message updates, each with its own `key` and `into`.", "items": {"type": "object", "additionalProperties": false, "properties": {)" +
                                    entry + R"(}}},
-    "store": {"x-mqb-store": "aggregate", "description": "The store for the states: a directory path or a store URL (see docs/stores.md)."},
+    "store": {"x-mqb-store": "aggregate", "description": "The store for the states: a directory path or a store URL (see docs/components/stores.md)."},
     "consistency": {"type": "string", "enum": ["shared", "single_writer"], "default": "shared", "description": "`shared` lets several writers update the states through a store. `single_writer` assumes that there is no other writer and needs no store."},
     "max_keys": {"type": "integer", "minimum": 0, "maximum": 1e15, "default": 1000000, "description": "The maximum number of states in memory, or 0 for no limit."},
     "max_bytes": {"x-mqb-size": true, "type": "integer", "minimum": 1, "maximum": 1e15, "default": 536870912, "description": "The maximum size of the states in memory, in bytes."},

@@ -15,7 +15,7 @@ std::string_view deduplication_factory::schema() const noexcept {
   },
   "description": "Passes one message per key and drops duplicates. A key is recorded only after the output has accepted its message.",
   "properties": {
-    "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "The store for the keys: a directory path or a store URL (see docs/stores.md)."},
+    "store": {"x-mqb-store": "dedup", "x-mqb-aliases": ["sled_path"], "description": "The store for the keys: a directory path or a store URL (see docs/components/stores.md)."},
     "ttl": {"type": "string", "x-mqb-duration": 1000, "minimum": 1000, "maximum": 4000000000000, "description": "How long a key is remembered after its message was delivered."},
     "key": {"type": "string", "x-mqb-template": true, "description": "A template that gives the deduplication key. A message that lacks one of its values fails. If it is unset, the message id is the key."},
     "replay_response": {"type": "boolean", "default": false, "description": "Replies to a duplicate request with the stored reply to the first one."}

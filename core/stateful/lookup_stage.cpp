@@ -141,7 +141,7 @@ void lookup_stage::note_cache_miss(const lookup_entry& entry, const message& req
     for (const std::string& name : names) parts.append(&name == names.data() ? "" : ", ").append(name);
     if (parts.empty()) return;
     log_.warn("cache_ttl: no two of the first " + std::to_string(misses_before_warning) + " requests were alike, and each includes " +
-              parts + "; if the endpoint needs less, send only that (docs/middleware.md#caching)");
+              parts + "; if the endpoint needs less, send only that (docs/components/steps.md#caching)");
 }
 
 // Asks the open questions of the first `items` messages.

@@ -1,4 +1,4 @@
-// Finds the parts of a message on which an endpoint's response can depend (docs/surface.md#requests).
+// Finds the parts of a message on which an endpoint's response can depend (docs/extend/plugin-surface.md#requests).
 #pragma once
 
 #include "core/route/chain/asked_endpoint.hpp"

@@ -254,7 +254,7 @@ std::string_view static_factory::schema() const noexcept {
   },
   "description": "As an input, produces the same message repeatedly. As an output, responds with it. A plain string is shorthand for `body`.",
   "properties": {
-    "body": {"type": "string", "x-mqb-template": true, "description": "The payload, as a template (see docs/templates.md). On an input there is no incoming message for the template to read."},
+    "body": {"type": "string", "x-mqb-template": true, "description": "The payload, as a template (see docs/components/templates.md). On an input there is no incoming message for the template to read."},
     "raw": {"type": "boolean", "default": false, "description": "Makes an output respond with the body as is, instead of encoding it as a JSON string. Ignored on an input."},
     "metadata": {"type": "object", "additionalProperties": {"type": "string"}, "default": {}, "description": "The metadata of each message or response. Values inserted into the body are JSON-escaped if `content-type` contains `json`, or if it is unset and the body starts as JSON."},
     "count": {"type": "integer", "minimum": 1, "description": "The total number of messages that an input produces. If unset, it produces messages indefinitely, or one batch when draining."}

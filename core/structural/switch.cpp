@@ -19,7 +19,7 @@ std::string_view switch_factory::schema() const noexcept {
     "metadata_key": {"type": "string", "default": "", "description": "The metadata key whose value is looked up in `cases`."},
     "cases": {"type": "object", "additionalProperties": {"x-mqb-endpoint": "publisher"}, "default": {}, "description": "Maps each value of `metadata_key` to an endpoint."},
     "when": {"type": "array", "items": {"type": "object", "properties": {
-        "if": {"type": "string", "description": "A boolean expression that is evaluated for each message (see docs/expressions.md)."},
+        "if": {"type": "string", "description": "A boolean expression that is evaluated for each message (see docs/components/expressions.md)."},
         "to": {"x-mqb-endpoint": "publisher", "description": "The endpoint that receives the message if this is the first condition that is true."}
       }, "required": ["if", "to"], "additionalProperties": false}, "default": [], "description": "Conditions that are evaluated in order. Each has an expression in `if` and an endpoint in `to`."},
     "default": {"x-mqb-endpoint": "publisher", "description": "The endpoint for messages that match no case or condition. If unset, such messages fail permanently."}

@@ -1,4 +1,4 @@
-// Reads and merges the responses to the control `tables` (docs/abi.md). A member of the wrong type counts as absent.
+// Reads and merges the responses to the control `tables` (docs/extend/plugin-abi.md). A member of the wrong type counts as absent.
 #pragma once
 
 #include <boost/json/value.hpp>

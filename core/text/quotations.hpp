@@ -1,4 +1,4 @@
-// Keeps the payload out of the log (docs/security.md#payloads-in-errors).
+// Keeps the payload out of the log (docs/operate/security.md#payloads-in-errors).
 //
 // The error of a failed message may quote its payload, whether a step, a plugin or a server wrote it. Where the error arises and the
 // message is at hand, its quotations get invisible marks. They are part of the text because the steps of plugins pass on only the text.

@@ -1,4 +1,4 @@
-// The whole API for applications that embed mqbridge, in one namespace. docs/embedding.md is its guide.
+// The whole API for applications that embed mqbridge, in one namespace. docs/extend/embedding.md is its guide.
 #pragma once
 
 #include "core/handlers/typed_handlers.hpp"

@@ -95,7 +95,7 @@ std::set<std::string> ask_running_host(const loaded_routes& loaded, const std::s
     return items;
 }
 
-// The first matching rule of `untried` (docs/surface.md). Empty if there is none.
+// The first matching rule of `untried` (docs/extend/plugin-surface.md). Empty if there is none.
 std::string reason_not_to_try(const core::endpoint_definition& input, const config::known_types& types) {
     const boost::json::value options = core::lenient::parse(input.config);
     for (const auto& rule : core::description_of(types.endpoints.find(input.type)).untried)

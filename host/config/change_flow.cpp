@@ -221,7 +221,7 @@ private:
                   "would write a captured delete like a row. " + own_remedy(*component) +
                       "To record each change with its operation, set format: debezium on the capture. To read the rows once, set "
                       "consume: snapshot there. To leave out deletes, add the step filter: " +
-                      without_deletes(keys.certain.front()) + " (see docs/deletions.md)");
+                      without_deletes(keys.certain.front()) + " (see docs/details/mirrors-in-detail.md#deletions)");
     }
 
     void plan_filter(core::middleware_definition& filter, const std::string& format, const unhandled_keys& keys) {
@@ -250,7 +250,7 @@ private:
         to_.error(component->at, component->path,
                   std::format("cannot judge a captured delete, which {}, or tell a reader that a row has stopped matching. To keep a "
                               "filtered copy, move the filter to the route that writes the copy. Otherwise test the operation too, as in "
-                              "{} (see docs/deletions.md)",
+                              "{} (see docs/details/mirrors-in-detail.md#deletions)",
                               obstacle, example));
     }
 

@@ -1,4 +1,5 @@
-// Follows captured changes from a route's input to its outputs, so that none loses its operation on the way (docs/deletions.md).
+// Follows captured changes from a route's input to its outputs, so that none loses its operation on the way
+// (docs/details/mirrors-in-detail.md#deletions).
 #pragma once
 
 #include "host/config/endpoint_planner.hpp"

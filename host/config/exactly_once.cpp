@@ -126,7 +126,8 @@ private:
         if (core::stamping_middleware(input, types_.middlewares) == nullptr &&
             !core::leaf_promises(input, core::consumer_side, core::gives_stamps, types_.endpoints))
             return name_of(input) + " gives messages no lasting position or id with these options" +
-                   requirements_of(input, core::consumer_side) + "; see docs/exactly-once.md, or declare an id with the step unique_id";
+                   requirements_of(input, core::consumer_side) +
+                   "; see docs/tasks/deliver-exactly-once.md, or declare an id with the step unique_id";
         if (const std::string defect = stamp_rule(input, types_.endpoints, "refuses"); !defect.empty())
             return name_of(input) + ' ' + defect;
         return of_middlewares(input, core::consumer_side, core::gives_stamps);
@@ -136,7 +137,7 @@ private:
         if (output.type != "switch" && output.type != "null" &&
             !core::leaf_promises(output, core::publisher_side, core::commits_stamps, types_.endpoints))
             return name_of(output) + " cannot write a message and its position or id in one transaction with these options" +
-                   requirements_of(output, core::publisher_side) + "; docs/exactly-once.md lists the outputs that can";
+                   requirements_of(output, core::publisher_side) + "; docs/tasks/deliver-exactly-once.md lists the outputs that can";
         if (output.type == "switch" && has_changing_condition(output))
             return name_of(output) +
                    " could send a redelivered message to another branch; remove the time or random value from its conditions";

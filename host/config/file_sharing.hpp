@@ -1,4 +1,4 @@
-// How closely the state server follows a route's part of the state directory (docs/state.md).
+// How closely the state server follows a route's part of the state directory (docs/operate/state.md).
 #pragma once
 
 #include <cstdint>

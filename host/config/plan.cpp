@@ -61,7 +61,7 @@ void warn_of_stale_values(const route_shape& route, const planned_ends& ends, co
     if (is_accepted || is_reported) return;
     to.warning(route.at, route.path,
                "an old value can overwrite a newer one: " + has.disorder +
-                   ". Use a remedy from docs/delivery.md#order, or write ordered: false if no key repeats");
+                   ". Use a remedy from docs/details/delivery-guarantees.md#order, or write ordered: false if no key repeats");
 }
 
 // An input that saves a position without acknowledging, as some cursors do, skips messages even if nothing fails.

@@ -9,7 +9,7 @@
 
 namespace mqb::config {
 
-// The texts of the rules of one kind that apply to these options. docs/abi.md lists the kinds.
+// The texts of the rules of one kind that apply to these options. docs/extend/plugin-abi.md lists the kinds.
 [[nodiscard]] std::vector<std::string> stamp_rules(std::string_view schema, std::string_view config, std::string_view kind,
                                                    core::side which);
 

@@ -1,4 +1,4 @@
-// The state that a route keeps between runs, and where it is (docs/state.md).
+// The state that a route keeps between runs, and where it is (docs/operate/state.md).
 #pragma once
 
 #include "core/route.hpp"

@@ -1,4 +1,4 @@
-// Adapts the expressions of a route to a source that has only text (docs/expressions.md#sources-that-have-only-text).
+// Adapts the expressions of a route to a source that has only text (docs/components/expressions.md#sources-that-have-only-text).
 #pragma once
 
 #include "core/expressions/program.hpp"

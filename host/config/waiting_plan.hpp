@@ -1,4 +1,4 @@
-// Decides where the messages of a route may spend a long backoff, and says why (docs/waiting-messages.md).
+// Decides where the messages of a route may spend a long backoff, and says why (docs/operate/waiting-messages.md).
 #pragma once
 
 #include "host/config/plan.hpp"

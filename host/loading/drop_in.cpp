@@ -126,7 +126,7 @@ std::string optional_plugin_hint(offer_kind kind, std::string_view type) {
     if (!is_bento && !is_debezium) return {};
     const std::string name{type};
     return "; it is an optional plugin: install the release archive mqbridge-plugin-" + name + ", or build it with `./dev plugin " + name +
-           "` (see docs/optional-plugins.md)";
+           "` (see docs/components/optional-plugins.md)";
 }
 
 }  // namespace mqb::loading

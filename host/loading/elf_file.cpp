@@ -134,7 +134,8 @@ std::string fault_in_symbol_table(const open_file& in, const Elf64_Shdr& table, 
         std::array<char, 101> name{};
         in.read(name.data(), name.size() - 1, names.sh_offset + symbol.st_name);
         return "exports the unique symbol " + readable(name.data()) +
-               ", which it would share with the loaded version; link it with the version script of docs/abi.md, or restart the host";
+               ", which it would share with the loaded version; link it with the version script of docs/extend/plugin-abi.md, or restart "
+               "the host";
     }
     return {};
 }

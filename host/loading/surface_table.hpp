@@ -1,4 +1,4 @@
-// Merges the optional table `mqb.surface` of a plugin into its schemas (docs/surface.md).
+// Merges the optional table `mqb.surface` of a plugin into its schemas (docs/extend/plugin-surface.md).
 #pragma once
 
 #include "host/loading/library.hpp"

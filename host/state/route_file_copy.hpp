@@ -10,7 +10,7 @@ namespace mqb::state {
 [[nodiscard]] std::string route_files_table(std::string_view route);
 
 // The table has one entry for each block of each file, under "PATH\0NUMBER", and an entry "\0" that outlives the last file.
-// Files that belong to one host are neither copied nor removed: see docs/state.md#files-of-plugins.
+// Files that belong to one host are neither copied nor removed: see docs/operate/state.md#files-of-plugins.
 // Threads: one at a time, which may block. Failures: those of the server, and `retry` for the file system.
 class route_file_copy {
 public:

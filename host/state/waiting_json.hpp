@@ -1,4 +1,4 @@
-// Waiting messages as JSON, in the shapes that scripts rely on (docs/waiting-messages.md).
+// Waiting messages as JSON, in the shapes that scripts rely on (docs/operate/waiting-messages.md).
 #pragma once
 
 #include "host/state/letter_json.hpp"

@@ -38,7 +38,7 @@ def write_tarball(target: Path, directory: Path, top: str) -> None:
 
 
 def write_plugin_archive(dist: Path, directory: Path, plugin: str, suffix: str) -> Path:
-    """Packs the directory in the layout of docs/plugin-archives.md, and writes the archive's checksum beside it."""
+    """Packs the directory in the layout of docs/operate/managing-plugins.md, and writes the archive's checksum beside it."""
     target = dist / f"mqbridge-plugin-{plugin}-{suffix}.tar.gz"
     write_tarball(target, directory, f"mqbridge-plugin-{plugin}")
     Path(f"{target}.sha256").write_text(f"{hashlib.sha256(target.read_bytes()).hexdigest()}  {target.name}\n")

@@ -1,4 +1,4 @@
-// Command mqbridge-bento runs one Bento component as a child of mqbridge. See docs/child-protocol.md.
+// Command mqbridge-bento runs one Bento component as a child of mqbridge. See docs/extend/child-protocol.md.
 package main
 
 import (

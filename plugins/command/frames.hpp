@@ -1,4 +1,4 @@
-// The requests and replies of docs/child-protocol.md as MessagePack.
+// The requests and replies of docs/extend/child-protocol.md as MessagePack.
 #pragma once
 
 #include "child.hpp"

@@ -1,4 +1,4 @@
-// A child that speaks docs/child-protocol.md.
+// A child that speaks docs/extend/child-protocol.md.
 #include "frames.hpp"
 #include "process.hpp"
 

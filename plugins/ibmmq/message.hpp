@@ -28,7 +28,7 @@ inline constexpr std::string_view message_id = "ibmmq.message_id", group_id = "i
                                   ccsid = "ibmmq.ccsid", encoding = "ibmmq.encoding", reply_manager = "ibmmq.reply_to_queue_manager",
                                   user = "ibmmq.user", application = "ibmmq.application", identity = "ibmmq.identity",
                                   origin = "ibmmq.origin";
-// The role of a message in a request/reply exchange, on any broker (docs/associations.md).
+// The role of a message in a request/reply exchange, on any broker (docs/components/associations.md).
 inline constexpr std::string_view role = "mqb.message_type";
 inline constexpr std::string_view jms_correlation_id = "ibmmq.property.jms.Cid";
 // CorrelId, if it was not derived from the JMSCorrelationID in `correlation_id`.

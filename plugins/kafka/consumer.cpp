@@ -22,7 +22,7 @@ consumer::consumer(const sdk::context& made, config with)
     if (!is_library_patched())
         host().warning("librdkafka ", rd_kafka_version_str(),
                        " lacks mqbridge's patches, so this input can skip or repeat records after a rebalance; use a release of mqbridge, "
-                       "or patch the library (see docs/installing.md)");
+                       "or patch the library (see docs/start/installing.md)");
     if (!config_.group && !config_.start) config_.start = "earliest";
     if (config_.mirror) mirror_.emplace(made, config_);
     if (sdk::must_give_stamps(made)) stamper_.emplace(config_);

@@ -54,7 +54,7 @@ void rewind_plan::apply(const client& consumer, rd_kafka_topic_partition_list_t&
         if (is_repaired_elsewhere || !starts_after(consumer, source, entry, offset)) continue;
         if (const std::int64_t first = first_offset(consumer, log); first > offset)
             throw sdk::bad_config("the output has lost the records of ", log.name(), " from offset ", offset,
-                                  ", and the partition now begins at offset ", first, "; see docs/exactly-once-logs.md");
+                                  ", and the partition now begins at offset ", first, "; see docs/details/exactly-once-in-detail.md");
         entry.offset = offset;
         source.given = offset;
         source.settled = offset;

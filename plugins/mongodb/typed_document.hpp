@@ -1,4 +1,4 @@
-// Converts the values of a document to the BSON types that match the types of its message (docs/types.md).
+// Converts the values of a document to the BSON types that match the types of its message (docs/details/types.md).
 #pragma once
 
 #include "document.hpp"

@@ -48,7 +48,7 @@ private:
         std::vector<span> spans;
     };
 
-    // See the trait takes_span_attributes in docs/abi.md.
+    // See the trait takes_span_attributes in docs/extend/plugin-abi.md.
     void take_attributes(sdk::settle_call& call) {
         call.all_ok();
         const auto batch = batches_.find(call.batch());

@@ -1,4 +1,4 @@
-// The endpoint disk_buffer: an embedded queue with limits of size and age (docs/disk-buffer.md).
+// The endpoint disk_buffer: an embedded queue with limits of size and age (docs/operate/disk-buffers.md).
 #pragma once
 
 #include "buffer_file.hpp"

@@ -1,4 +1,5 @@
-# Packs a plugin in the layout of docs/plugin-archives.md, and writes the archive's checksum beside it. mqb_add_plugin runs it with:
+# Packs a plugin in the layout of docs/operate/managing-plugins.md, and writes the archive's checksum beside it. mqb_add_plugin runs it
+# with:
 #   LIBRARY, BUNDLE, SEARCH_PATH   the built library, the names to bundle, and its INSTALL_RPATH
 #   INDEXER                        the command that writes an index
 #   SOURCE_DIR, OUTPUT_DIR         where README.md and LICENSE* are, and where the archive goes

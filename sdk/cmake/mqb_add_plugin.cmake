@@ -10,7 +10,7 @@
 # library that cannot be opened on the machine that builds it. NO_INSTALL: for plugins of tests.
 # SURFACE embeds the file that <mqb/sdk/surface.hpp> offers. STRICT makes a method that the SDK cannot call an error instead of a warning.
 # ARCHIVE adds the plugin to the target `archive`, which packs it with a page of its options, and with the libraries after BUNDLE.
-# OLDEST_HOST, by default the SDK's version, and TESTED go into the index. docs/plugin-archives.md describes these four.
+# OLDEST_HOST, by default the SDK's version, and TESTED go into the index. docs/operate/managing-plugins.md describes these four.
 include_guard(GLOBAL)
 
 set(MQB_SDK_CMAKE_DIR "${CMAKE_CURRENT_LIST_DIR}" CACHE INTERNAL "Where mqb_add_plugin finds its tools")

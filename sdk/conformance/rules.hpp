@@ -79,7 +79,7 @@ inline constexpr rule store{"store.h", "Each entry is atomic; its outcome is OK,
 
 inline constexpr rule event{"host.h",
                             "An event has a struct_size, and LANES_ENDING at least one lane and a token that is never used again."};
-inline constexpr rule many_lanes{"docs/abi.md", "A host takes up to 65536 lanes in one LANES_ENDING."};
+inline constexpr rule many_lanes{"docs/extend/plugin-abi.md", "A host takes up to 65536 lanes in one LANES_ENDING."};
 inline constexpr rule lanes_ending{"host.h", "LANES_ENDING is raised after the last receive that returns messages of these lanes."};
 inline constexpr rule lanes_served{"host.h", "After LANES_ENDED, the lanes of the token are released and settles on them return GONE."};
 

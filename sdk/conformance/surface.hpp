@@ -1,4 +1,5 @@
-// Applies what a factory's surface (docs/surface.md) says about its configuration, as far as that is possible without a route.
+// Applies what a factory's surface (docs/extend/plugin-surface.md) says about its configuration, as far as that is possible without a
+// route.
 #pragma once
 
 #include "subject.hpp"

@@ -1,4 +1,4 @@
-// The file NAME.plugin.json of a drop-in plugin (docs/drop-in-plugins.md).
+// The file NAME.plugin.json of a drop-in plugin (docs/extend/drop-in-plugins.md).
 #pragma once
 
 #include <boost/json/value.hpp>

@@ -132,7 +132,7 @@ void check_settings(const component& part, const json::object& target_schema) {
         for (const auto& setting : entry.second.settings) names.emplace_back(setting.key_c_str());
         for (const std::string& name : names)
             if (!known.contains(command_option(name)))
-                throw std::runtime_error("a role has the unknown setting \"" + name + "\"; see docs/drop-in-plugins.md");
+                throw std::runtime_error("a role has the unknown setting \"" + name + "\"; see docs/extend/drop-in-plugins.md");
     }
 }
 

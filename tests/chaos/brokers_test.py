@@ -167,7 +167,7 @@ class Chaos(routes.Case):
         print(f"\n{what}, MQB_SEED={SEED}: {missing} of {self.total} missing, {len(got) - len(firsts)} repeated, {disordered} out of order by key, "
               f"went on within {recovery:.1f} s", flush=True)
         self.assertEqual((missing, len(firsts)), (0, self.total))
-        # The bound of docs/delivery.md, for each fault and for the kill at the end.
+        # The bound of docs/details/delivery-guarantees.md, for each fault and for the kill at the end.
         window = 32 if "kafka" in self.route["output"] else 8
         in_flight = self.route["batch_size"] * (window + 2) + (UNCOMMITTED.get(self.server.type, 0) if "file" in self.route["output"] else 0)
         self.assertLessEqual(len(got) - len(firsts) - self.forgotten, (self.faults + 1) * in_flight, "repeats")

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs every row of docs/compatibility.md on the real program, and compares the page with the results.
+"""Runs every row of docs/migrate/from-mq-bridge.md on the real program, and compares the page with the results.
 
 The program is that of build/test, unless MQB_BINARY and MQB_TEST_PLUGINS say otherwise.
 """
@@ -10,7 +10,7 @@ import pathlib
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs/compatibility.md"
+PAGE = ROOT / "docs/migrate/from-mq-bridge.md"
 
 # The helpers of the end-to-end tests read these when they are imported.
 BUILD = os.environ.setdefault("MQB_TEST_BUILD", str(ROOT / "build/test"))

@@ -1,4 +1,4 @@
-"""page: the text of docs/compatibility.md, of rows and their results."""
+"""page: the text of docs/migrate/from-mq-bridge.md, of rows and their results."""
 import collections
 import pathlib
 

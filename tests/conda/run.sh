@@ -45,7 +45,7 @@ step_build() { with_tools cmake --build "$build" --parallel "$(nproc)"; }
 
 step_test() {
   local status=0 ctest=("$environment/bin/ctest" --test-dir "$build" --output-on-failure --no-tests=error -j "$((2 * $(nproc)))")
-  export JE_ARROW_MALLOC_CONF=background_thread:false # as docs/installing.md advises for this build of Arrow
+  export JE_ARROW_MALLOC_CONF=background_thread:false # as docs/start/installing.md advises for this build of Arrow
   "${ctest[@]}" -LE '^plugin\.(grpc|parquet|http|object_store|kafka)$' -E '^server\.' || status=$?
   "${ctest[@]}" -L '^plugin\.(grpc|parquet)$' || status=$?
   "${ctest[@]}" -R '^e2e\.kafka_library$' || status=$?

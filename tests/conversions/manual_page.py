@@ -1,10 +1,10 @@
-"""Writes docs/type-conversions.md from the table that conversions_test.py verifies."""
+"""Writes docs/details/types.md from the table that conversions_test.py verifies."""
 
 import pathlib
 
 from type_table import CREATED, EDGES, LACKED_EDGES, READ, VALUES
 
-PATH = pathlib.Path(__file__).resolve().parents[2] / "docs/type-conversions.md"
+PATH = pathlib.Path(__file__).resolve().parents[2] / "docs/details/types.md"
 
 
 def table(title, systems, rows):

@@ -1,4 +1,4 @@
-"""Help, completion, man pages and docs/command-line.md come from one tree of commands; each of them works."""
+"""Help, completion, man pages and docs/details/command-line.md come from one tree of commands; each of them works."""
 import os
 import pathlib
 import re
@@ -29,7 +29,7 @@ class Manual(bridge.Case):
     def test_the_page_is_up_to_date(self):
         text = PAGE.read_text()
         self.assertEqual(text.count(MARK), 1)
-        self.assertEqual(text.split(MARK)[1], self.reference, "mqbridge manual markdown has changed; put it into docs/command-line.md")
+        self.assertEqual(text.split(MARK)[1], self.reference, "mqbridge manual markdown has changed; put it into docs/details/command-line.md")
 
     def test_examples_of_the_page_run(self):
         self.write("orders.csv", "id;name\n1;a\n2;b\n")

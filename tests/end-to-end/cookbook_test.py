@@ -1,4 +1,4 @@
-"""Runs the recipes of docs/cookbook.md and the function table of docs/bento-and-vector.md."""
+"""Runs the recipes of docs/tasks/reshape-messages.md and the function table of docs/migrate/from-bento-and-vector.md."""
 
 import base64
 import json

@@ -1,4 +1,4 @@
-"""mqbridge eval: the commands of docs/expressions.md, exit codes and carets, and decimals against those of Python."""
+"""mqbridge eval: the commands of docs/components/expressions.md, exit codes and carets, and decimals against those of Python."""
 import decimal
 import json
 import os

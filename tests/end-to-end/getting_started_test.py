@@ -1,4 +1,4 @@
-"""Runs the parts of docs/getting-started.md that need no broker, as printed. tests/brokers/manual_pages_test.py runs all of it."""
+"""Runs the parts of docs/start/getting-started.md that need no broker, as printed. tests/brokers/manual_pages_test.py runs all of it."""
 import json
 import re
 
@@ -6,7 +6,7 @@ import bridge
 import page_runner
 from page_runner import ROOT, page_blocks
 
-PAGE = ROOT / "docs/getting-started.md"
+PAGE = ROOT / "docs/start/getting-started.md"
 LOCAL_PART, BRIDGE_PART = PAGE.read_text().split("\n## Bridge RabbitMQ to Kafka\n")
 
 

@@ -1,4 +1,4 @@
-"""The route in docs/security.md is valid, and its secrets are redacted as the page describes."""
+"""The route in docs/operate/security.md is valid, and its secrets are redacted as the page describes."""
 import base64
 import os
 import pathlib

@@ -1,4 +1,4 @@
-"""docs/operating.md and docs/dead-letters.md are run as written, and the table of variables is complete."""
+"""docs/operate/operating-a-host.md and docs/operate/dead-letters.md are run as written, and the table of variables is complete."""
 import os
 import pathlib
 import re
@@ -35,7 +35,7 @@ class Environment(unittest.TestCase):
     OTLP = re.compile(r'exporter_setting\("(\w+)"\)')
 
     def test_each_variable(self):
-        """The table of docs/operating.md has what the program and its plugins read, and nothing else."""
+        """The table of docs/operate/operating-a-host.md has what the program and its plugins read, and nothing else."""
         read = set()
         for room in ("host", "plugins", "sdk/include"):
             for file in (DOCS.parent / room).rglob("*.?pp"):

@@ -7,7 +7,7 @@ from pathlib import Path
 from oracle import evaluate_text
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = [path.read_text() for path in [ROOT / "docs/expressions.md", *sorted(ROOT.glob("docs/functions/*.md"))]]
+PAGES = [path.read_text() for path in [ROOT / "docs/components/expressions.md", *sorted(ROOT.glob("docs/functions/*.md"))]]
 PAYLOAD = re.search(r"```json\n(.*?)\n```", PAGES[0], flags=re.S)[1]
 BLOCKS = re.findall(r"```text\n(.*?)```", "\n".join(PAGES), flags=re.S)
 EDGE_CASES = """
@@ -43,7 +43,7 @@ def existing(names, form):
 class Manual(unittest.TestCase):
     def test_each_example_gives_its_result(self):
         self.assertGreater(len(EXAMPLES), 200)
-        self.assertIn(PAYLOAD, (ROOT / "docs/functions/README.md").read_text())
+        self.assertIn(PAYLOAD, (ROOT / "docs/components/functions/README.md").read_text())
         replies = evaluate_text([(expression, PAYLOAD) for expression, _ in EXAMPLES])
         for (expression, expected), reply in zip(EXAMPLES, replies, strict=True):
             with self.subTest(expression):

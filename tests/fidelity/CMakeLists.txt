@@ -1,4 +1,5 @@
-# fidelity: what each protocol's usual client receives from each other's. The tables of docs/fidelity.md come from the same rules.
+# fidelity: what each protocol's usual client receives from each other's. The tables of docs/components/what-crosses-between-protocols.md
+# come from the same rules.
 mqb_add_python_test(docs.fidelity fidelity/manual.py check)
 mqb_add_python_test(e2e.fidelity fidelity/matrix_test.py all_pairs PLUGINS amqp ibmmq kafka mongodb mqtt nats zeromq SHARED amqp kafka
     CONFIGURATIONS long)

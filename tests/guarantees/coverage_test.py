@@ -1,4 +1,4 @@
-"""Every bundled endpoint has an adapter, and the tables of docs/delivery.md agree with the adapters and with `check`."""
+"""Every bundled endpoint has an adapter, and the tables of docs/details/delivery-guarantees.md agree with the adapters and with `check`."""
 
 import importlib
 import json

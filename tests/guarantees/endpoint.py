@@ -43,7 +43,7 @@ class Endpoint:
 
     README.md lists the methods that a subclass adds."""
 
-    input_row = output_row = None  # its rows in docs/delivery.md; a side without one is not tested
+    input_row = output_row = None  # its rows in docs/details/delivery-guarantees.md; a side without one is not tested
     is_main = False  # runs the short faults by default, and not only with MQB_LONG
     is_durable = True  # messages outlive the bridge's process
     can_drain = True

@@ -49,7 +49,7 @@ def no_fault(cell):
     """The endpoint has the documented capabilities, and a stop in mid-flow neither loses nor repeats a message."""
     endpoint = cell.endpoint
     row = promise.documented_rows(cell.side)[getattr(endpoint, cell.side + "_row")]
-    cell.assertEqual(promise.capabilities(cell, cell.side, cell.config(), endpoint.is_durable), row, "docs/delivery.md")
+    cell.assertEqual(promise.capabilities(cell, cell.side, cell.config(), endpoint.is_durable), row, "docs/details/delivery-guarantees.md")
     begin(cell, input=limited(cell.source.input(), 500))
     if cell.promise.is_lossless and cell.source.can_drain:
         send_and_await_first(cell, 80)

@@ -1,4 +1,4 @@
-"""What `mqbridge check --json` promises for an endpoint, and what docs/delivery.md says about it."""
+"""What `mqbridge check --json` promises for an endpoint, and what docs/details/delivery-guarantees.md says about it."""
 
 import dataclasses
 import json
@@ -54,7 +54,7 @@ def capabilities(case, side, config, is_durable):
 
 def documented_rows(side):
     """The capability columns by configuration."""
-    page = (ROOT / "docs/delivery.md").read_text()
+    page = (ROOT / "docs/details/delivery-guarantees.md").read_text()
     section = page.split(f"\n### {side.title()}s\n")[1].split("\n#")[0]
     rows = [line.split(" | ") for line in section.splitlines() if line.startswith("| `")]
     return {row[0].strip("|` "): row[1:5] for row in rows}

@@ -62,7 +62,7 @@ class Components(web.Case):
             find_package(mqbridge-sdk REQUIRED COMPONENTS json payload)
             mqb_add_plugin(reverse SOURCES plugin.cpp LIBS mqb::payload)
         """
-        guide = (TREE / "docs/stateless-steps.md").read_text()
+        guide = (TREE / "docs/extend/writing-a-stateless-step.md").read_text()
         self.write("plugin.cpp", guide.partition("```cpp\n")[2].partition("```")[0])
         self.write("CMakeLists.txt", project)
         self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_CURL=ON")

@@ -258,7 +258,7 @@ class Brokers(Case):
                 self.assertEqual(self.received(source), readings(5))
 
     def test_the_documented_example_is_valid(self):
-        page = pathlib.Path(operations.TREE, "docs/disk-buffer.md").read_text()
+        page = pathlib.Path(operations.TREE, "docs/operate/disk-buffers.md").read_text()
         done = self.bridge("check", "--strict", self.write("routes.yaml", page.split("```yaml\n")[1].split("```")[0]))
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertIn("events_buffer", done.stdout)

@@ -1,4 +1,5 @@
-# replies: requests and replies with each broker's own clients at both ends. The routes come from the tables of docs/associations.md.
+# replies: requests and replies with each broker's own clients at both ends. The routes come from the tables of
+# docs/components/associations.md.
 set(brokers amqp amqp1 ibmmq kafka mqtt nats)
 mqb_add_python_test(e2e.reply_matrix replies/matrix_test.py PLUGINS association ${brokers} SHARED amqp amqp1 kafka CONFIGURATIONS long)
 

@@ -1,4 +1,4 @@
-"""Builds routes from the tables of docs/associations.md, so that the tests run what the manual says."""
+"""Builds routes from the tables of docs/components/associations.md, so that the tests run what the manual says."""
 
 import pathlib
 import re
@@ -6,7 +6,7 @@ import re
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGE = (ROOT / "docs/associations.md").read_text()
+PAGE = (ROOT / "docs/components/associations.md").read_text()
 STORE = "sqlite://index.db?table=prices"
 TO = '"${metadata:mqb.src.association_to}"'
 

@@ -12,7 +12,7 @@ import installed_sdk
 import servers
 
 TREE = pathlib.Path(__file__).resolve().parents[2]
-GUIDE = (TREE / "docs/writing-a-plugin.md").read_text()
+GUIDE = (TREE / "docs/extend/writing-a-plugin.md").read_text()
 GUIDE_PORT = "4730"
 
 

@@ -16,8 +16,8 @@ import bridge
 TREE = pathlib.Path(os.environ["MQB_TEST_DOCS"]).parent
 EXAMPLE = TREE / "examples/udp-plugin"
 INBOX = TREE / "examples/inbox-plugin"
-GUIDE = (TREE / "docs/writing-a-plugin.md").read_text()
-REFERENCE = (TREE / "docs/batch-interfaces.md").read_text()
+GUIDE = (TREE / "docs/extend/writing-a-plugin.md").read_text()
+REFERENCE = (TREE / "docs/extend/batch-interfaces.md").read_text()
 GEARMAN = TREE / "examples/gearman-plugin"
 UDP_PORT = "9514"
 
@@ -84,7 +84,7 @@ class Guides(bridge.Case):
             self.assertEqual("file consumer: at least once (not verified" in report, not redelivers, report)
 
     def test_the_broker_guide_quotes_its_sources(self):
-        page = (TREE / "docs/writing-a-broker-plugin.md").read_text()
+        page = (TREE / "docs/extend/writing-a-broker-plugin.md").read_text()
         quoted = quotations(page)
         self.assertEqual(len(quoted), len(re.findall(r"^```\w", page, re.M)))
         self.assertGreater(len(quoted), 5)

@@ -13,7 +13,7 @@ import installed_sdk
 import servers
 
 TEMPLATE_PORT = "7400"
-PAGES = [pathlib.Path(__file__).resolve().parents[2] / name for name in ("docs/writing-a-plugin.md", "sdk/lib/tcp/README.md")]
+PAGES = [pathlib.Path(__file__).resolve().parents[2] / name for name in ("docs/extend/writing-a-plugin.md", "sdk/lib/tcp/README.md")]
 
 # A second plugin, whose option `fault` selects a way of not reconnecting.
 FAULTS = {

@@ -1,4 +1,4 @@
-"""IBM's Java classes as the reference for JMS messages, headers, code pages, constants and structures. See docs/ibm-mq-testing.md.
+"""IBM's Java classes as the reference for JMS messages, headers, code pages, constants and structures. See docs/components/ibm-mq.md.
 
 A message is a dictionary of descriptor fields and `data`, as mqi.Program puts and gets it.
 """

@@ -1,4 +1,4 @@
-"""The generator of the tables in docs/performance.md and bench/README.md."""
+"""The generator of the tables in docs/details/performance.md and bench/README.md."""
 
 import json
 import pathlib
@@ -9,7 +9,7 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-PAGES = ("docs/performance.md", "bench/README.md")
+PAGES = ("docs/details/performance.md", "bench/README.md")
 
 
 def line(table, work, rounds, machine="2 cores", **more):

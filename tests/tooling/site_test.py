@@ -64,7 +64,7 @@ class Site(bridge.Case):
         self.write("host/a.cpp", "\n// See docs/gone.md.\n")
         errors = broken_citations(self.folder)
         self.assertIn("host/a.cpp:2: docs/gone.md is not in the repository", errors)
-        self.assertIn("docs/abi.md must exist, because released programs cite it", errors)
+        self.assertIn("docs/extend/plugin-abi.md must exist, because released programs cite it", errors)
 
     def test_tables_have_durations_and_mark_defaults_that_depend_on_the_route(self):
         table = block(bridge.BINARY, "file")

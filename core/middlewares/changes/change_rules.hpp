@@ -18,7 +18,8 @@ namespace mqb::core {
 inline constexpr std::string_view change_format_key = "x-mqb-changes";
 
 inline constexpr std::string_view shared_table_remedy =
-    "Join the conditions in one filter, or divide the rows by the output's key or by metadata (see docs/deletions.md)";
+    "Join the conditions in one filter, or divide the rows by the output's key or by metadata (see "
+    "docs/details/mirrors-in-detail.md#deletions)";
 
 // Threads: one.
 class change_rules {

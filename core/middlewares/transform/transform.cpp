@@ -483,7 +483,7 @@ std::string_view transform_factory::schema() const noexcept {
         "additionalProperties": false
       }
     },
-    "expression": {"type": "string", "description": "An expression whose result becomes the new payload. See docs/expressions.md."},
+    "expression": {"type": "string", "description": "An expression whose result becomes the new payload. See docs/components/expressions.md."},
     "expression_file": {"type": "string", "description": "The path of a file that contains the expression. It cannot be combined with `expression`."},
     "format": {"type": "string", "enum": ["json", "text", "bytes"], "default": "json", "description": "How the result of `expression` is written. `text` writes a string without quotes or escapes. `bytes` also accepts data that is not UTF-8."},
     "metadata": {"type": "object", "additionalProperties": {"type": ["string", "null"]}, "description": "The metadata keys to set, each with an expression that reads the incoming message. A null result removes the key."},

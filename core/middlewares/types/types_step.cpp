@@ -60,7 +60,7 @@ std::string_view types_factory::schema() const noexcept {
     "summary": "Declares the types of payload fields for typed outputs.",
     "examples": [{"options": {"total": "decimal(18,2)", "paid_at": "timestamp(ms) as ms"}}]
   },
-  "description": "Declares the types of payload fields. Each key is a field or a dotted path, and each value a type as in docs/types.md. Other fields keep their types, and the payload does not change.",
+  "description": "Declares the types of payload fields. Each key is a field or a dotted path, and each value a type as in docs/details/types.md. Other fields keep their types, and the payload does not change.",
   "additionalProperties": {}
 })json";
 }

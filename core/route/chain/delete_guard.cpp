@@ -35,7 +35,7 @@ private:
         if (!is_hidden_delete(outgoing)) return {};
         return {.refusal =
                     "this output would write a captured delete or truncate like a row; use one that applies deletes or keeps metadata, set "
-                    "format: debezium on the capture, or test the operation in a filter (see docs/deletions.md)"};
+                    "format: debezium on the capture, or test the operation in a filter (see docs/details/mirrors-in-detail.md#deletions)"};
     }
 
     const std::vector<std::string> keys_;

@@ -1,4 +1,4 @@
-// What identifies a step between runs, so that editing the other steps leaves it its directory (docs/state.md#the-state-of-steps).
+// What identifies a step between runs, so that editing the other steps leaves it its directory (docs/operate/state.md#the-state-of-steps).
 #pragma once
 
 #include "core/route.hpp"

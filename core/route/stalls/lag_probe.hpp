@@ -22,7 +22,7 @@ inline bool has_allowed_values(const boost::json::value& options, const boost::j
     });
 }
 
-// Applies the first matching rule of `early_lag` (docs/surface.md). Empty if there is none.
+// Applies the first matching rule of `early_lag` (docs/extend/plugin-surface.md). Empty if there is none.
 inline std::optional<endpoint_definition> lag_probe_of(const route_definition& route, promises of_input,
                                                        const CustomEndpointFactory& types) {
     if (route.drain || route.connect_only || route.requires_exactly_once) return std::nullopt;

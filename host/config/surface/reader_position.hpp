@@ -1,4 +1,4 @@
-// The name under which an input keeps its position, as a `position` rule states it (docs/surface.md).
+// The name under which an input keeps its position, as a `position` rule states it (docs/extend/plugin-surface.md).
 #pragma once
 
 #include "host/config/position.hpp"

@@ -1,4 +1,5 @@
-// How a component appears in route files: its rules, its examples, and the common names of a released plugin (docs/surface.md).
+// How a component appears in route files: its rules, its examples, and the common names of a released plugin
+// (docs/extend/plugin-surface.md).
 #pragma once
 
 #include "core/expressions/program.hpp"

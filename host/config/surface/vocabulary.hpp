@@ -1,4 +1,4 @@
-// The common names that every schema gets from the names of its own options (docs/surface.md).
+// The common names that every schema gets from the names of its own options (docs/extend/plugin-surface.md).
 #pragma once
 
 #include "host/config/surface/surface.hpp"

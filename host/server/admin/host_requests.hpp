@@ -3,7 +3,8 @@
 // A request is a JSON object: {"do": "status"}, {"do": "pause" | "resume", "route": NAME} or {"do": "replay", "route": NAME, "filter": {…},
 // "mode": "checked" | "forced" | "unchanged"} with a filter as
 // the source of dead letters takes it. The answer to status is that of status_json; to the others {}, or for a replay, when it has
-// ended, what the summary says of its route. {"error": TEXT}: refused. docs/abi.md lists the other requests, which the admin plugin uses too.
+// ended, what the summary says of its route. {"error": TEXT}: refused. docs/extend/plugin-abi.md lists the other requests, which the admin
+// plugin uses too.
 #pragma once
 
 #include "host/server/admin/letter_queries.hpp"

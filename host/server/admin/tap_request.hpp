@@ -13,7 +13,7 @@ namespace mqb::host::admin {
 
 inline constexpr std::size_t max_tap_messages = 100, max_tap_bytes = 64 << 10;
 
-// docs/abi.md describes the members.
+// docs/extend/plugin-abi.md describes the members.
 struct tap_request {
     std::string at, show, when;
     std::size_t count = 0, max_bytes = 0;

@@ -13,7 +13,7 @@ namespace mqb::host {
 
 namespace {
 
-// The cost model. docs/tuning.md states these values.
+// The cost model. docs/operate/tuning.md states these values.
 namespace memory_cost {
 constexpr std::uint64_t mebibyte = 1U << 20U;
 constexpr std::uint64_t host_process = 32 * mebibyte;

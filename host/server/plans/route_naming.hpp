@@ -1,4 +1,4 @@
-// Names the routes whose files give them no name (docs/routes.md#a-route-without-a-name).
+// Names the routes whose files give them no name (docs/components/route-files.md#a-route-without-a-name).
 #pragma once
 
 #include "host/config/route_set.hpp"

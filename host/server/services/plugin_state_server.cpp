@@ -140,7 +140,7 @@ core::result<std::unique_ptr<state_service>> find_state_service(std::string_view
     if (!parts.has_scheme)
         return core::failure{core::status::bad_config,
                              "needs the url of a server, as SCHEME://HOST/DATABASE; for a local directory, use state_dir instead"};
-    const std::string refusal = fmt::format("no plugin offers a state server for {}://; see docs/state.md", parts.scheme);
+    const std::string refusal = fmt::format("no plugin offers a state server for {}://; see docs/operate/state.md", parts.scheme);
     const auto store = plugins.find_store(parts.scheme);
     if (!store) return core::failure{core::status::bad_config, fmt::format("{} ({})", refusal, store.error().text)};
     const std::string id = MQB_STATE_SERVER_ID_PREFIX + std::string{parts.scheme};

@@ -1,4 +1,4 @@
-// Warns of a disk buffer that the routes no longer name although it holds messages (docs/disk-buffer.md).
+// Warns of a disk buffer that the routes no longer name although it holds messages (docs/operate/disk-buffers.md).
 #pragma once
 
 #include "host/config/plan.hpp"

@@ -1,4 +1,4 @@
-// Notices when a change to the route files, or a new release, would abandon a saved position (docs/checkpoints.md).
+// Notices when a change to the route files, or a new release, would abandon a saved position (docs/operate/checkpoints.md).
 #pragma once
 
 #include "core/route.hpp"
@@ -12,7 +12,7 @@
 
 namespace mqb::host {
 
-// Why the route must not start, to follow its name. Empty if it may: see docs/state.md#routes-of-earlier-releases.
+// Why the route must not start, to follow its name. Empty if it may: see docs/operate/state.md#routes-of-earlier-releases.
 [[nodiscard]] std::string earlier_release_refusal(const config::planned_route& route, const state::route_origins& origins);
 // Adds an error for each such route, for a command that connects without opening the state directory.
 void refuse_routes_of_earlier_releases(loaded_routes& loaded, const std::filesystem::path& state_dir);

@@ -1,4 +1,4 @@
-// Notices state that has vanished, has no route, or is not where the routes will look for it (docs/state.md).
+// Notices state that has vanished, has no route, or is not where the routes will look for it (docs/operate/state.md).
 #pragma once
 
 #include "host/server/plans/loaded_routes.hpp"

@@ -1,4 +1,4 @@
-// Refuses an edit by which a step would lose its state, or get that of another step (docs/state.md#the-state-of-steps).
+// Refuses an edit by which a step would lose its state, or get that of another step (docs/operate/state.md#the-state-of-steps).
 #pragma once
 
 #include "host/server/plans/loaded_routes.hpp"

@@ -1,4 +1,5 @@
-// Answers a search of the journal, for `mqbridge trace` and for the host request `trace`. docs/trace.md describes the JSON.
+// Answers a search of the journal, for `mqbridge trace` and for the host request `trace`. docs/operate/tracing-a-message.md describes the
+// JSON.
 #pragma once
 
 #include "host/runtime/scrubber.hpp"

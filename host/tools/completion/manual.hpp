@@ -1,4 +1,4 @@
-// manual: the commands as man pages and as the reference part of docs/command-line.md.
+// manual: the commands as man pages and as the reference part of docs/details/command-line.md.
 #pragma once
 
 #include "host/tools/common/command_tree.hpp"

@@ -1,4 +1,4 @@
-// markdown: the reference of all commands, as it stands in docs/command-line.md.
+// markdown: the reference of all commands, as it stands in docs/details/command-line.md.
 #include "host/tools/completion/manual.hpp"
 
 namespace mqb::host {

@@ -7,7 +7,7 @@
 
 namespace mqb::host {
 
-// Contains secrets. docs/command-line.md describes the members.
+// Contains secrets. docs/details/command-line.md describes the members.
 [[nodiscard]] boost::json::value resolved_options(const loaded_routes& loaded);
 
 }  // namespace mqb::host

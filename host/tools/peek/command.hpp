@@ -1,4 +1,4 @@
-// `mqbridge peek URI`: prints the messages of a source and leaves them there (docs/peek.md).
+// `mqbridge peek URI`: prints the messages of a source and leaves them there (docs/operate/peeking-at-a-source.md).
 #pragma once
 
 #include "host/runtime/type_lookup.hpp"

@@ -1,4 +1,4 @@
-// Applies the `peek` rules of an input's surface (docs/surface.md) to its planned options.
+// Applies the `peek` rules of an input's surface (docs/extend/plugin-surface.md) to its planned options.
 #pragma once
 
 #include "core/route.hpp"

@@ -49,10 +49,12 @@ std::string why_no_mirror(const config::planned_route& route) {
     if (!route.broken.empty()) return start + route.broken;
     if (!is_capture_route(route))
         return start + "its input (" + definition.input.type +
-               ") is not a change capture that can compare its tables, and no such capture in these files feeds it (see docs/verify.md)";
+               ") is not a change capture that can compare its tables, and no such capture in these files feeds it (see "
+               "docs/tasks/mirror-a-database.md#verify-a-mirror)";
     if (route.has_mirror_output) return start + "its mirror is inside " + definition.output.type + "; give the mirror a route of its own";
     return start + "its output (" + definition.output.type +
-           ") is not a mirror that can compare its tables, and no selected route loads one from it (see docs/verify.md)";
+           ") is not a mirror that can compare its tables, and no selected route loads one from it (see "
+           "docs/tasks/mirror-a-database.md#verify-a-mirror)";
 }
 
 std::vector<const config::planned_route*> routes_named(const std::string& name, const loaded_routes& loaded) {

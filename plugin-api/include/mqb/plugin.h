@@ -113,7 +113,7 @@ typedef struct mqb_factory {
     uint32_t sides;
     uint32_t reserved;
     mqb_text name;    /* the key in a route file: [a-z][a-z0-9_]* */
-    mqb_text schema;  /* JSON Schema of the configuration; docs/abi.md lists the keywords and extensions */
+    mqb_text schema;  /* JSON Schema of the configuration; docs/extend/plugin-abi.md lists the keywords and extensions */
     /* [any] Pure: no I/O, no state, nothing of the host. BAD_CONFIG with `explain`: this configuration makes no sense.
        Null: promises nothing; a middleware keeps what the inner side promises. */
     mqb_status (*promises)(mqb_promise *promise);

@@ -1,7 +1,7 @@
 /* status.h: the words of the plugin ABI, its rules for threads, ownership and growth, and the status classes.
 
    Read in this order: status.h, message.h, metadata.h, call.h, consumer.h, publisher.h, store.h, host.h, plugin.h.
-   Everything is C11 and C++11, plain data and function pointers; docs/abi.md explains it to an author.
+   Everything is C11 and C++11, plain data and function pointers; docs/extend/plugin-abi.md explains it to an author.
 
    THREAD WORDS. Every function of this ABI carries one.
      [any]     from any thread, also two at once.

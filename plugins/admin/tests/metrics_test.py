@@ -44,7 +44,7 @@ class Metrics(operations.Case):
     def test_the_manual_the_rules_and_the_dashboard_name_real_metrics(self):
         self.serve_mixed_outcomes()
         exposed = set(re.findall(r"# TYPE (\w+)", self.get("/metrics").text))
-        self.assertEqual(set(re.findall(r"`(mqbridge_\w+)", (TREE / "docs/monitoring.md").read_text())), exposed)
+        self.assertEqual(set(re.findall(r"`(mqbridge_\w+)", (TREE / "docs/operate/monitoring.md").read_text())), exposed)
         for name in ("alerts.yml", "dashboard.json"):
             self.assertLessEqual(set(re.findall(r"mqbridge_\w+", (MONITORING / name).read_text().replace("_bucket", ""))), exposed)
 

@@ -1,4 +1,4 @@
-// The sections of a message, and the names of their parts in metadata (docs/jms.md).
+// The sections of a message, and the names of their parts in metadata (docs/components/jms-messages.md).
 #pragma once
 
 #include "encode.hpp"

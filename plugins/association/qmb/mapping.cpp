@@ -1,4 +1,5 @@
-// The header mapping of the MessageQ queue message bridge (docs/messageq-bridge.md). Only the fields that it names cross over.
+// The header mapping of the MessageQ queue message bridge (docs/migrate/from-the-messageq-bridge.md). Only the fields that it names cross
+// over.
 #include "../mapping.hpp"
 
 #include <mqb/base/hex.hpp>

@@ -122,7 +122,8 @@ void writer::advance(mirrored_table& table, stream_position position) {
     if (progress.positions.size() < 2 || !table.subject().record.is_announced) return;
     if (progress.positions.size() > partitions || context_.item.change().action == operation::truncate)
         context_.follower.doubt(table.subject(),
-                                "its changes come through several partitions, which keep no order; see docs/mirror-through-kafka.md");
+                                "its changes come through several partitions, which keep no order; see "
+                                "docs/tasks/mirror-a-database.md#mirror-a-database-through-kafka");
 }
 
 bool writer::apply(mirrored_table& table) {

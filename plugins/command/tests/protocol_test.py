@@ -35,7 +35,7 @@ class Protocol(routes.Case):
         return "\n".join(letter["error"] for letter in self.dead_letters(running))
 
     def test_the_example_of_the_manual(self):
-        page = (pathlib.Path(__file__).resolve().parents[3] / "docs/child-protocol.md").read_text()
+        page = (pathlib.Path(__file__).resolve().parents[3] / "docs/extend/child-protocol.md").read_text()
         self.write("upper.py", page.split("```python\n")[1].split("```")[0])
         self.drain(self.append(["a", "b"]), file("out"), steps=[{"command": {"run": [sys.executable, "upper.py"], "protocol": 1}}])
         self.assertEqual(self.lines(), ["A", "B"])

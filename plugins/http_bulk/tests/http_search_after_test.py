@@ -1,4 +1,4 @@
-"""The http input on OpenSearch's search_after, as docs/web-apis.md configures it."""
+"""The http input on OpenSearch's search_after, as docs/tasks/read-a-web-api.md configures it."""
 
 import bridge
 import listings

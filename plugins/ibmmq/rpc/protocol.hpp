@@ -1,4 +1,4 @@
-// The JSON requests and answers of the RPC server (docs/ibm-mq-rpc.md).
+// The JSON requests and answers of the RPC server (docs/components/ibm-mq.md#rpc-access-to-ibm-mq).
 #pragma once
 
 #include "reply_address.hpp"

@@ -1,4 +1,4 @@
-// The mapping between JSON parameters and XML documents (docs/ibm-mq-rpc.md). Errors are thrown as rejected.
+// The mapping between JSON parameters and XML documents (docs/components/ibm-mq.md#rpc-access-to-ibm-mq). Errors are thrown as rejected.
 #pragma once
 
 #include <mqb/sdk/json.hpp>

@@ -1,4 +1,4 @@
-"""Compares our MQI declarations, the queue manager and the ibmmq plugin with IBM's Java classes. See docs/ibm-mq-testing.md."""
+"""Compares our MQI declarations, the queue manager and the ibmmq plugin with IBM's Java classes. See docs/components/ibm-mq.md."""
 import ast
 import base64
 import concurrent.futures
@@ -284,7 +284,7 @@ class Plugin(JmsCase):
 def documented_differences():
     """From the manual: for each CCSID, the characters of Java's table that are read as others."""
     differences = {}
-    for pages, points in re.findall(r"^\| ([\d, ]+) \| (U\+.*?) \|", (ROOT / "docs/ibm-mq-code-pages.md").read_text(), re.M):
+    for pages, points in re.findall(r"^\| ([\d, ]+) \| (U\+.*?) \|", (ROOT / "docs/components/ibm-mq.md").read_text(), re.M):
         spans = re.findall(r"U\+(\w+)(?: to U\+(\w+))?", points)
         characters = {chr(point) for first, last in spans for point in range(int(first, 16), int(last or first, 16) + 1)}
         differences |= dict.fromkeys(map(int, pages.split(",")), characters)

@@ -37,7 +37,8 @@ namespace {
 
 constexpr std::string_view single_partition_advice =
     "give the capture `repair: true`, and its Kafka output one new topic and `key_metadata: cdc.schema`. "
-    "Give this output `repair: true` and `trust_topic_order: true`, and run `mqbridge snapshot`; see docs/mirror-through-kafka.md";
+    "Give this output `repair: true` and `trust_topic_order: true`, and run `mqbridge snapshot`; see "
+    "docs/tasks/mirror-a-database.md#mirror-a-database-through-kafka";
 
 std::optional<std::int64_t> record_number(const outgoing& item, std::string_view key) {
     const auto entry = item.message.metadata().get(key);

@@ -120,8 +120,9 @@ std::string direction_refusal(connection& target, const table_id& table, std::st
                          broker::quoted(original.route),
                          ", so the two URLs are probably swapped. If so, drop any replication slot that this ",
                          "route has created. To reverse the direction on purpose, ",
-                         "first cut that route over (docs/verify.md#cut-over). If that is impossible, run DELETE FROM ", mirror_table_name,
-                         " WHERE route = '", original.route, "' in the source; the target then loses the changes that the mirror lacks");
+                         "first cut that route over (docs/tasks/mirror-a-database.md#cut-over). If that is impossible, run DELETE FROM ",
+                         mirror_table_name, " WHERE route = '", original.route,
+                         "' in the source; the target then loses the changes that the mirror lacks");
     }
     return {};
 }

@@ -1,4 +1,4 @@
-"""Compares our records with Debezium's. Each allowance here is listed under "Differences" in docs/debezium.md."""
+"""Compares our records with Debezium's. Each allowance here is listed under "Differences" in docs/migrate/from-debezium.md."""
 
 import json
 import lzma

@@ -41,7 +41,7 @@ class Guide(Case):
         self.source = self.enterContext(source_type())
         urls = {"SOURCE_URL": self.source.url(), "TARGET_URL": self.target.url(), "KAFKA_URL": self.kafka.url()}
         self.enterContext(mock.patch.dict(os.environ, urls))
-        page = (servers.HERE / "../../docs/mirror-through-kafka.md").read_text()
+        page = (servers.HERE / "../../docs/tasks/mirror-a-database.md").read_text()
         pair = re.search(r"```yaml\n(.*?)```", page, re.S)[1].replace("shop-changes", self.name)
         self.pair = pair.replace("postgres_cdc", f"{self.source.dialect}_cdc").replace("  load:", f"  {self.name}:")
         self.write("mirror.yaml", self.pair)

@@ -237,7 +237,7 @@ class Guide(routes.Case):
         self.assertEqual(target.sql("SELECT * FROM orders ORDER BY id"), [(1, 10), (3, 20)])
 
     def test_both_route_files_mirror_a_table(self):
-        page = (servers.HERE / "../../docs/mirror-a-database.md").read_text()
+        page = (servers.HERE / "../../docs/tasks/mirror-a-database.md").read_text()
         route_file, mysql_input = re.findall(r"```yaml\n(.*?)```", page, re.S)
         self.follow(Postgres, route_file)
         self.follow(MySql, re.sub(r"    input:.*(?=    output:)", mysql_input, route_file, flags=re.S))

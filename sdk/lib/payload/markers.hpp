@@ -1,4 +1,4 @@
-// How a step passes on a marker, by which a capture tells a mirror about a whole table (docs/verify.md#steps).
+// How a step passes on a marker, by which a capture tells a mirror about a whole table (docs/tasks/mirror-a-database.md#steps).
 #pragma once
 
 #include "payload/expanding_consumer.hpp"

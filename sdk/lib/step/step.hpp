@@ -1,4 +1,4 @@
-// The base of a step that handles one message at a time, on an input or an output. docs/writing-a-plugin.md is its guide.
+// The base of a step that handles one message at a time, on an input or an output. docs/extend/writing-a-plugin.md is its guide.
 #pragma once
 
 #include "step/consumer.hpp"

@@ -11,7 +11,7 @@
 namespace mqb::support {
 
 // The value of `checkpoint_store`: a string that the plugin interprets, or an empty object where the host provides a store.
-// Its schema has the keyword x-mqb-checkpoint-store (docs/abi.md).
+// Its schema has the keyword x-mqb-checkpoint-store (docs/extend/plugin-abi.md).
 using checkpoint_option = std::optional<sdk::json_value>;
 
 inline bool is_host_store(const checkpoint_option& option) noexcept { return option && option->is(sdk::json_kind::object); }

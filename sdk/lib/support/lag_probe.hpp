@@ -1,4 +1,4 @@
-// Recognizes the second instance of an input, which only reports the lag: see `early_lag` in docs/surface.md.
+// Recognizes the second instance of an input, which only reports the lag: see `early_lag` in docs/extend/plugin-surface.md.
 #pragma once
 
 #include <mqb/sdk/context.hpp>

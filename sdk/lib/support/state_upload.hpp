@@ -1,4 +1,4 @@
-// Waits until the state server has the files of an instance directory. The protocol is in docs/state.md#files-of-plugins.
+// Waits until the state server has the files of an instance directory. The protocol is in docs/operate/state.md#files-of-plugins.
 #pragma once
 
 #include <mqb/sdk/status.hpp>

@@ -1,4 +1,4 @@
-// The rule that tells a failing message from an outage. docs/dead-letters.md states it for users.
+// The rule that tells a failing message from an outage. docs/operate/dead-letters.md states it for users.
 #pragma once
 
 #include <cstdint>

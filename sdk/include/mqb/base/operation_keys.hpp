@@ -1,4 +1,4 @@
-// The metadata that names the operation of a captured change (docs/deletions.md).
+// The metadata that names the operation of a captured change (docs/details/mirrors-in-detail.md#deletions).
 #pragma once
 
 #include <array>

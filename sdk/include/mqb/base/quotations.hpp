@@ -1,4 +1,4 @@
-// Keeps the payload out of the log (docs/security.md#payloads-in-errors).
+// Keeps the payload out of the log (docs/operate/security.md#payloads-in-errors).
 //
 // The error of a failed message may quote its payload, whether a step, a plugin or a server wrote it. Where the message is at hand, the
 // quotations get invisible marks. The host's log hides what is marked, and dead letters show it.

@@ -33,14 +33,14 @@ public:
     // The output keeps no metadata.
     [[nodiscard]] constexpr about payload_only() const { return rule(R"({"side":"output","fact":"payload_only"})"); }
 
-    // Any rule of docs/surface.md, as a JSON object.
+    // Any rule of docs/extend/plugin-surface.md, as a JSON object.
     [[nodiscard]] constexpr about rule(std::string_view json) const {
         about copy = *this;
         copy.rules_.at(copy.rule_count_++) = json;
         return copy;
     }
 
-    // Another key of docs/surface.md, such as `peek`, with its value in JSON.
+    // Another key of docs/extend/plugin-surface.md, such as `peek`, with its value in JSON.
     [[nodiscard]] constexpr about with(std::string_view key, std::string_view json) const {
         about copy = *this;
         copy.keys_.at(copy.key_count_++) = {.name = key, .json = json};

@@ -136,7 +136,7 @@ struct option : option_traits {
 
     // A route without a name must set the option.
     constexpr option by_default_route_name() const { return by_default_expression("route.name"); }
-    // A default that the host computes from the route and the other options: docs/surface.md#rules.
+    // A default that the host computes from the route and the other options: docs/extend/plugin-surface.md#rules.
     constexpr option by_default_expression(std::string_view expression) const {
         return with([&](option& o) { o.default_expression = expression; });
     }
@@ -234,11 +234,11 @@ struct option : option_traits {
     constexpr option or_list() const {
         return with([](option& o) { o.takes_list = true; });
     }
-    // The option's part in the address of the endpoint, by which the host finds cycles: x-mqb-address in docs/abi.md.
+    // The option's part in the address of the endpoint, by which the host finds cycles: x-mqb-address in docs/extend/plugin-abi.md.
     constexpr option address(std::string_view role) const {
         return with([&](option& o) { o.address_role = role; });
     }
-    // Conditions under which `check` warns about the option, as a JSON array: x-mqb-warnings in docs/abi.md.
+    // Conditions under which `check` warns about the option, as a JSON array: x-mqb-warnings in docs/extend/plugin-abi.md.
     constexpr option warns(std::string_view rules) const {
         return with([&](option& o) { o.warning_rules = rules; });
     }

@@ -25,7 +25,7 @@
 //   x-mqb-endpoint        "consumer" | "publisher": the value is a nested endpoint, in the form that the host defines
 //   x-mqb-store           true: the value is a nested store
 //   x-mqb-sides           ["consumer"] | ["publisher"]: the other side does not have this option
-//   x-mqb-separators, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-surface: see docs/abi.md
+//   x-mqb-separators, x-mqb-address, x-mqb-warnings, x-mqb-suggested, x-mqb-secret-files, x-mqb-surface: see docs/extend/plugin-abi.md
 // An option of a json_value has whatever its author wrote with schema(). The value null means that the option is not given; it
 // is an error where the option is required.
 #pragma once

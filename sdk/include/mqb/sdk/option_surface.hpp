@@ -1,4 +1,4 @@
-// option_surface: writes the keyword x-mqb-surface (docs/surface.md) from the options and the `about` of a configuration.
+// option_surface: writes the keyword x-mqb-surface (docs/extend/plugin-surface.md) from the options and the `about` of a configuration.
 #pragma once
 
 #include <mqb/sdk/option.hpp>

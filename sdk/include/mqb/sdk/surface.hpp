@@ -1,4 +1,4 @@
-// Offers the file that mqb_add_plugin embeds with SURFACE, for a plugin with many rules (docs/surface.md).
+// Offers the file that mqb_add_plugin embeds with SURFACE, for a plugin with many rules (docs/extend/plugin-surface.md).
 // <mqb/sdk.hpp> does not include this header.
 //
 //   MQB_PLUGIN("name", "1.0.0", "MIT", offer, …, mqb::sdk::offer_surface);

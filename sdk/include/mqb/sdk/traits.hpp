@@ -1,4 +1,4 @@
-// traits: tells the host what an offered component does (docs/abi.md#traits). <mqb/sdk.hpp> does not include this header.
+// traits: tells the host what an offered component does (docs/extend/plugin-abi.md#traits). <mqb/sdk.hpp> does not include this header.
 //
 //   using offer = with_traits<offer_middleware<"chunks", config, my_consumer>, R"({"splits": true})">;
 #pragma once

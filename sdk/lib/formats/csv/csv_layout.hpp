@@ -1,4 +1,4 @@
-// Finds the line ends, the separator and the header of a CSV file, by the rules in docs/formats.md.
+// Finds the line ends, the separator and the header of a CSV file, by the rules in docs/components/formats.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-/* exits: a table that any plugin may offer, to see and change what the endpoint ibmmq puts and gets. docs/ibm-mq.md. */
+/* exits: a table that any plugin may offer, to see and change what the endpoint ibmmq puts and gets. docs/components/ibm-mq.md. */
 #ifndef MQB_IBMMQ_EXITS_H
 #define MQB_IBMMQ_EXITS_H
 #include "constants.h"

@@ -1,4 +1,4 @@
-// What an association and the endpoints on its two sides tell each other (docs/associations.md).
+// What an association and the endpoints on its two sides tell each other (docs/components/associations.md).
 // No input takes keys under `mqb.src.` from a sender, and no output publishes them. Threads: all [any].
 #pragma once
 

@@ -1,5 +1,5 @@
 // endpoint: what consumers and publishers of a broker have in common: one thread that owns the connection and waits for it and for the
-// host at once. So heartbeats, confirmations and rebalances are served whatever the route does. docs/writing-a-broker-plugin.md.
+// host at once. So heartbeats, confirmations and rebalances are served whatever the route does. docs/extend/writing-a-broker-plugin.md.
 #pragma once
 
 #include <mqb/sdk/activity.hpp>

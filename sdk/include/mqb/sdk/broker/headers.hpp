@@ -1,4 +1,4 @@
-// headers: the rules by which the headers of any broker become metadata, and back (docs/brokers.md).
+// headers: the rules by which the headers of any broker become metadata, and back (docs/components/brokers.md).
 #pragma once
 
 #include <mqb/sdk/batch.hpp>

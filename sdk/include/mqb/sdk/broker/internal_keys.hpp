@@ -1,4 +1,5 @@
-// The metadata keys that describe a transport or a step, and that no application has sent as a header (docs/headers.md).
+// The metadata keys that describe a transport or a step, and that no application has sent as a header
+// (docs/components/headers-keys-and-ids.md).
 #pragma once
 
 #include <mqb/sdk/broker/values.hpp>

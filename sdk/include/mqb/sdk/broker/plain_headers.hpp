@@ -1,4 +1,5 @@
-// The option `plain_headers`: a receiver gets the sender's headers and id, and none of the bridge's own metadata (docs/headers.md).
+// The option `plain_headers`: a receiver gets the sender's headers and id, and none of the bridge's own metadata
+// (docs/components/headers-keys-and-ids.md).
 #pragma once
 
 #include <mqb/sdk/broker/headers.hpp>
