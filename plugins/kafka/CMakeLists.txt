@@ -60,8 +60,8 @@ if(COMMAND mqb_add_test)
 endif()
 
 mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws mqb::support SQLite3::SQLite3
-    SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp consumer_group.cpp gap_tracker.cpp group_lag.cpp
-            connection_error.cpp consumer_direct.cpp membership.cpp permissions.cpp topic_selection.cpp
+    SOURCES admin.cpp assignment.cpp client.cpp config.cpp consumer.cpp gap_tracker.cpp group_lag.cpp
+            connection_error.cpp membership.cpp permissions.cpp topic_selection.cpp
             plugin.cpp publisher.cpp record.cpp reply_headers.cpp transaction.cpp transaction_cycle.cpp
             mirror/first_start.cpp mirror/group_admin.cpp mirror/group_sync.cpp mirror/group_translator.cpp mirror/offset_map.cpp
             mirror/input.cpp mirror/link.cpp mirror/mirrormaker.cpp mirror/output.cpp mirror/settings.cpp mirror/topic_admin.cpp
@@ -70,6 +70,7 @@ mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws mqb::suppor
             stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
             stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp offset_marks.cpp rewind_plan.cpp
             partition_ends.cpp fetch_limits.cpp replaced_topics.cpp retention.cpp source_retention.cpp
+            readers/direct_reader.cpp readers/group_reader.cpp
             writers/ordered_pipeline.cpp writers/ordered_writer.cpp writers/partition_gate.cpp writers/plain_writer.cpp
             writers/stamped_writer.cpp writers/topic_producer.cpp writers/transactional_writer.cpp)
 

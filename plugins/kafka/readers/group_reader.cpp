@@ -1,8 +1,8 @@
 // consumer_group: what a consumer says to its group: commits, rebalances, leaving.
-#include "consumer.hpp"
+#include "../consumer.hpp"
 
-#include "admin.hpp"
-#include "permissions.hpp"
+#include "../admin.hpp"
+#include "../permissions.hpp"
 
 #include <bit>
 

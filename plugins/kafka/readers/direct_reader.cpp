@@ -1,5 +1,5 @@
 // consumer_direct: an input without a group finds and reads its partitions itself, so that it needs no permission on a group.
-#include "consumer.hpp"
+#include "../consumer.hpp"
 
 namespace mqb::kafka {
 
