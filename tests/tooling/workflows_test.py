@@ -3,6 +3,7 @@
 import hashlib
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 
@@ -18,7 +19,9 @@ class Workflows(bridge.Case):
         shutil.copytree(TREE / ".ci", self.folder / ".ci")
         (self.folder / "sdk/include/mqb/sdk").mkdir(parents=True)
         self.write("sdk/include/mqb/sdk/version.hpp", '#define MQB_SDK_VERSION "1.2.3"\n')
-        self.write("CHANGELOG.md", "# Changelog\n## 1.2.30\nlater\n## 1.2.3\n### Added\nnew\n## 1.2.2\nold\n")
+        (self.folder / "changelog").mkdir()
+        self.write("changelog/1.2.30.md", "# 1.2.30\nlater\n")
+        self.write("changelog/1.2.3.md", "# 1.2.3\n## Added\n[new](../docs/a.md#b), [more](../docs/c.md)\n")
         self.write("gh", '#!/bin/sh\necho "$*" >arguments\ncat >notes\n').chmod(0o755)
         (self.folder / "build/dist").mkdir(parents=True)
 
@@ -49,8 +52,15 @@ class Workflows(bridge.Case):
     def test_a_tag_needs_the_version_and_release_notes(self):
         for tag in ("v1.2.30", "v1.2", "1.2.3", "v1.2.3-rc1", "v*", ""):
             self.assertIn("Tag v1.2.3", self.command("check-tag", tag, code=1))
-        self.write("CHANGELOG.md", "## 1.2.2\nold\n")
-        self.assertIn("no section '## 1.2.3'", self.command("check-tag", "v1.2.3", code=1))
+        notes = self.write("changelog/1.2.3.md", "# 1.2.3\n\n")
+        self.assertIn("changelog/1.2.3.md is missing or has only a title", self.command("check-tag", "v1.2.3", code=1))
+        notes.unlink()
+        self.assertIn("changelog/1.2.3.md is missing or has only a title", self.command("check-tag", "v1.2.3", code=1))
+
+    def test_the_index_of_the_changelog_lists_every_release(self):
+        listed = re.findall(r"^\| \[.+?\]\(changelog/(.+?)\)", (TREE / "CHANGELOG.md").read_text(), flags=re.M)
+        self.assertIn("0.1.0.md", listed)
+        self.assertCountEqual(listed, [page.name for page in (TREE / "changelog").iterdir()])
 
     def test_only_a_complete_and_unaltered_release_is_published(self):
         self.add_release("x86_64")
@@ -61,7 +71,7 @@ class Workflows(bridge.Case):
         self.add_release("aarch64")
         self.command("publish", "v1.2.3")
         self.assertRegex((self.folder / "arguments").read_text(), r"^release create v1.2.3 .* -( build/dist/\S+){4}$")
-        self.assertEqual((self.folder / "notes").read_text(), "### Added\nnew\n")
+        self.assertEqual((self.folder / "notes").read_text(), "## Added\n[new](docs/a.md#b), [more](docs/c.md)\n")
 
     def test_a_copy_works_and_overwrites_nothing(self):
         copy = self.folder.with_suffix(".copy")
