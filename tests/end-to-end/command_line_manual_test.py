@@ -1,4 +1,5 @@
 """Help, completion, man pages and docs/details/command-line.md come from one tree of commands; each of them works."""
+import collections
 import os
 import pathlib
 import re
@@ -7,8 +8,24 @@ import subprocess
 
 import bridge
 
-PAGE = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "command-line.md"
+PAGE = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "details/command-line.md"
 MARK = "<!-- what follows is printed by: mqbridge manual markdown -->\n"
+SHARED_HEADING = "\n## Shared options\n"
+
+
+def option_rows(text):
+    """The name and the meaning of each option in the tables of a text."""
+    return re.findall(r"^\| `(?:-\w, )?(--[a-z0-9-]+)[^`]*` \| (.*) \|$", text, flags=re.M)
+
+
+def split_scope(meaning):
+    """The commands to which a row of the shared options is limited, and its description."""
+    scoped = re.fullmatch(r"In (`.+?`): (.*)", meaning)
+    return (re.findall(r"`(.+?)`", scoped[1]), scoped[2]) if scoped else ([], meaning)
+
+
+def shared_names(section):
+    return set(re.findall(r"`(--[a-z0-9-]+)`", "".join(re.findall(r"^\[Shared options\].*", section, flags=re.M))))
 
 
 class Manual(bridge.Case):
@@ -16,10 +33,14 @@ class Manual(bridge.Case):
         super().setUp()
         self.reference = self.bridge("manual", "markdown").stdout
 
+    def sections(self):
+        """The words of every command, and its section of the reference."""
+        parts = re.split(r"^### mqbridge ?", self.reference.partition(SHARED_HEADING)[0], flags=re.M)[1:]
+        return dict(part.split("\n", 1) for part in parts)
+
     def commands(self):
         """The words of every command, and the names of its options."""
-        parts = re.split(r"^### mqbridge ?", self.reference, flags=re.M)[1:]
-        return {part.split("\n", 1)[0]: set(re.findall(r"^\| `(?:-\w, )?(--[a-z0-9-]+)", part, flags=re.M)) for part in parts}
+        return {words: {name for name, _ in option_rows(text)} | shared_names(text) for words, text in self.sections().items()}
 
     def script(self, shell):
         done = self.bridge("completion", shell)
@@ -29,7 +50,24 @@ class Manual(bridge.Case):
     def test_the_page_is_up_to_date(self):
         text = PAGE.read_text()
         self.assertEqual(text.count(MARK), 1)
-        self.assertEqual(text.split(MARK)[1], self.reference, "mqbridge manual markdown has changed; put it into docs/details/command-line.md")
+        self.assertEqual(text.split(MARK)[1], self.reference, "put the output of mqbridge manual markdown into the page")
+
+    def test_no_description_of_an_option_is_repeated(self):
+        counts = collections.Counter((name, split_scope(meaning)[1]) for name, meaning in option_rows(self.reference))
+        self.assertIn("--env-file", {name for name, _ in counts})
+        self.assertEqual([option for option, count in counts.items() if count > 1], [])
+
+    def test_each_shared_option_of_a_command_has_one_row_that_agrees_with_its_help(self):
+        rows = [(name, *split_scope(meaning)) for name, meaning in option_rows(self.reference.partition(SHARED_HEADING)[2])]
+        names_by_command = {words: names for words, text in self.sections().items() if (names := shared_names(text))}
+        self.assertLessEqual({"--env-file", "--route", "--state-dir"}, names_by_command["dlq list"])
+        for words, names in names_by_command.items():
+            help_text = " ".join(self.bridge(*words.split(), "--help").stdout.split())
+            for option in names:
+                with self.subTest(command=words, option=option):
+                    found = [text for name, scope, text in rows if name == option and (not scope or words in scope)]
+                    self.assertEqual(len(found), 1, found)
+                    self.assertIn(found[0].partition(": `")[0], help_text)  # without the choices, which the help lists elsewhere
 
     def test_examples_of_the_page_run(self):
         self.write("orders.csv", "id;name\n1;a\n2;b\n")
