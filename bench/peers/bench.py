@@ -1,7 +1,7 @@
 """Runs mqbridge beside mq-bridge and Bento, interleaved and with every output verified, and prints the figures of each row.
 
-By default it measures the table of docs/details/performance.md, which also has the bare client libraries. An option that selects rows can be
-repeated. Each row is appended to the file MQB_BENCH_RESULTS as soon as it ends, and replaces an earlier one in the report.
+By default it measures the table of docs/details/performance.md, which also has the bare client libraries. An option that selects rows
+can be repeated. Each row is appended to the file MQB_BENCH_RESULTS as soon as it ends, and replaces an earlier one in the report.
 """
 
 import argparse

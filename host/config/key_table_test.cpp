@@ -40,7 +40,7 @@ void rows(const schema& of, const std::string& prefix, std::set<std::string>& in
 }  // namespace
 
 TEST_CASE("the page about route files lists every key of a route, as it is") {
-    std::ifstream page{MQB_DOCS "/routes.md"};
+    std::ifstream page{MQB_DOCS "/components/route-files.md"};
     REQUIRE(page.is_open());
     std::set<std::string> expected, found;
     rows(route_schema(), "", expected);

@@ -13,7 +13,7 @@ endfunction()
 mqb_embed_folder(starter_files "${PROJECT_SOURCE_DIR}/sdk/template")
 mqb_embed_folder(network_starter_files "${PROJECT_SOURCE_DIR}/sdk/template-network")
 mqb_embed_folder(python_starter_files "${PROJECT_SOURCE_DIR}/sdk/template-python")
-mqb_embed_folder(function_manual "${PROJECT_SOURCE_DIR}/docs/functions")
+mqb_embed_folder(function_manual "${PROJECT_SOURCE_DIR}/docs/components/functions")
 add_library(mqb_embedded_files STATIC
     "${CMAKE_CURRENT_BINARY_DIR}/function_manual.cpp"
     "${CMAKE_CURRENT_BINARY_DIR}/network_starter_files.cpp"

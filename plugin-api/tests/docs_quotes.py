@@ -10,8 +10,16 @@ import re
 import sys
 import textwrap
 
-PAGES = ["README.md", "docs/extend/plugin-abi.md", "docs/extend/writing-a-plugin.md", "docs/extend/architecture.md", "docs/extend/handlers.md", "plugins/memory/README.md",
-         "docs/extend/writing-a-format.md", "docs/extend/batch-interfaces.md"]
+PAGES = [
+    "README.md",
+    "docs/extend/plugin-abi.md",
+    "docs/extend/writing-a-plugin.md",
+    "docs/extend/architecture.md",
+    "docs/extend/handlers.md",
+    "plugins/memory/README.md",
+    "docs/extend/writing-a-format.md",
+    "docs/extend/batch-interfaces.md",
+]
 CODE = {"c", "cpp", "cmake", "json"}
 
 root = pathlib.Path(sys.argv[1])

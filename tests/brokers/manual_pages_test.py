@@ -58,7 +58,7 @@ class Pages(page_runner.Case):
         self.follow(page)
         if path.name == "getting-started.md":
             self.assert_quiet_bridge()
-        elif path.name == "testing.md":
+        elif path.name == "test-a-route.md":
             self.assertIn("1 passed, 0 failed", self.printed_by("mqbridge test"))
 
     def assert_quiet_bridge(self):

@@ -19,7 +19,7 @@ def table_of(selector):
 
 class Docs(bridge.Case):
     def test_tables_of_stores_and_plugins(self):
-        self.assert_tables("stores.md", "embedded://", "memory://", "mongodb://")
+        self.assert_tables("components/stores.md", "embedded://", "memory://", "mongodb://")
         for name in ("otel", "split", "json_schema", "compression", "encryption", "pack", "dir_spool", "memory"):
             self.assert_tables(f"../plugins/{name}/README.md", name)
         self.assert_tables("../plugins/pack/README.md", "unpack")
@@ -32,11 +32,11 @@ class Docs(bridge.Case):
         self.assert_tables("../plugins/file/README.md", "file", "file.csv", "file.rolling", "file.encryption")
 
     def test_associations_and_rpc(self):
-        for page, example in (("associations.md", "rabbitmq-kafka.yaml"), ("ibm-mq-rpc.md", "rpc.yaml")):
-            self.assertIn((DOCS / "../examples/associations" / example).read_text(), (DOCS / page).read_text())
+        for page, example in (("associations.md", "rabbitmq-kafka.yaml"), ("ibm-mq.md", "rpc.yaml")):
+            self.assertIn((DOCS / "../examples/associations" / example).read_text(), (DOCS / "components" / page).read_text())
 
     def test_each_endpoint_made_of_endpoints_has_its_table(self):
-        text = (DOCS / "structural.md").read_text()
+        text = (DOCS / "components/structural-endpoints.md").read_text()
         for name in ("switch", "fanout", "request", "response", "reader", "fanin", "sequence", "stream_buffer"):
             with self.subTest(name):
                 section = re.search(rf"(?m)^## {name}\n(.*?)(?=^## |\Z)", text, flags=re.S | re.M)[1]
@@ -45,7 +45,7 @@ class Docs(bridge.Case):
                 self.assertEqual(rows, table_of(name) if "properties" in said["schema"] else [])
 
     def test_each_middleware_that_is_built_in_has_its_table(self):
-        text = (DOCS / "middleware.md").read_text()
+        text = (DOCS / "components/steps.md").read_text()
         no_plugins = bridge.environment() | {"MQB_PLUGIN_PATH": "/nowhere"}
         schema = subprocess.run([bridge.BINARY, "schema"], cwd=self.folder, env=no_plugins, capture_output=True, text=True, timeout=bridge.PATIENCE)
         built_in = set(re.findall(r'"(?:input|output)-middleware-(\w+)":', schema.stdout))

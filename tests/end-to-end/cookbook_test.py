@@ -11,8 +11,8 @@ import uuid
 import bridge
 
 DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
-COOKBOOK = (DOCS / "cookbook.md").read_text()
-EQUIVALENTS = (DOCS / "bento-and-vector.md").read_text()
+COOKBOOK = (DOCS / "tasks/reshape-messages.md").read_text()
+EQUIVALENTS = (DOCS / "migrate/from-bento-and-vector.md").read_text()
 RECIPES = dict(section.split("\n", 1) for section in COOKBOOK.split("\n### ")[1:])
 CASES = {
     "Remove and rename fields": "T01",

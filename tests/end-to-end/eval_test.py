@@ -9,7 +9,7 @@ import subprocess
 
 import bridge
 
-PAGE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "expressions.md").read_text()
+PAGE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "components/expressions.md").read_text()
 
 
 class Eval(bridge.Case):

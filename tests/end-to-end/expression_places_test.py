@@ -93,7 +93,7 @@ class Tools(bridge.Case):
         self.assertIn('lower("ÀB") => "àb"', self.bridge("describe", "lower").stdout)
         self.assertRegex(self.bridge("describe", "filter").stdout, r"(?s)^filter: step.*describe function:filter")
         self.assertIn('did you mean "lower"', self.bridge("describe", "function:lowr").stderr)
-        for page in pathlib.Path(os.environ["MQB_TEST_DOCS"], "functions").iterdir():
+        for page in pathlib.Path(os.environ["MQB_TEST_DOCS"], "components/functions").iterdir():
             example = re.search(r"^(\w+)\(.* => .*", page.read_text(), flags=re.M)
             self.assertTrue(json.loads(self.bridge("describe", f"function:{example[1]}", "--json").stdout)["examples"], example[0])
 

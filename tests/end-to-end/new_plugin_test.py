@@ -28,7 +28,7 @@ class NewPlugin(bridge.Case):
 
     def test_each_template_builds_conforms_and_runs_as_documented(self):
         self.call("cmake", "--install", bridge.BUILD, "--prefix", self.folder / "prefix")
-        guide = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "writing-a-plugin.md"
+        guide = pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "extend/writing-a-plugin.md"
         report = self.follow(guide, "## Generate a plugin", self.folder)
         self.assertTrue(report.endswith("first line\nsecond line\n"), report)
         self.assertRegex(report, r"(?m)^pass +pulsar/free_unsettled ")

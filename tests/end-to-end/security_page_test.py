@@ -6,7 +6,7 @@ import re
 
 import bridge
 
-PAGE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "security.md").read_text()
+PAGE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "operate/security.md").read_text()
 PASSWORD = "correct-horse"
 KEY = base64.b64encode(bytes(range(32))).decode()
 

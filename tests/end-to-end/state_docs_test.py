@@ -14,10 +14,10 @@ ROWS = "id,note\n1,short\n2," + "long " * 60 + "\n3,short\n"
 
 class Operating(page_runner.Case):
     def test_the_page(self):
-        self.assertGreater(self.run_page("operating.md"), 15)
+        self.assertGreater(self.run_page("operate/operating-a-host.md"), 15)
 
     def test_the_dead_letters_page(self):
-        self.assertGreater(self.run_page("dead-letters.md"), 8)
+        self.assertGreater(self.run_page("operate/dead-letters.md"), 8)
 
     def run_page(self, page):
         """Returns the number of commands."""
@@ -42,7 +42,7 @@ class Environment(unittest.TestCase):
                 if not file.name.endswith("_test.cpp"):
                     read |= set(self.READ.findall(file.read_text()))
                     read |= {"OTEL_EXPORTER_OTLP_" + name for name in self.OTLP.findall(file.read_text())}
-        section = (DOCS / "operating.md").read_text().split("\n## Environment\n")[1].split("\n## ")[0]
+        section = (DOCS / "operate/operating-a-host.md").read_text().split("\n## Environment\n")[1].split("\n## ")[0]
         told = {name for row in re.findall(r"^\| (`.*?) \|.*$", section, re.M) for name in re.findall(r"`([A-Z_]+)`", row)}
         told |= set(re.findall(r"`(MQB_[A-Z_]+)`", section))
         self.assertGreater(len(read), 8)

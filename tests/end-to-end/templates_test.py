@@ -10,7 +10,7 @@ import unittest.mock
 import bridge
 
 GOLDEN = pathlib.Path(os.environ["MQB_TEST_GOLDEN"])
-PAGE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "templates.md").read_text()
+PAGE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "components/templates.md").read_text()
 ORDERS = [b'{"id":1,"name":"Ada","country":"DE","amount":150}', b'{"id":2,"name":"B\\"o","country":"FR","amount":60}', b'{"id":3,"country":"US","amount":20.50}']
 
 

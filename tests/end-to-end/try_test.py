@@ -7,7 +7,7 @@ import subprocess
 
 import bridge
 
-PAGE = pathlib.Path(os.environ["MQB_TEST_DOCS"], "debugging.md").read_text()
+PAGE = pathlib.Path(os.environ["MQB_TEST_DOCS"], "start/developing-a-mapping.md").read_text()
 LOOKUP = {"name": "customer", "lookup": {"from": {"service": {}}, "into": "customer"}}
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from oracle import evaluate_text
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = [path.read_text() for path in [ROOT / "docs/components/expressions.md", *sorted(ROOT.glob("docs/functions/*.md"))]]
+PAGES = [path.read_text() for path in [ROOT / "docs/components/expressions.md", *sorted(ROOT.glob("docs/components/functions/*.md"))]]
 PAYLOAD = re.search(r"```json\n(.*?)\n```", PAGES[0], flags=re.S)[1]
 BLOCKS = re.findall(r"```text\n(.*?)```", "\n".join(PAGES), flags=re.S)
 EDGE_CASES = """

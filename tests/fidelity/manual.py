@@ -1,4 +1,7 @@
-"""manual.py check|write: generates the tables of docs/components/what-crosses-between-protocols.md from the rules that matrix_test.py verifies."""
+"""Generates the tables of docs/components/what-crosses-between-protocols.md from the rules that matrix_test.py verifies.
+
+usage: manual.py check|write
+"""
 
 import difflib
 import pathlib

@@ -1,5 +1,6 @@
-"""What each protocol can send, and what its receiver must get. The rules follow the protocols' limits and docs/components/headers-keys-and-ids.md.
+"""What each protocol can send, and what its receiver must get.
 
+The rules follow the protocols' limits and docs/components/headers-keys-and-ids.md.
 A header rule takes a name and its values, and returns the headers that arrive. Each value that it omits must be counted."""
 
 import base64

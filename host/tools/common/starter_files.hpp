@@ -17,7 +17,7 @@ struct starter_file {
 [[nodiscard]] std::span<const starter_file> network_starter_files();
 // Those of sdk/template-python.
 [[nodiscard]] std::span<const starter_file> python_starter_files();
-// Those of docs/functions.
+// Those of docs/components/functions.
 [[nodiscard]] std::span<const starter_file> function_manual();
 
 }  // namespace mqb::host

@@ -68,7 +68,7 @@ void add_paragraphs(std::string_view block, const std::string& name, function_no
 
 function_notes notes_in(const starter_file& page, const std::string& name) {
     function_notes notes;
-    notes.page = "docs/functions/" + std::string{page.path};
+    notes.page = "docs/components/functions/" + std::string{page.path};
     std::string_view paragraph;
     for (std::string_view rest = page.text; !rest.empty();) {
         const std::string_view block = base::trim(take_until(rest, "\n\n"));

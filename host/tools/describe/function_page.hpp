@@ -1,4 +1,4 @@
-// Describes a function of the expression language with the parts of docs/functions that concern it.
+// Describes a function of the expression language with the parts of docs/components/functions that concern it.
 #pragma once
 
 #include <string>

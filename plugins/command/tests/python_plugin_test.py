@@ -13,7 +13,7 @@ from unittest import mock
 
 import bridge
 
-GUIDE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "writing-a-python-plugin.md").read_text()
+GUIDE = (pathlib.Path(os.environ["MQB_TEST_DOCS"]) / "extend/writing-a-python-plugin.md").read_text()
 
 
 def blocks(language):

@@ -19,7 +19,7 @@ def line_of(place, path, mistake, _peer):
         return s.command("check", name, *DIALECT), s.command("run", name, *DIALECT)
 
     row = Row(name, observe, ((2, Like(finding_of(name))), (2, at_its_place)))
-    return Line(f"[{name}](../tests/golden/bad/{name}):{numbers}", f"`{path}`: {mistake}" if key else mistake, row)
+    return Line(f"[{name}](../../tests/golden/bad/{name}):{numbers}", f"`{path}`: {mistake}" if key else mistake, row)
 
 
 INDEX = next(block for block in (GOLDEN / "bad/INDEX.md").read_text().split("\n\n") if block.startswith("|"))

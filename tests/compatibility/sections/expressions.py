@@ -54,7 +54,7 @@ ROWS = [
     row({'extract("a1b2","([0-9]).*([0-9])")': '["1b2","1","2"]'}),
     row({"`v=${a}`": '"v=7"'}, begins="v=${a}"),
     row({"0.1 + 0.2": "0.3"}),
-    row({"1 / 3": "0." + "3" * 28}, differs="28 digits, because numbers are [decimals](decisions/0019-decimals-of-our-own.md)"),
+    row({"1 / 3": "0." + "3" * 28}, differs="28 digits, because numbers are [decimals](../decisions/0019-decimals-of-our-own.md)"),
     row({"1/0": error("division by zero")}, differs="an error"),
     row({'a == "7"': "false", "t == 5": "false"}),
     row(dict.fromkeys(["t > 4", '"a" < "b"', '1 < "2"'], error("only two numbers, two strings or two dates can be ordered")) | {'"a" < "b"': "true"},

@@ -120,7 +120,7 @@ def line_of(name):
         return said(*s.command("check", name, *DIALECT)), look(s.golden(name)) if is_run else None
 
     row = Row(name, observe, (expected_of(name), written), DIFFERS.get(number, ""), ", ".join(sorted(MISSING.get(name, []))))
-    return Line(f"[{name}](../tests/golden/{name})", "checked and run" if is_run else "checked", row)
+    return Line(f"[{name}](../../tests/golden/{name})", "checked and run" if is_run else "checked", row)
 
 
 NOTE = ("mq-bridge loads each of these files. The test runs those that need no server and asserts their output. For files 12 and 25, "
