@@ -42,7 +42,8 @@ class Guide(Case):
         urls = {"SOURCE_URL": self.source.url(), "TARGET_URL": self.target.url(), "KAFKA_URL": self.kafka.url()}
         self.enterContext(mock.patch.dict(os.environ, urls))
         page = (servers.HERE / "../../docs/tasks/mirror-a-database.md").read_text()
-        pair = re.search(r"```yaml\n(.*?)```", page, re.S)[1].replace("shop-changes", self.name)
+        section = page.partition("\n## Mirror a database through Kafka\n")[2]
+        pair = re.search(r"```yaml\n(.*?)```", section, re.S)[1].replace("shop-changes", self.name)
         self.pair = pair.replace("postgres_cdc", f"{self.source.dialect}_cdc").replace("  load:", f"  {self.name}:")
         self.write("mirror.yaml", self.pair)
         self.source.sql(*FAMILY, "CREATE TABLE unused (id INT PRIMARY KEY)", "CREATE TABLE t (id INT PRIMARY KEY, a INT)")

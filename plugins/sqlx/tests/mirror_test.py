@@ -238,7 +238,7 @@ class Guide(routes.Case):
 
     def test_both_route_files_mirror_a_table(self):
         page = (servers.HERE / "../../docs/tasks/mirror-a-database.md").read_text()
-        route_file, mysql_input = re.findall(r"```yaml\n(.*?)```", page, re.S)
+        route_file, mysql_input = re.findall(r"```yaml\n(.*?)```", page.partition("\n## What is copied\n")[0], re.S)
         self.follow(Postgres, route_file)
         self.follow(MySql, re.sub(r"    input:.*(?=    output:)", mysql_input, route_file, flags=re.S))
 
