@@ -13,26 +13,23 @@ from pathlib import Path
 from check_links import broken_links
 from citations import broken_citations
 from component_reference import component_pages, metadata_page
-from page_blocks import ROOT, listed_pages, manual_pages
+from contents import contents_errors
+from page_blocks import CONTENTS, ROOT, listed_pages, manual_pages, parts_of
 from site_pages import Manual, convert
 
-CONTENTS = "docs/README.md"
-
-
-def navigation_entries(text: str) -> list[dict[str, str]]:
-    return [{title: path} for path, title in listed_pages(text).items()]
+ENDPOINTS = "docs/components/endpoints.md"
 
 
 def navigation(pages: dict[str, str]) -> list[object]:
-    parts = {part.partition("\n")[0]: part for part in pages[CONTENTS].split("\n## ")[1:]}
-    parts["Components"] += "\n" + pages["docs/components/endpoints.md"]
-    sections = {title: navigation_entries(text) for title, text in parts.items()}
+    parts = {title: dict(listed_pages(text, CONTENTS)) for title, text in parts_of(pages[CONTENTS]).items()}
+    parts["Components"] |= listed_pages(pages[ENDPOINTS], ENDPOINTS)
+    sections = {part: [{title: str(path)} for path, title in listed.items()] for part, listed in parts.items()}
     sections["Components"] += [{"All components": "reference/index.md"}, {"Metadata keys": "reference/metadata.md"}]
     return [{"Home": "README.md"}, {"Contents": CONTENTS}, *({title: entries} for title, entries in sections.items())]
 
 
 def linked_manual() -> Manual:
-    """Collects the written pages, with the errors of all links to them."""
+    """Collects the written pages, with the errors of the index and of all links to them."""
     manual = Manual(ROOT, {})
     manual.add("README.md")
     for page in manual_pages():
@@ -41,7 +38,7 @@ def linked_manual() -> Manual:
     for pattern in ("*.md", "docs/**/*.md", "plugins/**/README.md"):
         for page in sorted(ROOT.glob(pattern)):
             manual.add(str(page.relative_to(ROOT)))
-    manual.errors += broken_citations(ROOT)
+    manual.errors += contents_errors(ROOT) + broken_citations(ROOT)
     return manual
 
 

@@ -106,7 +106,7 @@ def metadata_page(pages: dict[str, str]) -> str:
     """Indexes the first column of metadata tables, a plugin's own keys in its metadata section, and every `mqb.` key."""
     links: dict[str, list[str]] = {}
     for path, text in sorted(pages.items()):
-        if not re.fullmatch(r"docs/[^/]+\.md|plugins/.*README\.md", path):
+        if not re.fullmatch(r"docs/(?!decisions/).+\.md|plugins/.*README\.md", path):
             continue
         tables = re.findall(r"^\| Metadata \|.*?(?:\n\n|\Z)|^## Metadata\n.*?(?=^#|\Z)", text, re.M | re.S)
         cells = " ".join(re.findall(r"^\|([^|]*)", "\n".join(tables), re.M))

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
+CONTENTS = "docs/README.md"
 BLOCK_OR_COMMENT = re.compile(
     r"^ *(?P<fence>`{3,})(?P<language>\w*)\n(?P<body>.*?)^ *(?P=fence)$|^ *<!-- (?P<comment>[a-z][^\n]*) -->$", re.M | re.S
 )
@@ -87,11 +88,16 @@ def manual_pages() -> list[Path]:
     return sorted(page for page in pages if not {"decisions", "tests"} & set(page.relative_to(ROOT).parts))
 
 
-def listed_pages(text: str) -> dict[str, str]:
-    """Returns the paths that start the table rows of a page in docs/, with their titles."""
-    return {os.path.normpath(f"docs/{path}"): title for title, path in re.findall(r"^\| \[`?(.+?)`?\]\(([^)#]+)", text, re.M)}
+def listed_pages(text: str, page: str) -> list[tuple[Path, str]]:
+    """Returns the links that start the table rows in a text of this page, as paths in the repository with their link texts."""
+    links = re.findall(r"^\| \[`?(.+?)`?\]\(([^)#]+)", text, re.M)
+    return [(Path(os.path.normpath(Path(page).parent / path)), title) for title, path in links]
+
+
+def parts_of(contents: str) -> dict[str, str]:
+    """Returns the sections of the index by their titles."""
+    return {part.partition("\n")[0]: part for part in contents.split("\n## ")[1:]}
 
 
 def pages_of_part(title: str) -> list[Path]:
-    section = (ROOT / "docs/README.md").read_text().partition(f"\n## {title}\n")[2].partition("\n## ")[0]
-    return [ROOT / path for path in listed_pages(section)]
+    return [ROOT / path for path, _ in listed_pages(parts_of((ROOT / CONTENTS).read_text())[title], CONTENTS)]

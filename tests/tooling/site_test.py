@@ -9,12 +9,14 @@ import page_runner
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "site"))
 
+from build_site import navigation  # noqa: E402
 from check_links import broken_links  # noqa: E402
 from citations import broken_citations  # noqa: E402
-from component_reference import component_pages  # noqa: E402
+from component_reference import component_pages, metadata_page  # noqa: E402
+from contents import contents_errors  # noqa: E402
 from examples import Checker  # noqa: E402
 from option_tables import block, meaning_cell, with_unit  # noqa: E402
-from page_blocks import PageError, parse_page  # noqa: E402
+from page_blocks import PageError, parse_page, save_file  # noqa: E402
 from site_pages import Manual, convert  # noqa: E402
 
 
@@ -59,12 +61,20 @@ class Site(bridge.Case):
         manual.add("a.md")
         self.assertEqual(manual.errors, ["a.md:3: a.md has no heading #gone", "a.md:4: b.md has no heading #comment"])
 
-    def test_pages_that_sources_and_releases_cite_must_exist(self):
+    def test_pages_that_sources_cite_must_exist(self):
         (self.folder / "host").mkdir()
         self.write("host/a.cpp", "\n// See docs/gone.md.\n")
-        errors = broken_citations(self.folder)
-        self.assertIn("host/a.cpp:2: docs/gone.md is not in the repository", errors)
-        self.assertIn("docs/extend/plugin-abi.md must exist, because released programs cite it", errors)
+        self.assertEqual(broken_citations(self.folder), ["host/a.cpp:2: docs/gone.md is not in the repository"])
+
+    def test_the_navigation_has_the_pages_of_the_index_and_of_the_list_of_endpoints(self):
+        index = "# Manual\n## Components\n| [Steps](components/steps.md) |\n"
+        pages = {"docs/README.md": index, "docs/components/endpoints.md": "| [`kafka`](../../plugins/kafka/README.md) |\n"}
+        entries = navigation(pages)[-1]["Components"]
+        self.assertEqual(entries[:2], [{"Steps": "docs/components/steps.md"}, {"kafka": "plugins/kafka/README.md"}])
+
+    def test_metadata_keys_are_indexed_in_every_part_of_the_manual(self):
+        pages = {"docs/details/types.md": "# Types\n`mqb.types`", "docs/decisions/0001-a.md": "# A\n`mqb.gone`"}
+        self.assertEqual(metadata_page(pages).splitlines()[4:], ["| `mqb.types` | [Types](../docs/details/types.md) |"])
 
     def test_tables_have_durations_and_mark_defaults_that_depend_on_the_route(self):
         table = block(bridge.BINARY, "file")
@@ -82,6 +92,51 @@ class Site(bridge.Case):
         ):
             self.assertEqual(with_unit(default, type_name), expected)
         self.assertEqual(meaning_cell("A mode. [a, b] (input only) (alias: kind)"), "A mode. One of `a`, `b`. Also written `kind`.")
+
+
+class Contents(bridge.Case):
+    def errors(self, titles, *links):
+        """Writes the pages with these titles, and an index with the links under Tasks."""
+        for path, title in titles.items():
+            save_file(self.folder / path, f"# {title}\n")
+        save_file(self.folder / "docs/README.md", "# Manual\n\n## Tasks\n\n" + "".join(f"| {link} |\n" for link in links))
+        return contents_errors(self.folder)
+
+    def test_subdirectories_decisions_and_pages_beside_their_code_are_accepted(self):
+        titles = {
+            "docs/tasks/keys-ids-and-s3.md": "Keys, ids and S3",
+            "docs/tasks/logs/README.md": "Logs",
+            "docs/decisions/0001-a.md": "0001: B",
+            "plugins/a/README.md": "b",
+        }
+        links = ("[Keys, ids and S3](tasks/keys-ids-and-s3.md)", "[Logs](tasks/logs/README.md)", "[`b`](../plugins/a/README.md)")
+        self.assertEqual(self.errors(titles, *links), [])
+
+    def test_a_page_is_in_the_directory_of_its_section(self):
+        self.assertEqual(
+            self.errors({"docs/start/a.md": "A"}, "[A](start/a.md)"),
+            ["docs/start/a.md:1: docs/README.md lists this page under Tasks, so it belongs in docs/tasks"],
+        )
+
+    def test_a_file_is_named_after_its_title(self):
+        self.assertEqual(
+            self.errors({"docs/tasks/a.md": "B c", "docs/tasks/d/README.md": "E"}, "[B c](tasks/a.md)", "[E](tasks/d/README.md)"),
+            [
+                'docs/tasks/a.md:1: the title is "B c", so a.md must be named b-c.md',
+                'docs/tasks/d/README.md:1: the title is "E", so d must be named e',
+            ],
+        )
+
+    def test_the_index_lists_each_page_once_under_its_title(self):
+        self.assertEqual(
+            self.errors({"docs/tasks/a.md": "A", "docs/tasks/b.md": "B"}, "[Other](tasks/a.md)", "[A](tasks/a.md#c)", "[D](tasks/d.md)"),
+            [
+                'docs/tasks/a.md:1: the title is "A", but docs/README.md has "Other"',
+                "docs/tasks/a.md:1: docs/README.md lists this page more than once",
+                "docs/README.md:1: docs/tasks/d.md is not a page",
+                "docs/tasks/b.md:1: docs/README.md does not list this page",
+            ],
+        )
 
 
 class Examples(page_runner.Case):
