@@ -1,5 +1,5 @@
-// Tells the routes that last ran under a release with other defaults from those that did not
-// (docs/operate/state.md#routes-of-earlier-releases).
+// Tells the routes that last ran under a release with other defaults from those that did not.
+// The changelog's upgrade from 0.5.0 has the rules.
 #pragma once
 
 #include "host/state/state_directory.hpp"

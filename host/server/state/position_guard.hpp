@@ -12,7 +12,7 @@
 
 namespace mqb::host {
 
-// Why the route must not start, to follow its name. Empty if it may: see docs/operate/state.md#routes-of-earlier-releases.
+// Why the route must not start, to follow its name. Empty if it may. The changelog's upgrade from 0.5.0 has the rules.
 [[nodiscard]] std::string earlier_release_refusal(const config::planned_route& route, const state::route_origins& origins);
 // Adds an error for each such route, for a command that connects without opening the state directory.
 void refuse_routes_of_earlier_releases(loaded_routes& loaded, const std::filesystem::path& state_dir);
