@@ -1,4 +1,4 @@
-"""Four recipes of the cookbook from file to file, beside Bento in the same run. Both programs must write the expected messages.
+"""Four recipes of "Reshape messages" from file to file, beside Bento in the same run. Both programs must write the expected messages.
 
 usage: bench.py MQBRIDGE
 MQB_BENCH_PEERS names a directory with the program bento. MQB_BENCH_MESSAGES and MQB_BENCH_ROUNDS set the size.
