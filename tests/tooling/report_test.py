@@ -30,7 +30,7 @@ def generate(*lines, status=0):
     with tempfile.TemporaryDirectory() as scratch:
         copies = [pathlib.Path(scratch, page) for page in PAGES]
         for page, copy in zip(PAGES, copies, strict=True):
-            copy.parent.mkdir()
+            copy.parent.mkdir(parents=True)
             shutil.copy(ROOT / page, copy)
         results = pathlib.Path(scratch, "results")
         results.write_text("\n".join(lines))
