@@ -27,7 +27,7 @@ else()
     pkg_check_modules(kafka_system QUIET IMPORTED_TARGET rdkafka>=2.0)
     mqb_plugin_needs(kafka kafka_system_FOUND "librdkafka 2.0 or later (Debian: librdkafka-dev)")
     add_library(kafka_client ALIAS PkgConfig::kafka_system)
-    # The same evidence as in consumer.cpp: the name of the property that a patch adds.
+    # The same evidence as in fetch_limits.cpp: the name of the property that a patch adds.
     list(GET kafka_system_LINK_LIBRARIES 0 kafka_library)
     set(patch_evidence "")
     if(EXISTS "${kafka_library}")
@@ -70,7 +70,8 @@ mqb_add_plugin(kafka SURFACE surface.json LIBS kafka_client mqb::aws mqb::suppor
             stamps/log_archive.cpp stamps/output.cpp stamps/producer.cpp stamps/state.cpp stamps/state_topic.cpp
             stamps/id_database.cpp stamps/id_index.cpp stamps/state_cursor.cpp topic_id.cpp offset_marks.cpp rewind_plan.cpp
             partition_ends.cpp fetch_limits.cpp replaced_topics.cpp retention.cpp source_retention.cpp
-            readers/direct_reader.cpp readers/group_reader.cpp
+            readers/direct_reader.cpp readers/group_reader.cpp readers/offset_committer.cpp readers/partition_feed.cpp
+            readers/reply_producer.cpp
             writers/ordered_pipeline.cpp writers/ordered_writer.cpp writers/partition_gate.cpp writers/plain_writer.cpp
             writers/stamped_writer.cpp writers/topic_producer.cpp writers/transactional_writer.cpp)
 

@@ -5,6 +5,8 @@
 #include "group_lag.hpp"
 #include "login/diagnosis.hpp"
 #include "permissions.hpp"
+#include "readers/direct_reader.hpp"
+#include "readers/group_reader.hpp"
 #include "support/connect_check.hpp"
 #include "writers/decisions.hpp"
 
@@ -15,28 +17,32 @@ namespace mqb::kafka {
 
 consumer::consumer(const sdk::context& made, config with)
     : broker::log_consumer<receipt>(made), config_(std::move(with)), topics_(config_.topics()), drains_(made.drains()),
-      names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()), byte_budget_(made.byte_budget()),
-      registration_(made, config_), reports_retention_(made.requires_at_least_once() && !config_.mirror),
-      gaps_(made, config_.group.value_or("")) {
+      names_source_(config_.source_metadata || config_.mirror || sdk::environment_asks_for_source()), registration_(made, config_),
+      reports_retention_(made.requires_at_least_once() && !config_.mirror), feed_(made, config_, names_source_) {
     warn_of_login_risks(host(), config_, RD_KAFKA_CONSUMER);
     if (!is_library_patched())
         host().warning("librdkafka ", rd_kafka_version_str(),
                        " lacks mqbridge's patches, so this input can skip or repeat records after a rebalance; use a release of mqbridge, "
                        "or patch the library (see docs/start/installing.md)");
     if (!config_.group && !config_.start) config_.start = "earliest";
-    if (config_.mirror) mirror_.emplace(made, config_);
-    if (sdk::must_give_stamps(made)) stamper_.emplace(config_);
-    if (config_.detect_replacement && names_source_) replaced_.emplace(made, config_.connect_timeout_ms);
-    if (made.transaction() != 0)
-        transaction_.emplace(made, config_);
-    else if (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms)
+    reader_ = create_reader(made);
+    transaction_ = reader_->transaction();
+    mirror_ = reader_->mirror_input();
+    if (!transaction_ && (config_.transactional_id || config_.transaction_interval_ms || config_.transaction_timeout_ms))
         host().warning("the transaction options have no effect ",
-                       stamper_ ? "when the output stores the positions" : "without require: [exactly_once] on the route");
+                       feed_.stamper() ? "when the output stores the positions" : "without require: [exactly_once] on the route");
     if (transaction_ && config_.commit_interval_ms)
         host().warning("commit_interval has no effect, because transactions commit the offsets; set transaction_interval");
     for (const std::string& topic : topics_)
         if (drains_ && !mirror_ && !support::is_connect_check(made) && topic.starts_with('^'))
             throw sdk::bad_config("topic: a pattern cannot be drained; list the topics by name");
+}
+
+// Without a group the input does not promise exactly_once, so the host gives it no transaction.
+std::unique_ptr<reader> consumer::create_reader(const sdk::context& made) {
+    const reader_parts parts{.options = config_, .topics = topics_, .thread = *this, .feed = feed_, .replies = replies_};
+    if (config_.group) return std::make_unique<group_reader>(made, parts);
+    return std::make_unique<direct_reader>(made, parts);
 }
 
 sdk::promises consumer::promise(const config& with) {
@@ -51,32 +57,16 @@ sdk::promises consumer::promise(const config& with) {
 
 void consumer::open() {
     broker::reread_secrets(config_);
-    properties ours{{"auto.offset.reset", "earliest"},
-                    {"partition.assignment.strategy", "cooperative-sticky"},
-                    {"enable.partition.eof", "true"},
-                    // 7 % of the rate; a damaged record would leave with a new checksum.
-                    {"check.crcs", "true"},
-                    // So long the partitions of a member that was killed lie idle; 45 s by default.
-                    {"session.timeout.ms", "10000"},
-                    {"heartbeat.interval.ms", "1000"},
-                    {"fetch.wait.max.ms", std::to_string(short_fetch_wait_ms)}};
-    if (config_.group) ours.push_back({"group.id", *config_.group});
-    std::ranges::copy(fetch_limits(config_, byte_budget_), std::back_inserter(ours));
     bell_.emplace();
-    client_.emplace(host(), config_, RD_KAFKA_CONSUMER, ours, *bell_).reach([this] { return is_stopping(); });
-    host().debug("librdkafka ", rd_kafka_version_str(), " with ", client_->property("builtin.features"));
-    records_ = client_->new_queue();
-    commits_ = client_->new_queue();
-    if (mirror_) mirror_->open(*client_);
-    require_group_protocol(*client_, config_);
-    if (!config_.group) selection_.emplace(*client_, topics_);
+    feed_.open(*bell_, [this] { return is_stopping(); });
+    reader_->open();
     require_topics();
     if (std::exchange(reports_retention_, false)) {
         for (const std::string& topic : topics_)
             if (!topic.starts_with('^'))
-                report_retention(host(), topic, describe_topic(*client_, topic, config_.connect_timeout_ms).settings);
+                report_retention(host(), topic, describe_topic(feed_.connection(), topic, config_.connect_timeout_ms).settings);
     }
-    if (transaction_) transaction_->open(*client_, *bell_);
+    reader_->finish_opening(*bell_);
 }
 
 void consumer::require_topics() {
@@ -84,16 +74,16 @@ void consumer::require_topics() {
     for (const std::string& topic : topics_) {
         if (topic.starts_with('^')) {
             patterns.push_back(topic);
-        } else if (count_partitions(*client_, topic, config_.connect_timeout_ms) == 0) {
+        } else if (count_partitions(feed_.connection(), topic, config_.connect_timeout_ms) == 0) {
             const std::string text = sdk::join("the topic \"", topic, "\" does not exist; create it, or correct its name");
             throw sdk::failure(drains_ ? sdk::status::bad_config : sdk::status::retry, text);
         }
     }
     if (patterns.empty() || mirror_) return;
     try {
-        const topic_selection selection(*client_, patterns);
+        const topic_selection selection(feed_.connection(), patterns);
         const std::vector<std::string> unmatched = selection.unmatched_patterns(selection.look_up(config_.connect_timeout_ms));
-        has_no_topic_ = unmatched.size() == topics_.size();
+        reader_->note_matches(unmatched.size() == topics_.size());
         for (const std::string& pattern : unmatched)
             host().warning("no topic matches ", broker::quoted(pattern),
                            ", so the input waits for one; check the pattern, and that the user has Read on the topics");
@@ -110,9 +100,14 @@ std::vector<std::string> consumer::topics_to_read() {
     for (const std::string& topic : topics_) (topic.starts_with('^') ? patterns : topics).push_back(topic);
     if (patterns.empty() || mirror_ || uses_consumer_protocol(config_)) return topics;
     const std::size_t max_size = topics.size() + max_matches;
-    for (const auto& [topic, partitions] : topic_selection(*client_, patterns).look_up(config_.connect_timeout_ms))
+    for (const auto& [topic, partitions] : topic_selection(feed_.connection(), patterns).look_up(config_.connect_timeout_ms))
         if (topics.size() < max_size && std::ranges::find(topics, topic) == topics.end()) topics.push_back(topic);
     return topics;
+}
+
+void consumer::try_permissions() {
+    reader_->try_permissions(topics_to_read());
+    while (feed_.connection().next_event()) {}
 }
 
 void consumer::free_batch(void* raw) {
@@ -121,53 +116,44 @@ void consumer::free_batch(void* raw) {
     if (transaction_) post([this] { transaction_->batch_freed(); });
 }
 
+void consumer::lanes_done(std::uint64_t token) {
+    post([this, token] { reader_->lanes_done(token); });
+}
+
 void consumer::close() noexcept {
-    fetched_.clear();
-    if (transaction_) finish_transaction();
+    feed_.drop_records();
     try {
-        if (commits_) leave();
+        reader_->leave();
     } catch (const std::exception& failed) { host().warning("could not leave the consumer group cleanly: ", failed.what()); }
-    // Before 2.3 librdkafka aborts where a consumer is destroyed that has joined and was never assigned anything.
-    if (has_joined_ && !was_assigned_ && rd_kafka_version() < 0x02030000) client_->leave_behind();
-    revocation_.reset();
-    next_commit_.reset();
-    partitions_.clear();
-    selection_.reset();
-    if (stamper_) stamper_->close();
-    records_.reset();
-    commits_.reset();
-    replies_.reset();
-    client_.reset();
-    assigned_at_.reset();
-    membership_.reset();
-    has_joined_ = was_assigned_ = has_lost_offsets_ = has_reply_error_ = false;
-    replies_in_flight_.clear();
-    reply_sizes_ = unconfirmed_records();
-    settled_count_ = committing_count_ = 0;
-    commit_window_ = {};
-    commit_round_trip_ = broker::clock::duration::max();
-    timed_commits_ = 0;
-    max_uncommitted_ = base::growing_window(config_.max_uncommitted, config_.uncommitted_ceiling.value_or(0));
-    is_quiet_ = false;
+    reader_->close();
+    replies_.close();
+    feed_.close();
+}
+
+void consumer::serve() {
+    bell_->reset();
+    reader_->serve();
+}
+
+// Records, rebalances and the answers to commits ring the doorbell. A member must also poll within max.poll.interval.ms.
+broker::clock::time_point consumer::next_idle_turn() noexcept {
+    if (!feed_.is_quiet() || feed_.connection().is_doubted() || value_of(config_.consumer_options, "max.poll.interval.ms")) return {};
+    if (replies_.has_error()) return {};
+    return reader_->next_idle_turn(broker::clock::now() + std::chrono::seconds(10));
 }
 
 void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::receive_call& call) {
-    if (const partition_list rewound = partitions_.take_rewound()) {
-        require(rd_kafka_seek_partitions(client_->get(), rewound.get(), config_.connect_timeout_ms));
-        for (int i = 0; i < rewound->cnt; ++i)
-            if (rewound->elems[i].err)
-                throw sdk::disconnected("cannot seek back to redeliver records: ", rd_kafka_err2str(rewound->elems[i].err));
-    }
-    if (transaction_ ? !transaction_->admits_records() : is_at_commit_limit()) return;
-    if (marks_.awaits_check()) return;
-    queued_ = std::max(queued_, rd_kafka_queue_length(records_.get()));
-    const bool has_records = !fetched_.empty() || fetch();
-    if (has_records || call.drains()) note_activity();
-    if (has_records) require_same_topics();
-    for (; !fetched_.empty() || fetch(); fetched_.pop_front()) {
+    feed_.seek_rewound();
+    if (!reader_->admits_records()) return;
+    feed_.note_queue_length();
+    const bool has_records = feed_.poll_record();
+    if (has_records || call.drains()) feed_.note_activity();
+    if (has_records) reader_->require_same_topics();
+    record_stamper* const stamper = feed_.stamper();
+    for (; feed_.poll_record(); feed_.pop_record()) {
         if (transaction_ && !transaction_->admits_records()) break;
-        const rd_kafka_message_t& next = *fetched_.front();
-        partition* const of = partitions_.of_record(next);
+        const rd_kafka_message_t& next = feed_.next_record();
+        partition* const of = feed_.partitions().of_record(next);
         if (!of || of->is_revoked) continue;
         if (next.err) {
             if (next.err != RD_KAFKA_RESP_ERR__PARTITION_EOF && to.size() != 0) break;  // what came before it is given first
@@ -176,30 +162,16 @@ void consumer::take(sdk::batch& to, std::vector<receipt>& receipts, const sdk::r
         }
         if (!to.takes(call, next.len) || must_commit_start(*of, next.offset)) break;
         const sdk::added_message message = add(next, *of, to);
-        const sdk::log_position position = stamper_ ? stamper_->stamp(*client_, next, *of, message) : sdk::log_position{};
+        const sdk::log_position position = stamper ? stamper->stamp(feed_.connection(), next, *of, message) : sdk::log_position{};
         receipts.push_back({of->lane, next.offset, position});
         if (transaction_) transaction_->record_given(*arrival_.id);
     }
     origins_.keep(to);
-    if (const std::size_t left = rd_kafka_queue_length(records_.get()); 4 * left < 3 * queued_) client_->wake_fetchers(), queued_ = left;
+    feed_.refill_queue();
     if (!transaction_) return;
     if (to.size() != 0) transaction_->batch_given();
-    if (!transaction_->has_batches() && !transaction_->is_committed(partitions_)) hurry();  // only the end of a partition has moved
-}
-
-void consumer::note_activity() {
-    active_at_ = broker::clock::now();
-    if (std::exchange(is_quiet_, false)) client_->set_fetch_wait(short_fetch_wait_ms);
-}
-
-// A broker answers a waiting fetch as soon as it has a record, but no other request on that connection before it. Stamps and mirrors
-// need such requests while they read.
-void consumer::detect_quiet() {
-    constexpr std::chrono::seconds quiet_period{2};
-    if (!assigned_at_ || !partitions_.is_at_end()) return note_activity();
-    if (is_quiet_ || stamper_ || mirror_ || broker::clock::now() - active_at_ < quiet_period) return;
-    is_quiet_ = true;
-    client_->set_fetch_wait(long_fetch_wait_ms);
+    if (!transaction_->has_batches() && !transaction_->is_committed(feed_.partitions()))
+        hurry({});  // only the end of a partition has moved
 }
 
 // After an abort, `latest` would be resolved again and skip records. So a partition's first offset is committed before it is read.
@@ -211,21 +183,8 @@ bool consumer::must_commit_start(partition& of, std::int64_t first_offset) {
     return true;
 }
 
-// Few at a time: a record pins all that came with it, and counts against no limit of the client from here on.
-bool consumer::fetch() {
-    rd_kafka_message_t* some[32];
-    const ssize_t count = rd_kafka_consume_batch_queue(records_.get(), 0, some, std::size(some));
-    for (ssize_t i = 0; i < count; ++i) fetched_.emplace_back(some[i]);
-    return count > 0;
-}
-
-// Null: of the partitions that are no longer ours.
-void consumer::drop_fetched(const partition* of) {
-    std::erase_if(fetched_, [&](const auto& record) { return partitions_.of_record(*record) == of; });
-}
-
 sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, sdk::batch& to) {
-    const std::string_view payload = read_record(from, config_.reply_headers, arrival_, left_out_, mirror_.has_value());
+    const std::string_view payload = read_record(from, config_.reply_headers, arrival_, left_out_, mirror_ != nullptr);
     rd_kafka_headers_t* headers = nullptr;
     const bool interprets_headers = !mirror_ && rd_kafka_message_headers(&from, &headers) == RD_KAFKA_RESP_ERR_NO_ERROR;
     if (interprets_headers && !has_seen_spring_headers_ && arrival_.metadata().get(spring::correlation_id)) {
@@ -242,8 +201,9 @@ sdk::added_message consumer::add(const rd_kafka_message_t& from, partition& of, 
         arrival_.text("mqb.src.kafka_topic", of.topic)
             .number("mqb.src.kafka_partition", of.number)
             .number("mqb.src.kafka_offset", from.offset);
-    if (replaced_ && of.replacement_id == nullptr) of.replacement_id = &replaced_->replacement_id(of.topic);
-    if (replaced_ && !of.replacement_id->empty()) arrival_.text("mqb.src.kafka_topic_id", *of.replacement_id);
+    replaced_topics* const replaced = feed_.replacements();
+    if (replaced && of.replacement_id == nullptr) of.replacement_id = &replaced->replacement_id(of.topic);
+    if (replaced && !of.replacement_id->empty()) arrival_.text("mqb.src.kafka_topic_id", *of.replacement_id);
     if (names_source_ && !mirror_) arrival_.text(broker::keys::origin, of.topic);
     if (mirror_) arrival_.text("mqb.src.kafka_cluster", mirror_->cluster_id());
     origins_.add(to, {.topic = of.topic, .position = offset, .detail = static_cast<std::uint64_t>(of.number)});
@@ -258,26 +218,23 @@ void consumer::note_gap(const partition& of, std::int64_t next_offset) {
     const std::int64_t expected = of.expected();
     if (expected < 0 || next_offset == expected) return;
     if (next_offset < expected) {
-        offsets_trusted_until_ = {};
-        require_same_topics();
-        if (replaced_) replaced_->refresh(*client_, of.topic);
+        reader_->distrust_offsets();
+        reader_->require_same_topics();
+        if (replaced_topics* const replaced = feed_.replacements()) replaced->refresh(feed_.connection(), of.topic);
     }
     std::int64_t low = -1, high = -1;
-    rd_kafka_get_watermark_offsets(client_->get(), of.topic.c_str(), of.number, &low, &high);
-    const bool resets_to_end = low > expected && client_->property("auto.offset.reset") == "largest";
-    gaps_.note_jump(of, expected, next_offset, low, resets_to_end);
+    rd_kafka_get_watermark_offsets(feed_.connection().get(), of.topic.c_str(), of.number, &low, &high);
+    const bool resets_to_end = low > expected && feed_.connection().property("auto.offset.reset") == "largest";
+    feed_.gaps().note_jump(of, expected, next_offset, low, resets_to_end);
 }
 
 void consumer::note_error(const rd_kafka_message_t& error, partition& of) {
     if (error.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
         note_gap(of, error.offset);
         of.end = error.offset;
-        return client_->recovered();
+        return feed_.connection().recovered();
     }
-    if (selection_ && is_missing_destination(error.err)) {
-        next_lookup_ = {};
-        return;
-    }
+    if (is_missing_destination(error.err) && reader_->tolerate_missing_topic()) return;
     const std::string text =
         sdk::join("topic \"", of.topic, "\", partition ", of.number, ", offset ", error.offset, ": ", rd_kafka_message_errstr(&error));
     switch (error.err) {
@@ -286,7 +243,7 @@ void consumer::note_error(const rd_kafka_message_t& error, partition& of) {
         case RD_KAFKA_RESP_ERR__BAD_COMPRESSION:
         case RD_KAFKA_RESP_ERR__BAD_MSG:
         case RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE:
-            throw sdk::bad_config(text, "; librdkafka has ", client_->property("builtin.features"));
+            throw sdk::bad_config(text, "; librdkafka has ", feed_.connection().property("builtin.features"));
         case RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET: throw sdk::bad_config(text);
         case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED: throw sdk::bad_config(topic_denial(topic_operation::read, of.topic));
         default: throw sdk::disconnected(text);
@@ -295,69 +252,28 @@ void consumer::note_error(const rd_kafka_message_t& error, partition& of) {
 
 // A member that joins others has nothing at first, and its share after a second rebalance.
 bool consumer::is_drained() {
-    if (!assigned_at_ || (transaction_ && !transaction_->is_committed(partitions_))) return false;
-    return partitions_.is_empty() ? broker::clock::now() - *assigned_at_ > std::chrono::seconds(10) : partitions_.is_at_end();
-}
-
-bool consumer::record(const receipt& of, const sdk::settle_entry&) {
-    partition* const in = partitions_.of_lane(of.lane);
-    if (in) in->settled = of.offset + 1, ++settled_count_;
-    if (in) in->floor = of.position;
-    return in != nullptr;
+    const assignment& partitions = feed_.partitions();
+    if (!feed_.assigned_at() || (transaction_ && !transaction_->is_committed(partitions))) return false;
+    return partitions.is_empty() ? broker::clock::now() - *feed_.assigned_at() > std::chrono::seconds(10) : partitions.is_at_end();
 }
 
 void consumer::give_back(const receipt& of) {
     if (transaction_) throw sdk::disconnected("the transaction is aborted: the route could not deliver a message");
-    partition* const in = partitions_.of_lane(of.lane);
-    if (!in) return;
-    partitions_.rewind(*in);
-    drop_fetched(in);
-}
-
-void consumer::reply(const receipt&, sdk::message_view question, sdk::message_view answer) {
-    const std::string name = broker::reply_address(question);
-    if (!is_topic_name(name)) throw sdk::rejected("its reply_to is not a valid topic name");
-    if (!replies_)
-        replies_.emplace(host(), config_, RD_KAFKA_PRODUCER,
-                         properties{{"linger.ms", "1"},
-                                    {"message.timeout.ms", "30000"},
-                                    {"allow.auto.create.topics", "false"},
-                                    {"topic.metadata.propagation.max.ms", "1000"},
-                                    {"message.max.bytes", std::to_string(max_unverified_record_bytes)},
-                                    {"queue.buffering.max.kbytes", std::to_string(queue_kbytes(max_unverified_record_bytes))}},
-                         *bell_);
-    const topic_handle topic(rd_kafka_topic_new(replies_->get(), name.c_str(), nullptr));
-    const auto address = broker::addressing::of_answer_to(question);
-    const std::int32_t partition = requested_partition(question);
-    const auto style = requested_style(question);
-    const auto produce = [&] { return writer_.produce(*replies_, topic.get(), answer, &address, ++last_reply_, partition, style); };
-    rd_kafka_resp_err_t error = reply_sizes_.is_full() ? RD_KAFKA_RESP_ERR__QUEUE_FULL : produce();
-    if (error == RD_KAFKA_RESP_ERR__QUEUE_FULL) {
-        if (!await_replies(config_.connect_timeout_ms))
-            throw sdk::disconnected("the brokers did not confirm earlier replies within connect_timeout");
-        error = produce();
-    }
-    if (error) throw sdk::rejected("topic \"", name, "\": ", rd_kafka_err2str(error));
-    replies_in_flight_.insert(last_reply_);
-    reply_sizes_.add(answer.payload().size());
+    feed_.give_back(of.lane);
 }
 
 void consumer::go_back(std::span<const sdk::position_gap> gaps) {
+    record_stamper* const stamper = feed_.stamper();
     for (const sdk::position_gap& gap : gaps) {
         const std::optional<partition_log> log = partition_log::parse(gap.log);
         const auto may_select = [&](const std::string& topic) { return topic == log->topic || topic.starts_with('^'); };
         if (!log || std::ranges::none_of(topics_, may_select)) throw sdk::rejected("the input no longer reads ", gap.log);
-        if (count_partitions(*client_, log->topic, config_.connect_timeout_ms) <= log->number) throw sdk::rejected(gap.log, " was deleted");
-        if (stamper_ && !gap.incarnation.empty() && gap.incarnation != stamper_->incarnation_of(*client_, log->topic))
+        if (count_partitions(feed_.connection(), log->topic, config_.connect_timeout_ms) <= log->number)
+            throw sdk::rejected(gap.log, " was deleted");
+        if (stamper && !gap.incarnation.empty() && gap.incarnation != stamper->incarnation_of(feed_.connection(), log->topic))
             throw sdk::rejected("the topic \"", log->topic, "\" was recreated");
-        rewinds_.add(*client_, *log, gap);
+        feed_.rewinds().add(feed_.connection(), *log, gap);
     }
-}
-
-std::vector<sdk::commit_mark> consumer::exchange_marks(std::span<const sdk::commit_mark> changed) {
-    if (!config_.group) return {};
-    if (!marks_.is_loaded()) marks_.load(*client_, topics_, config_.connect_timeout_ms);
-    return marks_.exchange(changed, partitions_);
 }
 
 namespace {
@@ -377,12 +293,12 @@ sdk::status consumer::control(sdk::control_call& call) {
     if (!is_early_lag) return broker::log_consumer<receipt>::control(call);
     return hand_over(call, [this](sdk::operation<sdk::control_call>& taken) {
         if (const sdk::failure* const error = why_closed()) return taken.complete(*error);
-        const std::optional<std::uint64_t> waiting = lag_of_group(*client_, topics_, config_.start_position());
+        const std::optional<std::uint64_t> waiting = lag_of_group(feed_.connection(), topics_, config_.start_position());
         if (waiting) taken->answer(sdk::join("{\"messages\":", *waiting, '}'));
         taken.complete(waiting ? sdk::status::done : sdk::status::unsupported);
     });
 }
 
-std::optional<std::uint64_t> consumer::lag() { return assigned_at_ ? partitions_.lag(*client_) : std::nullopt; }
+std::optional<std::uint64_t> consumer::lag() { return feed_.assigned_at() ? feed_.partitions().lag(feed_.connection()) : std::nullopt; }
 
 }  // namespace mqb::kafka
