@@ -78,6 +78,18 @@ struct scripted_input : sdk::simple_input<sdk::no_config, std::shared_ptr<std::s
     std::shared_ptr<int> receipts = std::make_shared<int>(0);  // that exist
 };
 
+struct receiptless_input : sdk::simple_input<sdk::no_config> {
+    using simple_input::simple_input;
+
+    void connect() override {}
+    std::optional<delivery> next(std::chrono::milliseconds /*wait*/) override {
+        if (server().queue.empty()) return std::nullopt;
+        delivery message{.payload = server().queue.front()};
+        server().queue.pop_front();
+        return message;
+    }
+};
+
 struct scripted_output : sdk::simple_output<sdk::no_config> {
     using simple_output::simple_output;
 
@@ -89,10 +101,11 @@ struct scripted_output : sdk::simple_output<sdk::no_config> {
 };
 
 constexpr const mqb_factory& scripted = sdk::offer_endpoint<"scripted", sdk::no_config, scripted_input, scripted_output>::factory;
+constexpr const mqb_factory& receiptless = sdk::offer_endpoint<"receiptless", sdk::no_config, receiptless_input, scripted_output>::factory;
 
-std::unique_ptr<testing::consumer> reader_of(std::deque<std::string> queue) {
+std::unique_ptr<testing::consumer> reader_of(std::deque<std::string> queue, const mqb_factory& factory = scripted) {
     server() = {.queue = std::move(queue), .calls = {}};
-    auto reader = std::make_unique<testing::consumer>(scripted, "{}");
+    auto reader = std::make_unique<testing::consumer>(factory, "{}");
     REQUIRE(reader->connect() == sdk::status::done);
     server().calls.clear();
     return reader;
@@ -175,6 +188,14 @@ TEST_CASE("no message that was taken stays unacknowledged when a simple input is
     reader->free_batch(*batch);
     reader.reset();
     CHECK(server().calls == (server().queue.empty() ? strings{"ack 1234", "give_back 5678"} : strings{"ack 1234"}));
+}
+
+TEST_CASE("an input without receipts holds no message back, and takes none after the byte limit") {
+    auto reader = reader_of({"1234", "5678", "rest"}, receiptless);
+    auto batch = reader->receive(3, false, 7);
+    CHECK(batch->size() <= 2);
+    CHECK(batch->size() + server().queue.size() == 3);
+    reader->free_batch(*batch);
 }
 
 TEST_CASE("the receipts of a lost connection are destroyed, and never reach the next one") {

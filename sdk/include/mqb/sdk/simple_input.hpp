@@ -149,7 +149,8 @@ private:
         while (batch.takes(call)) {
             std::optional<delivery> taken = take(batch.size() == 0 ? wait : std::chrono::milliseconds(0), start);
             if (!taken) return;
-            if (!batch.takes(call, taken->payload.size())) {
+            // Without a receipt, a stop would lose a message that is held back.
+            if (has_receipts && !batch.takes(call, taken->payload.size())) {
                 surplus_.emplace(std::move(*taken));
                 return;
             }
@@ -243,7 +244,7 @@ private:
         error_ = std::move(cause);
         for (receipt_list* receipts : receipt_lists_)
             for (std::optional<Receipt>& receipt : *receipts) receipt.reset();
-        if (has_receipts) surplus_.reset();
+        surplus_.reset();
     }
 
     void note_activity() noexcept {
