@@ -18,6 +18,7 @@ WITHOUT_ADAPTER = {
     "static": "it generates its messages, so there is no source that could fail",
     "timer": "it generates its messages; plugins/timer/tests/timer_test.py has its crash and restart",
     "null": "it discards its messages, so there is no destination that could fail",
+    "file_table": "it responds to lookups from a file that it only reads, and stores no message",
     "association_control": "it executes commands on the associations of its own host, and carries no messages",
     "ibmmq_rpc": "it returns each outcome to its caller, who decides whether to retry; plugins/ibmmq/tests has its faults",
     **dict.fromkeys(("meilisearch", "qdrant", "typesense"), "it is http_bulk with fixed requests, which plugins/http_bulk/tests checks"),
