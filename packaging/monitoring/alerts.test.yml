@@ -20,14 +20,14 @@ tests:
   - name: MqbridgeRouteFailed
     interval: 1m
     input_series:
-      - {series: 'mqbridge_route_state{route="r", state="failed"}', values: 0x4 1 0x5} # a restart follows the failure
+      - {series: 'mqbridge_route_health{route="r", health="failed"}', values: 0x4 1 0x5} # a restart follows the failure
     alert_rule_test:
       - {alertname: MqbridgeRouteFailed, eval_time: 4m, exp_alerts: []}
       - {alertname: MqbridgeRouteFailed, eval_time: 9m, exp_alerts: []}
       - alertname: MqbridgeRouteFailed
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, route: r, state: failed}
+          - exp_labels: {severity: critical, route: r, health: failed}
             exp_annotations:
               summary: "The route r has failed"
               description: "See the cause in mqbridge status, and fix it. If no restart is scheduled, run mqbridge resume."
@@ -47,8 +47,8 @@ tests:
   - name: MqbridgeRouteDisconnected
     interval: 1m
     input_series:
-      - {series: 'mqbridge_route_state{route="r", state="starting"}', values: 1x1 0x9}
-      - {series: 'mqbridge_route_state{route="r", state="reconnecting"}', values: 0x1 1x9}
+      - {series: 'mqbridge_route_health{route="r", health="starting"}', values: 1x1 0x9}
+      - {series: 'mqbridge_route_health{route="r", health="disconnected"}', values: 0x1 1x9}
     alert_rule_test:
       - {alertname: MqbridgeRouteDisconnected, eval_time: 4m, exp_alerts: []}
       - alertname: MqbridgeRouteDisconnected
@@ -61,36 +61,41 @@ tests:
   - name: MqbridgeRoutePaused
     interval: 1m
     input_series:
-      - {series: 'mqbridge_route_state{route="r", state="paused"}', values: 1x20}
+      - {series: 'mqbridge_route_health{route="r", health="paused"}', values: 1x20}
+      - {series: 'mqbridge_route_needs_attention{route="r"}', values: 1x20}
+      - {series: 'mqbridge_route_health{route="replaying", health="paused"}', values: 1x20}
+      - {series: 'mqbridge_route_needs_attention{route="replaying"}', values: 0x20}
     alert_rule_test:
       - {alertname: MqbridgeRoutePaused, eval_time: 14m, exp_alerts: []}
       - alertname: MqbridgeRoutePaused
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {severity: warning, route: r, state: paused}
+          - exp_labels: {severity: warning, route: r, health: paused}
             exp_annotations:
               summary: "The route r is paused"
               description: "An operator or its dead letters have paused it. Run mqbridge resume."
   - name: MqbridgeRouteStalled
     interval: 1m
     input_series:
-      - {series: 'mqbridge_in_flight_messages{route="r"}', values: 5x30}
-      - {series: 'mqbridge_messages_settled_total{route="r", outcome="delivered"}', values: 0+10x10 100x20}
-      - {series: 'mqbridge_messages_settled_total{route="r", outcome="filtered"}', values: 0x30}
+      - {series: 'mqbridge_route_health{route="r", health="stalled"}', values: 1x10}
+      - {series: 'mqbridge_route_health{route="blocked", health="stalled"}', values: 1x10}
+      - {series: 'mqbridge_route_stalled_seconds{route="blocked", waits_for="message"}', values: 10+60x10}
     alert_rule_test:
-      - {alertname: MqbridgeRouteStalled, eval_time: 15m, exp_alerts: []}
+      - {alertname: MqbridgeRouteStalled, eval_time: 4m, exp_alerts: []}
       - alertname: MqbridgeRouteStalled
-        eval_time: 22m
+        eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, route: r}
+          - exp_labels: {severity: critical, route: r, health: stalled}
             exp_annotations:
-              summary: "The route r settles no messages"
-              description: "Its output is failing or not responding."
+              summary: "The route r is stalled"
+              description: "A plugin, a step or a replay does not finish. mqbridge status says which."
   - name: MqbridgeRouteBlocked
     interval: 1m
     input_series:
       - {series: 'mqbridge_route_stalled_seconds{route="r", waits_for="message"}', values: 10+60x10}
       - {series: 'mqbridge_route_stalled_seconds{route="other", waits_for="connection"}', values: 10+60x10}
+      - {series: 'mqbridge_route_health{route="r", health="stalled"}', values: 1x10}
+      - {series: 'mqbridge_route_health{route="other", health="stalled"}', values: 0x10}
     alert_rule_test:
       - {alertname: MqbridgeRouteBlocked, eval_time: 4m, exp_alerts: []}
       - alertname: MqbridgeRouteBlocked
@@ -100,6 +105,38 @@ tests:
             exp_annotations:
               summary: "A message of r has not got through for five minutes (message)"
               description: "mqbridge status names the message, the error and the remedy."
+  - name: MqbridgeRouteDeadLettering
+    interval: 1m
+    input_series:
+      - {series: 'mqbridge_route_health{route="r", health="dead_lettering"}', values: 1x10}
+      - {series: 'mqbridge_route_health{route="recovered", health="dead_lettering"}', values: 1x2 0x8}
+    alert_rule_test:
+      - {alertname: MqbridgeRouteDeadLettering, eval_time: 4m, exp_alerts: []}
+      - alertname: MqbridgeRouteDeadLettering
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, route: r, health: dead_lettering}
+            exp_annotations:
+              summary: "The route r keeps dead-lettering or rejecting its messages"
+              description: "mqbridge status has the share, and mqbridge dlq list has the errors."
+  - name: MqbridgeRouteNeedsAttention
+    interval: 1m
+    input_series:
+      - {series: 'mqbridge_route_health{route="r", health="retrying"}', values: 1x10}
+      - {series: 'mqbridge_route_needs_attention{route="r"}', values: 1x10}
+      - {series: 'mqbridge_route_health{route="delivering", health="retrying"}', values: 1x10}
+      - {series: 'mqbridge_route_needs_attention{route="delivering"}', values: 0x10}
+      - {series: 'mqbridge_route_health{route="other", health="failed"}', values: 1x10}
+      - {series: 'mqbridge_route_needs_attention{route="other"}', values: 1x10}
+    alert_rule_test:
+      - {alertname: MqbridgeRouteNeedsAttention, eval_time: 4m, exp_alerts: []}
+      - alertname: MqbridgeRouteNeedsAttention
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, route: r, health: retrying}
+            exp_annotations:
+              summary: "The route r needs attention (retrying)"
+              description: "mqbridge status has the reason."
   - name: MqbridgeDeadLetters
     interval: 1m
     input_series:
@@ -145,8 +182,8 @@ tests:
   - name: MqbridgeNoLeaseHolder
     interval: 1m
     input_series:
-      - {series: 'mqbridge_route_state{route="r", state="standby", job="j", instance="a"}', values: 1x20}
-      - {series: 'mqbridge_route_state{route="r", state="standby", job="j", instance="b"}', values: 0x9 1x10}
+      - {series: 'mqbridge_route_health{route="r", health="standby", job="j", instance="a"}', values: 1x20}
+      - {series: 'mqbridge_route_health{route="r", health="standby", job="j", instance="b"}', values: 0x9 1x10}
     alert_rule_test:
       - {alertname: MqbridgeNoLeaseHolder, eval_time: 9m, exp_alerts: []}
       - alertname: MqbridgeNoLeaseHolder

@@ -1,4 +1,5 @@
 # Prometheus alert rules for mqbridge. alerts.test.yml tests them.
+# The rules on mqbridge_route_health only choose a delay and a severity; the host decides the health.
 groups:
   - name: mqbridge
     rules:
@@ -11,7 +12,7 @@ groups:
           description: "Check the process and its log."
       - alert: MqbridgeRouteFailed
         # A failed route reports no lag, so this alert must not resolve during each attempt to restart it.
-        expr: max_over_time(mqbridge_route_state{state="failed"}[2m]) == 1
+        expr: max_over_time(mqbridge_route_health{health="failed"}[2m]) == 1
         labels: {severity: critical}
         annotations:
           summary: "The route {{ $labels.route }} has failed"
@@ -24,33 +25,50 @@ groups:
           summary: "The route {{ $labels.route }} keeps failing and restarting"
           description: "The log has the causes. Its backlog may grow while it reports no lag."
       - alert: MqbridgeRouteDisconnected
-        expr: sum without (state) (mqbridge_route_state{state=~"starting|reconnecting"}) == 1
+        expr: sum without (health) (mqbridge_route_health{health=~"starting|disconnected"}) == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "The route {{ $labels.route }} is not connected"
           description: "mqbridge status names the endpoint and the error."
       - alert: MqbridgeRoutePaused
-        expr: mqbridge_route_state{state="paused"} == 1
+        expr: mqbridge_route_health{health="paused"} == 1 and ignoring (health) mqbridge_route_needs_attention == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "The route {{ $labels.route }} is paused"
           description: "An operator or its dead letters have paused it. Run mqbridge resume."
       - alert: MqbridgeRouteStalled
-        expr: mqbridge_in_flight_messages > 0 and sum without (outcome) (increase(mqbridge_messages_settled_total[5m])) == 0
+        # MqbridgeRouteBlocked reports the stalls for which the route names what it waits for.
+        expr: mqbridge_route_health{health="stalled"} == 1 unless ignoring (health, waits_for) mqbridge_route_stalled_seconds
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "The route {{ $labels.route }} settles no messages"
-          description: "Its output is failing or not responding."
+          summary: "The route {{ $labels.route }} is stalled"
+          description: "A plugin, a step or a replay does not finish. mqbridge status says which."
       - alert: MqbridgeRouteBlocked
-        # MqbridgeRouteDisconnected and MqbridgeRouteStalled report lost connections.
-        expr: mqbridge_route_stalled_seconds{waits_for!="connection"} > 300
+        expr: mqbridge_route_stalled_seconds > 300 and ignoring (health, waits_for) mqbridge_route_health{health="stalled"} == 1
         labels: {severity: critical}
         annotations:
           summary: "A message of {{ $labels.route }} has not got through for five minutes ({{ $labels.waits_for }})"
           description: "mqbridge status names the message, the error and the remedy."
+      - alert: MqbridgeRouteDeadLettering
+        expr: mqbridge_route_health{health="dead_lettering"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The route {{ $labels.route }} keeps dead-lettering or rejecting its messages"
+          description: "mqbridge status has the share, and mqbridge dlq list has the errors."
+      - alert: MqbridgeRouteNeedsAttention
+        # For each health that has no rule of its own.
+        expr: >-
+          mqbridge_route_health{health!~"failed|disconnected|paused|stalled|dead_lettering"} == 1
+          and ignoring (health) mqbridge_route_needs_attention == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The route {{ $labels.route }} needs attention ({{ $labels.health }})"
+          description: "mqbridge status has the reason."
       - alert: MqbridgeDeadLetters
         expr: increase(mqbridge_messages_settled_total{outcome="dead_lettered"}[10m]) > 0
         labels: {severity: warning}
@@ -74,7 +92,7 @@ groups:
           summary: "The backlog of {{ $labels.route }} keeps growing"
           description: "The route is slower than its producers."
       - alert: MqbridgeNoLeaseHolder
-        expr: min by (job, route) (mqbridge_route_state{state="standby"}) == 1
+        expr: min by (job, route) (mqbridge_route_health{health="standby"}) == 1
         for: 2m
         labels: {severity: critical}
         annotations:

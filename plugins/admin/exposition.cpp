@@ -54,6 +54,7 @@ public:
     std::string write() {
         write_host();
         write_states();
+        write_health();
         write_stalls();
         write_ledger();
         each_route("lag_messages", "gauge", "Messages that wait at the source, if it reports them.", "/lag/messages");
@@ -142,6 +143,14 @@ private:
         family("route_state", "gauge", "1 for the current state of the route, 0 for the others.");
         for (const char* state : {"starting", "running", "draining", "reconnecting", "paused", "standby", "completed", "stopped", "failed"})
             for (const route_entry& route : routes_) sample({route.label, label("state", state)}, route.status->at("state") == state);
+    }
+
+    void write_health() {
+        family("route_health", "gauge", "1 for the current health of the route, 0 for the others.");
+        for (const value& name : items_of(host_.at("details"), "health_values"))
+            for (const route_entry& route : routes_)
+                sample({route.label, label("health", name.as_string())}, route.status->at("health").at("value") == name);
+        each_route("route_needs_attention", "gauge", "1 if the health of the route needs attention.", "/health/needs_attention");
     }
 
     void write_stalls() {

@@ -83,14 +83,14 @@ class Requests(Admin):
         self.until(between_attempts)
         self.assertEqual(list(status), ["host", "routes", "plugins"])
         self.assertEqual(status["host"]["pid"], self.running.process.pid)
-        self.assertEqual(list(status["host"]), ["pid", "version", "since"])
+        self.assertEqual(list(status["host"]), ["pid", "version", "since", "now"])
         first = status["routes"]["first"]
         first.pop("limited_by", None)  # present after two seconds
         first.pop("idle", None)
         if all(bridge.SLOW_FILE_CALL in warning for warning in first.get("warnings", [])):
             first.pop("warnings", None)
             first.pop("warning_times", None)
-        self.assertEqual(list(first), ["state", "since", "cause", "next_try", "lag", "in_flight_bytes"] + COUNTERS + ["stall", "guarantee", "points"])
+        self.assertEqual(list(first), ["state", "since", "cause", "next_try", "lag", "in_flight_bytes"] + COUNTERS + ["stall", "health", "guarantee", "points"])
         self.assertEqual((first["state"], first["received"], first["delivered"], first["in_flight"], first["in_flight_bytes"],
                           first["cause"], first["next_try"]), ("running", 3, 3, 0, 0, None, None))
         missing = status["routes"]["missing"]
@@ -98,8 +98,8 @@ class Requests(Admin):
         self.assertIn("none.txt", missing["cause"])
         self.assertRegex(missing["next_try"], r"^20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$")
         self.assertGreater(missing["next_try"], missing["since"])
-        self.assertRegex(table, rf"^mqbridge \S+, process {self.running.process.pid}, for \d+s\nroute +state +for +received +delivered +in_flight +held\n")
-        self.assertRegex(table, r"\nfirst +running +\d+s +3 +3 +0 +0 B\n")
+        self.assertRegex(table, rf"^mqbridge \S+, process {self.running.process.pid}, for \d+s\nroute +health +state +for +received +delivered +in_flight +held\n")
+        self.assertRegex(table, r"\nfirst +(ok|idle) +running +\d+s +3 +3 +0 +0 B\n")
         self.assertRegex(table, r"\nmissing: .*none\.txt")
         self.assertRegex(table, r"\nmissing: next connection attempt at 20")
         self.stop()

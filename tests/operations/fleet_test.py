@@ -73,7 +73,7 @@ class Fleet(deployment.Case):
         self.shut_down(first)
         self.until(lambda: self.registered_states() == ["paused"])
         self.assertIn(b"r", self.stored()["fences"])
-        self.assertRegex(self.command("status"), r"(?s)running hosts: 1\nr: paused until it is resumed\n.*\nr +paused")
+        self.assertRegex(self.command("status"), r"(?s)running hosts: 1\nr: paused until it is resumed\n.*\nr +paused +paused")
         self.assertIn('no running host has the route "other"', self.command("pause", "other", code=1))
         self.assertIn('no running host has the route "o*"', self.command("pause", "o*", code=1))
         self.assertRegex(self.command("resume", "r*"), r"^r: resuming in deployment")

@@ -57,7 +57,8 @@ class Counts(Case):
         shown = self.bridge("status", "isolated", "--points").stdout
         self.assertRegex(shown, r"\nisolated: at least once.*\npath +name +type +received +passed +skipped +dropped +failed\n")
         self.assertRegex(shown, r"\nsteps\[0\] +- +filter +10004 +10003 +0 +1 +0\n")
-        self.until(lambda: "\nisolated: idle\n" in self.bridge("status").stdout)
+        self.wait_for_route("isolated", idle=True)
+        self.assertNotIn("limited by", self.bridge("status", "isolated").stdout)
         self.assertIn("limited_by", self.route_status("isolated"))
 
     def test_a_step_counts_only_its_own_drops_and_failures(self):

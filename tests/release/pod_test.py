@@ -137,7 +137,7 @@ class Pod(unittest.TestCase):
         self.assertEqual(self.probe("readinessProbe"), 200)
 
     def test_status_finds_the_host_from_inside_the_container(self) -> None:
-        self.assertRegex(self.execute("mqbridge", "status"), r"\nlines +running ")
+        self.assertRegex(self.execute("mqbridge", "status"), r"\nlines +\S+ +running ")
 
     def test_the_host_runs_as_user_10001_without_privileges(self) -> None:
         lines = self.execute("cat", "/proc/1/status").splitlines()

@@ -65,6 +65,7 @@ void add_details(boost::json::object& status, const supervisor& routes, const re
         {"resident_bytes", routes.resident_bytes()},
         {"reloads", std::move(counts)},
         {"last_reload_applied", reloads.was_last_applied()},
+        {"health_values", boost::json::array(health_value_names.begin(), health_value_names.end())},
         {"bucket_bounds", boost::json::array(histogram::bounds_seconds.begin(), histogram::bounds_seconds.end())}};
     if (stored != nullptr) status["host"].at("details").as_object()["orphaned_dead_letters"] = orphaned_letters_json(routes, *stored);
     for (const deployed_route* route : routes.deployed()) {

@@ -333,6 +333,7 @@ core::route_snapshot isolated_run::snapshot() const {
 }
 
 void isolated_run::complete(route_report& report) const {
+    if (current_) report.blocked = current_->status.blocked;
     report.skipped += skipped_;
     report.returned_earlier += returned_by_crashes_;
 }

@@ -198,16 +198,34 @@ std::string points_json(const std::vector<core::point_summary>& points, const sc
     return entries.empty() ? "" : ",\"points\":[" + entries + ']';
 }
 
-std::string stall_json(const std::optional<core::route_stall>& stall, const scrubber& clean) {
+std::string stall_json(const std::optional<core::route_stall>& stall, const scrubber& clean, std::chrono::system_clock::time_point now) {
     using config::json_string;
     if (!stall) return "null";
     const bool has_message = !stall->message_id.empty();
-    const auto age = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now() - stall->since);
+    const auto age = std::chrono::floor<std::chrono::seconds>(now - stall->since);
     return fmt::format(
         R"({{"waits_for":"{}","since":{},"seconds":{},"error":{},"message_id":{},"message_size":{},"remedy":{},"can_skip":{}}})",
         to_text(stall->waits_for), time_or_null(stall->since), std::max<std::int64_t>(age.count(), 0),
         stall->error.empty() ? "null" : json_string(clean.clean(stall->error)), has_message ? json_string(stall->message_id) : "null",
         has_message ? std::to_string(stall->message_size) : "null", json_string(clean.clean(stall->remedy)), stall->can_skip);
+}
+
+std::string health_json(const health_verdict& health, const scrubber& clean) {
+    using config::json_string;
+    return fmt::format(R"({{"value":"{}","needs_attention":{},"since":{},"reason":{},"error":{}}})", health_name(health.value),
+                       health.needs_attention, time_or_null(health.since), json_string(health.reason),
+                       health.error.empty() ? "null" : json_string(clean.clean(health.error)));
+}
+
+// The members that most routes lack.
+std::string circumstances_json(const route_report& route) {
+    const core::route_state state = route.snapshot.state;
+    const bool can_pause = state != core::route_state::paused && !core::is_final(state);
+    std::string members;
+    if (route.is_paused_by_operator && can_pause) members += R"(,"pause_requested":true)";
+    if (!route.snapshot.has_connected) members += R"(,"never_connected":true)";
+    if (!route.replay_of.empty()) members += R"(,"replay_of":)" + config::json_string(route.replay_of);
+    return members;
 }
 
 std::string lag_json(const std::optional<core::source_lag>& lag) {
@@ -222,17 +240,19 @@ std::string lag_json(const std::optional<core::source_lag>& lag) {
 }
 }  // namespace
 
-std::string status_json(const host_facts& host, std::span<const route_report> routes, const scrubber& clean) {
+std::string status_json(const host_facts& host, std::span<const route_report> routes, const scrubber& clean,
+                        std::chrono::system_clock::time_point now) {
     using config::json_string;
     std::string out = "{\"host\":{\"pid\":" + std::to_string(host.process) + ",\"version\":" + json_string(host.version) +
-                      ",\"since\":" + time_or_null(host.since) + "},\"routes\":{";
+                      ",\"since\":" + time_or_null(host.since) + ",\"now\":" + time_or_null(now) + "},\"routes\":{";
     for (std::size_t i = 0; i < routes.size(); ++i) {
         const core::route_snapshot& s = routes[i].snapshot;
         out += (i == 0 ? "" : ",") + json_string(routes[i].name) + ":{\"state\":" + json_string(routes[i].state_text()) +
                ",\"since\":" + time_or_null(s.since) + ",\"cause\":" + (s.cause.empty() ? "null" : json_string(clean.clean(s.cause))) +
                ",\"next_try\":" + time_or_null(s.next_try) + ",\"lag\":" + lag_json(s.lag) +
                ",\"in_flight_bytes\":" + std::to_string(s.in_flight_bytes) + counters_json(s);
-        out += ",\"stall\":" + stall_json(s.stall, clean);
+        out += ",\"stall\":" + stall_json(s.stall, clean, now);
+        out += ",\"health\":" + health_json(routes[i].health, clean) + circumstances_json(routes[i]);
         if (!routes[i].waiting.empty()) out += ",\"waiting\":" + routes[i].waiting;
         if (const std::string tables = tables_json(routes[i].tables, clean); !tables.empty()) out += ",\"tables\":" + tables;
         out += limits_json(routes[i]) + warnings_json(routes[i].warnings);

@@ -4,6 +4,7 @@
 #include "core/route.hpp"
 #include "host/runtime/scrubber.hpp"
 #include "host/server/logs/line_logger.hpp"
+#include "host/server/routes/health_verdict.hpp"
 
 #include <chrono>
 #include <span>
@@ -26,6 +27,11 @@ struct route_report {
     std::string tables = {};     // the merged response to the control `tables`, if any
     std::string guarantee = {};  // empty if unknown
     std::string waiting = {};    // JSON; empty unless the route can have stored messages
+    std::string replay_of = {};  // of a replay: the route that it copies
+    std::string blocked = {};    // "blocked in PLUGIN.FUNCTION", or empty
+    std::uint64_t retries = 0;
+    std::uint64_t replayed = 0;  // dead letters that the route's finished replays have delivered
+    health_verdict health = {};  // only in the status
 
     [[nodiscard]] std::string_view state_text() const noexcept { return is_standby ? "standby" : core::to_text(snapshot.state); }
 
@@ -48,9 +54,9 @@ struct host_facts {
 // The final report on standard error: the table, or one log line for each route if the log is JSON.
 void print_final_report(std::span<const route_report> routes, const scrubber& clean, line_logger& log);
 [[nodiscard]] std::string summary_json(std::span<const route_report> routes, const scrubber& clean);
-// One line: {"host": {"pid","version","since"}, "routes": {NAME: {"state","since","cause","next_try","lag","in_flight_bytes", the
-// counters, "stall", and "warnings" and "warning_times" if there are any}}}; times are RFC 3339 in UTC; null: there is none.
-[[nodiscard]] std::string status_json(const host_facts& host, std::span<const route_report> routes, const scrubber& clean);
+// One line, as docs/operate/operating-a-host.md#status-as-json describes it.
+[[nodiscard]] std::string status_json(const host_facts& host, std::span<const route_report> routes, const scrubber& clean,
+                                      std::chrono::system_clock::time_point now);
 // The object of one route in the summary.
 [[nodiscard]] std::string summary_of(const route_report& route, const scrubber& clean);
 

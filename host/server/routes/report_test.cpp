@@ -73,15 +73,24 @@ TEST_CASE("the status has what is there and null for what is not") {
     all[0].snapshot.since = all[1].snapshot.since = since;
     all[0].snapshot.next_try = since + std::chrono::milliseconds{1500};
     all[0].snapshot.in_flight_bytes = 96;
+    all[0].health = {host::health_value::disconnected, true, "it has not connected yet", "hunter22: no route to host", since};
+    all[0].is_paused_by_operator = true;
+    all[1].health = {host::health_value::idle, false, "", "", since};
+    all[1].snapshot.has_connected = true;
+    all[1].replay_of = "a";
     all[1].snapshot.lag = core::source_lag{12, 4096};
     const std::string zeros =
         R"("received":0,"delivered":0,"replied":0,"filtered":0,"duplicate":0,"discarded":0,"dead_lettered":0,"rejected":0,"nacked":0,)"
-        R"("returned":0,"in_flight":0,"stall":null})";
-    CHECK(host::status_json({7, "1.2", since}, all, host::scrubber{secrets}) ==
-          R"({"host":{"pid":7,"version":"1.2","since":"2027-01-15T08:00:00Z"},"routes":{"a":{"state":"reconnecting",)"
+        R"("returned":0,"in_flight":0,"stall":null,)"
+        R"("health":{"value":"idle","needs_attention":false,"since":"2027-01-15T08:00:00Z","reason":"","error":null},"replay_of":"a"})";
+    CHECK(host::status_json({7, "1.2", since}, all, host::scrubber{secrets}, since + std::chrono::seconds{1}) ==
+          R"({"host":{"pid":7,"version":"1.2","since":"2027-01-15T08:00:00Z","now":"2027-01-15T08:00:01Z"},)"
+          R"("routes":{"a":{"state":"reconnecting",)"
           R"("since":"2027-01-15T08:00:00Z","cause":"***: no route to host","next_try":"2027-01-15T08:00:01.5Z","lag":null,)"
           R"("in_flight_bytes":96,"received":4,"delivered":0,"replied":0,"filtered":0,"duplicate":0,"discarded":0,"dead_lettered":1,)"
-          R"("rejected":0,"nacked":0,"returned":0,"in_flight":3,"stall":null},)"
+          R"("rejected":0,"nacked":0,"returned":0,"in_flight":3,"stall":null,)"
+          R"("health":{"value":"disconnected","needs_attention":true,"since":"2027-01-15T08:00:00Z",)"
+          R"("reason":"it has not connected yet","error":"***: no route to host"},"pause_requested":true,"never_connected":true},)"
           R"("b":{"state":"running","since":"2027-01-15T08:00:00Z","cause":null,)"
           R"("next_try":null,"lag":{"messages":12,"bytes":4096},"in_flight_bytes":0,)" +
               zeros + "}}");

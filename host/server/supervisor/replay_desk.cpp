@@ -89,7 +89,11 @@ void replay_desk::finish(watched_route& route) {
     if (!route.replay) return;
     replay_state& state = *route.replay;
     if (std::exchange(state.resumes_original, false) && state.original->run.is_active()) state.original->run.handle->resume();
-    if (const auto notify = std::exchange(state.on_ended, {})) notify(route.report());
+    const auto notify = std::exchange(state.on_ended, {});
+    if (!notify) return;
+    const route_report report = route.report();
+    state.original->replayed += report.snapshot.totals.delivered + report.snapshot.totals.replied;
+    notify(report);
 }
 
 }  // namespace mqb::host

@@ -41,6 +41,10 @@ route_report watched_route::report() const {
     if (run.restart_at) out.snapshot.next_try = std::chrono::system_clock::now() + (*run.restart_at - std::chrono::steady_clock::now());
     out.is_paused_by_operator = starts_paused;
     out.has_ended = run.has_ended;
+    out.retries = probes->metrics.retries;  // after the snapshot, so that no success is seen before the retry that led to it
+    out.replayed = replayed;
+    if (run.is_active()) out.blocked = run.blocked_cause;
+    if (replay && !run.has_ended) out.replay_of = replay->original->name();
     if (plan.has) out.guarantee = plan.has->text();
     const bool has_stopped_at_limiter = out.snapshot.counts.contains("returned_by_limiter");
     add_counters(earlier, out.snapshot);

@@ -71,6 +71,7 @@ struct watched_route : deployed_route {
 
     // These continue across runs.
     bool starts_paused = false;  // an operator has paused it
+    std::uint64_t replayed = 0;  // as in route_report
     std::shared_ptr<route_probes> probes = std::make_shared<route_probes>();
     std::shared_ptr<route_monitor> monitor;  // of the latest run
     core::route_snapshot earlier;            // the sum of its earlier runs; `since` is when the last one ended

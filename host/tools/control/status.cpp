@@ -46,16 +46,13 @@ std::string age_at(const json::object& in, const char* key) {
 
 // These, and whatever else is not zero somewhere.
 constexpr std::array<std::string_view, 3> always{"received", "delivered", "in_flight"};
-constexpr std::array<std::string_view, 16> no_counters{"state",     "since",    "cause",         "next_try",   "lag",    "in_flight_bytes",
-                                                       "counts",    "warnings", "warning_times", "limited_by", "tables", "idle",
-                                                       "guarantee", "points",   "stall",         "waiting"};
 
 std::vector<std::string> counters_to_show(const json::object& routes) {
     std::vector<std::string> out;
     if (routes.empty() || !routes.begin()->value().is_object()) return out;
     for (const auto& member : routes.begin()->value().get_object()) {
         const std::string key{member.key().data(), member.key().size()};
-        if (std::ranges::find(no_counters, key) != no_counters.end()) continue;
+        if (!member.value().is_number() || key == "in_flight_bytes") continue;
         bool is_shown = std::ranges::find(always, key) != always.end();
         for (const auto& r : routes) is_shown = is_shown || (r.value().is_object() && text_at(r.value().get_object(), key.c_str()) != "0");
         if (is_shown) out.push_back(key);
@@ -83,6 +80,12 @@ std::string warning_lines(const std::string& name, const json::object& route) {
         lines += '\n';
     }
     return lines;
+}
+
+// Other lines have the error.
+std::string attention_line(const std::string& name, const json::object& health) {
+    if (text_at(health, "needs_attention") != "true") return {};
+    return fmt::format("{}: needs attention for {}: {}\n", name, age_at(health, "since"), text_at(health, "reason"));
 }
 
 // Empty unless the route is stalled.
@@ -118,9 +121,8 @@ std::string waiting_line(const std::string& name, const json::object& route) {
 
 // As in "orders: limited by steps[1] (lookup) 81%, then output (file) 14%".
 std::string limit_line(const std::string& name, const json::object& route) {
-    if (route.contains("idle")) return name + ": idle\n";
     const json::value* const parts = route.if_contains("limited_by");
-    if (parts == nullptr || !parts->is_array()) return {};
+    if (route.contains("idle") || parts == nullptr || !parts->is_array()) return {};
     std::string line;
     for (const json::value& entry : parts->get_array()) {
         const json::object& part = entry.as_object();
@@ -181,7 +183,7 @@ void print(const json::object& status, const status_options& options) {
     std::cout << "mqbridge " << text_at(host, "version") << ", process " << text_at(host, "pid") << ", for " << age_at(host, "since")
               << '\n';
     const std::vector<std::string> counters = counters_to_show(routes);
-    std::vector<std::vector<std::string>> rows{{"route", "state", "for"}};
+    std::vector<std::vector<std::string>> rows{{"route", "health", "state", "for"}};
     rows[0].insert(rows[0].end(), counters.begin(), counters.end());
     rows[0].emplace_back("held");
     std::string causes;
@@ -190,10 +192,14 @@ void print(const json::object& status, const status_options& options) {
         if (!r.value().is_object()) continue;
         const json::object& of = r.value().get_object();
         const std::string name = harmless({r.key().data(), r.key().size()});
-        std::vector<std::string>& row = rows.emplace_back(std::vector<std::string>{name, text_at(of, "state"), age_at(of, "since")});
+        const json::object& health = object_at(of, "health");
+        std::vector<std::string>& row =
+            rows.emplace_back(std::vector<std::string>{name, text_at(health, "value"), text_at(of, "state"), age_at(of, "since")});
         for (const std::string& c : counters) row.push_back(text_at(of, c.c_str()));
         const json::value* held = of.if_contains("in_flight_bytes");
         row.push_back(size_in_words(held && held->is_int64() ? static_cast<std::uint64_t>(held->get_int64()) : 0));
+        causes += attention_line(name, health);
+        if (of.contains("pause_requested")) causes += name + ": a pause is requested\n";
         const json::object& counts = object_at(of, "counts");
         for (const auto& one : counts) causes += name + ": " + harmless(one.key_c_str()) + ' ' + text_at(counts, one.key_c_str()) + '\n';
         if (text_at(of, "cause") != "-") causes += name + ": " + text_at(of, "cause") + '\n';
@@ -209,7 +215,7 @@ void print(const json::object& status, const status_options& options) {
     }
     for (const auto& file : object_at(status, "refused_files"))
         for (const json::value& line : file.value().as_array()) causes += harmless(line.as_string().c_str(), true) + '\n';
-    std::cout << aligned(rows, 2) << causes << plugin_lines(object_at(status, "plugins"), options.routes.empty()) << points;
+    std::cout << aligned(rows, 3) << causes << plugin_lines(object_at(status, "plugins"), options.routes.empty()) << points;
 }
 
 // A standby is shown only if no host runs the route.

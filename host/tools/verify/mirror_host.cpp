@@ -47,7 +47,7 @@ public:
         boost::asio::post(routes_.control(), [this, request, respond] {
             if (routes_.is_stopping()) return;
             if (core::lenient::text(request, "do") == "repair") return admin::request_repair(routes_, request, clean_, respond);
-            routes_.ask_lags([this, respond] { respond(status_json({}, routes_.reports(), clean_)); });
+            routes_.ask_lags([this, respond] { respond(status_json({}, routes_.reports(), clean_, std::chrono::system_clock::now())); });
         });
         while (response.wait_for(std::chrono::milliseconds{50}) != std::future_status::ready) check_signals();
         return response.get();

@@ -58,13 +58,14 @@ struct route_interval {
         return size_in_words(static_cast<std::uint64_t>(top_number(now, "/lag/bytes")));
     }
 
-    [[nodiscard]] std::string cause() const {
-        const std::string waits_for = core::lenient::text(core::lenient::member(now, "stall"), "waits_for");
-        const std::string text = core::lenient::text(now, "cause");
-        return waits_for.empty() ? text : "stalled (" + waits_for + ')' + (text.empty() ? "" : ": " + text);
-    }
+    [[nodiscard]] const json_value& health() const { return core::lenient::member(now, "health"); }
+    [[nodiscard]] bool needs_attention() const { return core::lenient::member(health(), "needs_attention") == true; }
 
-    [[nodiscard]] bool needs_attention() const { return !cause().empty() && now.at("state") != "standby"; }
+    [[nodiscard]] std::string cause() const {
+        const std::string reason = core::lenient::text(health(), "reason");
+        const std::string error = core::lenient::text(health(), "error");
+        return error.empty() ? reason : reason + ": " + error;
+    }
 
     std::string name;
     const json_value &before, &now;
@@ -73,12 +74,12 @@ struct route_interval {
 
 // Shortens long route names, and then drops the least important columns until the table fits.
 void fit_top_table(std::vector<std::vector<std::string>>& rows, std::size_t width) {
-    const auto fits = [&] { return aligned(rows, 2).find('\n') <= width; };
+    const auto fits = [&] { return aligned(rows, 3).find('\n') <= width; };
     if (fits()) return;
     const std::size_t max_name = width * 2 / 5;
     for (auto& row : rows)
         if (row.front().size() > max_name) row.front() = fmt::format("{}...", base::utf8_prefix(row.front(), max_name - 3));
-    for (const char* title : {"p50", "retries/s", "in_flight", "p99", "in/s", "lag", "dead_letters", "out/s"}) {
+    for (const char* title : {"p50", "state", "retries/s", "in_flight", "p99", "in/s", "lag", "dead_letters", "out/s"}) {
         if (fits()) return;
         const auto index = std::ranges::find(rows.front(), title) - rows.front().begin();
         for (auto& row : rows) row.erase(row.begin() + index);
@@ -115,25 +116,28 @@ std::string top_frame(const json_value& before, const json_value& now, std::size
         const json_value* const earlier = before.at("routes").as_object().if_contains(entry.key());
         const route_interval route{harmless(entry.key_c_str()), earlier != nullptr ? *earlier : entry.value(), entry.value(), seconds};
         const auto total = [&](const char* pointer) { return fmt::format("{:.0f}", top_number(route.now, pointer)); };
-        ranked.push_back({{route.needs_attention(), route.increase("/received")},
-                          {route.name, route.now.at("state").as_string().c_str(), route.rate("/received"),
-                           fmt::format("{:.0f}", (route.increase("/delivered") + route.increase("/replied")) / seconds), route.lag(),
-                           total("/in_flight"), route.latency(0.5, bounds), route.latency(0.99, bounds), route.rate("/details/retries"),
-                           total("/details/dead_letters/count"), harmless(route.cause())}});
+        ranked.push_back(
+            {{route.needs_attention(), route.increase("/received")},
+             {route.name, core::lenient::text(route.health(), "value"), route.now.at("state").as_string().c_str(), route.rate("/received"),
+              fmt::format("{:.0f}", (route.increase("/delivered") + route.increase("/replied")) / seconds), route.lag(),
+              total("/in_flight"), route.latency(0.5, bounds), route.latency(0.99, bounds), route.rate("/details/retries"),
+              total("/details/dead_letters/count"), harmless(route.cause())}});
     }
     std::stable_sort(ranked.begin(), ranked.end(), [](const auto& first, const auto& second) { return first.first > second.first; });
     std::vector<std::vector<std::string>> rows{
-        {"route", "state", "in/s", "out/s", "lag", "in_flight", "p50", "p99", "retries/s", "dead_letters"}};
+        {"route", "health", "state", "in/s", "out/s", "lag", "in_flight", "p50", "p99", "retries/s", "dead_letters"}};
     std::vector<std::string> causes{width == 0 ? "cause" : ""};
     for (auto& row : ranked) {
         causes.push_back(std::move(row.second.back()));
         row.second.pop_back();
         rows.push_back(std::move(row.second));
     }
-    std::string frame = fmt::format("mqbridge {}, process {:.0f}, routes: {}\n", now.at_pointer("/host/version").as_string().c_str(),
-                                    top_number(now, "/host/pid"), ranked.size());
+    const auto troubled = std::ranges::count_if(ranked, [](const auto& row) { return row.first.first; });
+    std::string frame =
+        fmt::format("mqbridge {}, process {:.0f}, routes: {}, need attention: {}\n", now.at_pointer("/host/version").as_string().c_str(),
+                    top_number(now, "/host/pid"), ranked.size(), troubled);
     if (width != 0) fit_top_table(rows, width);
-    std::istringstream lines{aligned(rows, 2)};
+    std::istringstream lines{aligned(rows, 3)};
     std::string line;
     for (const std::string& cause : causes) {
         std::getline(lines, line);

@@ -41,7 +41,7 @@ class Top(operations.Case):
         os.close(theirs)
         lines = bridge.shown_on(ours).splitlines()
         self.assertLessEqual(max(map(len, lines)), 80, lines)
-        self.assertRegex(lines[1], "^route +state .* dead_letters$")
+        self.assertRegex(lines[1], "^route +health .* dead_letters$")
         self.assertIn("missing-file", "".join(line[2:] for line in lines if line.startswith("  ")))
 
     def test_q_quits_and_restores_the_terminal(self):

@@ -93,6 +93,9 @@ class Metrics(operations.Case):
         )
         for status in (over_http, on_socket):
             del status["routes"]["r"]["lag"]  # null if the source is slow to respond
+            del status["host"]["now"]
+            for each in status["routes"].values():
+                del each["health"]  # it changes with time
         self.assertEqual(over_http, on_socket)
         self.bridge("dlq", "purge", "--all")
         self.assertEqual(self.metrics()['mqbridge_dead_letters{route="r"}'], 0)

@@ -222,7 +222,8 @@ class Stalls(operations.Case):
         self.assertEqual(self.get("/api/skip?route=r", AUTHORIZED, "POST").status, 400)
         self.assertEqual([self.get(skip, AUTHORIZED, "POST").status for _ in range(2)], [200, 409])
         self.assertEqual(len(self.letters("r")), 1)
-        self.assertEqual([name for name in self.metrics() if "stalled" in name], [])
+        stalled = {name: value for name, value in self.metrics().items() if "stalled" in name}
+        self.assertEqual(stalled, {'mqbridge_route_health{route="r",health="stalled"}': 0})
 
     def test_a_throttled_url_stops_the_others_only_at_a_limit_that_the_status_names(self):
         def throttle_one(handler):
