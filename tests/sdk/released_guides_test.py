@@ -11,7 +11,8 @@ TREE = pathlib.Path(__file__).resolve().parents[2]
 HEADERS = [f"-I{TREE / folder}" for folder in ("plugin-api/include", "sdk/include", "sdk/lib")]
 SOURCES = ["sdk/template/plugin.cpp", "sdk/template/plugin_test.cpp", "sdk/template-network/plugin.cpp"]
 SOURCES += [f"examples/{name}-plugin/plugin.cpp" for name in ("udp", "inbox", "format")]
-PAGES = ["sdk/README.md", "docs/extend/writing-a-stateless-step.md"]  # their first block of C++ is a whole plugin
+# These are paths in the archive, not in today's tree. The first block of C++ in each is a whole plugin.
+PAGES = ["sdk/README.md", "docs/stateless-steps.md"]
 
 
 class ReleasedGuides(bridge.Case):
