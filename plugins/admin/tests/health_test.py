@@ -54,6 +54,14 @@ class Agreement(Case):
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         return set(re.findall(r'\{route="(\w+)"\}', done.stdout + done.stderr))  # it lists the samples that were not expected
 
+    def top(self):
+        title, _, *rows = self.bridge("top", "--count", "1", "--interval", "0.1").stdout.strip().splitlines()
+        return title, rows
+
+    def top_shows_the_reasons(self):
+        rows = {row.split()[0]: row for row in self.top()[1]}
+        return all(status["health"]["reason"] in rows[name] for name, status in self.routes().items())
+
     def test_every_view_shows_the_same_health(self):
         limited = with_steps({"null": {}}, {"limiter": {"messages_per_second": 20}})
         unreachable = {"http": {"url": f"http://127.0.0.1:{servers.free_port()}"}}
@@ -89,12 +97,11 @@ class Agreement(Case):
         self.assertEqual(dict(line.split()[:2] for line in status.splitlines()[2 : 2 + len(cases)]), values)
         self.assertEqual(set(re.findall(r"(?m)^(\w+): needs attention for ", status)), troubled)
 
-        title, _, *rows = self.bridge("top", "--count", "1", "--interval", "0.1").stdout.strip().splitlines()
+        title, rows = self.top()
         self.assertEqual(dict(row.split()[:2] for row in rows), values)
         self.assertEqual({row.split()[0] for row in rows[: len(troubled)]}, troubled)
         self.assertTrue(title.endswith(f"need attention: {len(troubled)}"), title)
-        for name, each in self.routes().items():
-            self.assertIn(each["health"]["reason"], next(row for row in rows if row.startswith(name + " ")))
+        self.until(self.top_shows_the_reasons)  # a reason changes as outcomes leave the last 30 seconds
 
         current = "\n".join(name for name, value in self.metrics().items() if value == 1)
         self.assertEqual(dict(re.findall(r'mqbridge_route_health\{route="(\w+)",health="(\w+)"', current)), values)
@@ -163,7 +170,7 @@ class WithoutTheToken(Case):
 
     def test_the_failure_of_a_route_that_has_read_nothing_is_shown(self):
         self.serve({"r": copying("missing") | {"startup_timeout": "100ms"}, "other": copying(target="other")}, "--on-route-failure", "wait")
-        self.assertIn("missing", self.wait_for_health("r", "failed")["error"])
+        self.assertIn("not connected within 100 ms", self.wait_for_health("r", "failed")["error"])
 
     def test_the_response_of_a_server_is_hidden_and_the_token_is_named_only_if_there_is_one(self):
         definitions = {"r": self.posting("r", 400, on_error="stop"), "other": copying()}
