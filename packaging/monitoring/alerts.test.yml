@@ -115,7 +115,7 @@ tests:
       - alertname: MqbridgeRouteDeadLettering
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, route: r, health: dead_lettering}
+          - exp_labels: {severity: warning, route: r, health: dead_lettering}
             exp_annotations:
               summary: "The route r keeps dead-lettering or rejecting its messages"
               description: "mqbridge status has the share, and mqbridge dlq list has the errors."

@@ -55,7 +55,7 @@ groups:
       - alert: MqbridgeRouteDeadLettering
         expr: mqbridge_route_health{health="dead_lettering"} == 1
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "The route {{ $labels.route }} keeps dead-lettering or rejecting its messages"
           description: "mqbridge status has the share, and mqbridge dlq list has the errors."

@@ -23,11 +23,11 @@ std::uint64_t given_up_of(const core::ledger_totals& totals) { return totals.dea
 // The route makes no further attempt with these.
 std::uint64_t concluded_of(const core::ledger_totals& totals) { return totals.accounted() - totals.in_flight - totals.nacked; }
 
-// The engine reports the stall of a step only once the step has tried its whole batch. Waiting is the job of a delay and a limiter.
+// The engine reports the stall of a step only once the step has tried its whole batch. Some steps wait by design.
 bool is_busy_in_step(const core::route_snapshot& route) {
     if (route.totals.in_flight <= route.in_memory.count || route.limits.empty()) return false;
     const core::limiting_part& limit = route.limits.front();
-    return limit.kind == "step" && limit.type != "delay" && limit.type != "limiter";
+    return limit.kind == "step" && limit.type != "delay" && limit.type != "limiter" && limit.type != "buffer";
 }
 
 const char* stall_reason(core::wait_reason waits_for) {
