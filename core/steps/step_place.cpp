@@ -31,4 +31,15 @@ bool names_step(std::string_view error) noexcept {
     return false;
 }
 
+std::string_view step_path_in(std::string_view error) noexcept {
+    constexpr std::string_view name_end = "\" ";
+    const std::size_t start = step_place_start(error);
+    if (start == std::string_view::npos) return {};
+    error.remove_prefix(start + place_opening.size());
+    if (error.starts_with('"') && error.contains(name_end)) error.remove_prefix(error.find(name_end) + name_end.size());
+    if (!error.starts_with(path_label)) return {};
+    error.remove_prefix(path_label.size());
+    return error.substr(0, error.find_first_of(",)"));
+}
+
 }  // namespace mqb::core

@@ -15,5 +15,7 @@ struct middleware_definition;
 // Where the suffix begins, or npos.
 [[nodiscard]] std::size_t step_place_start(std::string_view error) noexcept;
 [[nodiscard]] bool names_step(std::string_view error) noexcept;
+// The path in the suffix, such as `steps[2]`. Empty if there is none.
+[[nodiscard]] std::string_view step_path_in(std::string_view error) noexcept;
 
 }  // namespace mqb::core

@@ -5,11 +5,13 @@ add_library(mqb_server STATIC
     admin/client.cpp
     admin/credential_mask.cpp
     admin/details.cpp
+    admin/health_survey.cpp
     admin/host_requests.cpp
     admin/letter_queries.cpp
     admin/letter_retention.cpp
     admin/letter_search.cpp
     admin/message_preview.cpp
+    admin/replay_results.cpp
     admin/route_history.cpp
     admin/route_links.cpp
     admin/server.cpp
@@ -22,6 +24,8 @@ add_library(mqb_server STATIC
     fleet/member.cpp
     fleet/registry.cpp
     fleet/shares.cpp
+    health/failure_share.cpp
+    health/health_tracker.cpp
     isolation/child_main.cpp
     isolation/child_process.cpp
     isolation/crash_history.cpp
@@ -101,6 +105,7 @@ target_link_libraries(mqb_server PUBLIC mqb_running PRIVATE fmt::fmt simdjson::s
 mqb_add_test(host_server_test LABEL unit LIBS "$<LINK_LIBRARY:WHOLE_ARCHIVE,mqb_server>" mqb_core SOURCES
     admin/server_test.cpp
     fleet/shares_test.cpp
+    health/health_tracker_test.cpp
     isolation/crash_report_test.cpp
     logs/line_logger_test.cpp
     routes/replay_test.cpp

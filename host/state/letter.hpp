@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,6 +35,9 @@ struct letter_content {
     std::optional<std::string> payload;  // none: a null payload, which is not an empty one
     std::string metadata;                // a metadata block, as it came
 };
+
+// Whether a stored payload is the one that an edit started from. Empty: any is.
+using payload_check = std::function<bool(const std::optional<std::string>&)>;
 
 // A letter that meets all that is set.
 struct letter_filter {

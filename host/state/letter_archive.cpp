@@ -103,9 +103,9 @@ result<letter_archive> letter_location::open() const {
     return letter_archive::open(file);
 }
 
-result<void> letter_archive::edit(std::int64_t id, const std::optional<std::string>& payload) {
-    if (server_) return server_letters{*server_}.edit(id, payload);
-    return edit_payload(*in_, id, payload);
+result<void> letter_archive::edit(std::int64_t id, const std::optional<std::string>& payload, const payload_check& is_expected) {
+    if (server_) return server_letters{*server_}.edit(id, payload, is_expected);
+    return edit_payload(*in_, id, payload, is_expected);
 }
 
 result<std::optional<std::string>> letter_archive::original(std::int64_t id) {

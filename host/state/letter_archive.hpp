@@ -53,7 +53,8 @@ public:
     [[nodiscard]] core::result<void> add_attempts(std::span<const attempt> failed);
 
     // Replaces the payload and keeps the original. Setting the original again undoes all edits.
-    [[nodiscard]] core::result<void> edit(std::int64_t id, const std::optional<std::string>& payload);
+    // Refused unless the stored payload passes the check at that moment.
+    [[nodiscard]] core::result<void> edit(std::int64_t id, const std::optional<std::string>& payload, const payload_check& is_expected);
     [[nodiscard]] core::result<std::optional<std::string>> original(std::int64_t id);
     // Returns the space of removed letters to the file system, if it amounts to a few MiB.
     void shrink();

@@ -27,9 +27,25 @@ UPDATE letters SET taken = taken + size,
                     '$.edited_at', strftime('%Y-%m-%dT%H:%M:%SZ', 'now'))
   WHERE id = (SELECT id FROM originals WHERE id = ?1))";
 
+// `expression` is SQL.
+core::result<std::optional<std::string>> select_payload(database& store, std::int64_t id, const std::string& expression) {
+    statement select{store, "SELECT " + expression + " FROM letters WHERE id = ?1"};
+    const auto outcome = select.bind(1, id).next();
+    if (outcome == statement::step::fault) return store.fault();
+    if (outcome == statement::step::done) return no_such_letter(id);
+    std::optional<std::string> payload;
+    if (!select.is_null(0)) payload = select.bytes(0);
+    return payload;
+}
+
 // Leaves the transaction open if it fails.
-core::result<void> commit_edit(database& store, std::int64_t id, std::string_view payload) {
+core::result<void> commit_edit(database& store, std::int64_t id, std::string_view payload, const payload_check& is_expected) {
     if (!store.run("BEGIN IMMEDIATE") || !create_originals(store)) return store.fault();
+    if (is_expected) {
+        const auto current = select_payload(store, id, "payload");
+        if (!current) return current.error();
+        if (!is_expected(*current)) return stale_edit(id);
+    }
     if (!statement(store, keep_original_sql).bind(1, id).run()) return store.fault();
     if (!statement(store, replace_payload_sql).bind(1, id).bind_bytes(2, payload).run()) return store.fault();
     if (store.changes() == 0) return no_such_letter(id);
@@ -43,10 +59,16 @@ core::result<void> commit_edit(database& store, std::int64_t id, std::string_vie
 
 core::failure no_such_letter(std::int64_t id) { return {core::status::rejected, "there is no dead letter " + std::to_string(id)}; }
 
+core::failure stale_edit(std::int64_t id) {
+    return {core::status::rejected,
+            "dead letter " + std::to_string(id) + " was changed meanwhile, so this edit was not saved; edit it again"};
+}
+
 bool create_originals(database& store) { return store.run(originals_schema); }
 
-core::result<void> edit_payload(database& store, std::int64_t id, const std::optional<std::string>& payload) {
-    auto outcome = commit_edit(store, id, payload ? std::string_view{*payload} : std::string_view{});
+core::result<void> edit_payload(database& store, std::int64_t id, const std::optional<std::string>& payload,
+                                const payload_check& is_expected) {
+    auto outcome = commit_edit(store, id, payload ? std::string_view{*payload} : std::string_view{}, is_expected);
     if (!outcome) store.roll_back();
     return outcome;
 }
@@ -61,13 +83,7 @@ core::result<std::string> original_payload_sql(database& store) {
 core::result<std::optional<std::string>> original_payload(database& store, std::int64_t id) {
     const auto expression = original_payload_sql(store);
     if (!expression) return expression.error();
-    statement select{store, "SELECT " + *expression + " FROM letters WHERE id = ?1"};
-    const auto outcome = select.bind(1, id).next();
-    if (outcome == statement::step::fault) return store.fault();
-    if (outcome == statement::step::done) return no_such_letter(id);
-    std::optional<std::string> payload;
-    if (!select.is_null(0)) payload = select.bytes(0);
-    return payload;
+    return select_payload(store, id, *expression);
 }
 
 }  // namespace mqb::state

@@ -315,13 +315,16 @@ core::result<void> server_letters::add_attempts(std::span<const letter_archive::
     return {};
 }
 
-core::result<void> server_letters::edit(std::int64_t id, const std::optional<std::string>& payload) {
-    const auto changed = change({&id, 1}, parts::whole, [&payload](const stored_letter& current, letter_transaction& changes) {
+core::result<void> server_letters::edit(std::int64_t id, const std::optional<std::string>& payload, const payload_check& is_expected) {
+    bool is_stale = false;
+    const auto changed = change({&id, 1}, parts::whole, [&](const stored_letter& current, letter_transaction& changes) {
+        is_stale = is_expected && !is_expected(current.body.content.payload);
+        if (is_stale) return;
         const stored_letter edited = with_edited_payload(current, payload);
         changes.replace(current, edited.head, &edited.body);
     });
     if (!changed) return changed.error();
-    if (*changed == 0) return no_such_letter(id);
+    if (*changed == 0) return is_stale ? stale_edit(id) : no_such_letter(id);
     return {};
 }
 

@@ -25,7 +25,7 @@ public:
     [[nodiscard]] core::result<std::uint64_t> purge(const letter_filter& filter);
     [[nodiscard]] core::result<void> remove(std::span<const std::int64_t> ids, std::span<const std::string_view> replayed);
     [[nodiscard]] core::result<void> add_attempts(std::span<const letter_archive::attempt> failed);
-    [[nodiscard]] core::result<void> edit(std::int64_t id, const std::optional<std::string>& payload);
+    [[nodiscard]] core::result<void> edit(std::int64_t id, const std::optional<std::string>& payload, const payload_check& is_expected);
     [[nodiscard]] core::result<std::optional<std::string>> original(std::int64_t id);
 
     // Leaves out the ids that are not stored.

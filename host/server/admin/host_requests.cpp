@@ -215,16 +215,22 @@ bool handle_letter_request(letter_queries& letters, const json::object& request,
     const std::string action = text_at(request, "do");
     const std::string route = text_at(request, "route");
     const auto id = number_at<std::int64_t>(request, "id");
+    const letter_search search{.route = route,
+                               .text = text_at(request, "search"),
+                               .group = text_at(request, "group"),
+                               .after = number_at<std::int64_t>(request, "after"),
+                               .place = text_at(request, "at"),
+                               .has_previews = request.contains("with_previews")};
     if (action == "letters")
-        letters.list({route, text_at(request, "search"), text_at(request, "group"), number_at<std::int64_t>(request, "after")}, give);
+        letters.list(search, give);
     else if (action == "groups")
-        letters.group(route, text_at(request, "error"), give);
+        letters.group(search, text_at(request, "error"), give);
     else if (action == "letter")
         letters.show(id, give);
     else if (action == "edit")
-        letters.edit(id, text_at(request, "payload"), give);
+        letters.edit(id, text_at(request, "payload"), text_at(request, "version"), give);
     else if (action == "restore")
-        letters.restore(id, give);
+        letters.restore(id, text_at(request, "version"), give);
     else if (action == "trace")
         letters.trace(text_at(request, "value"), route, give);
     else if (action == "delete")
@@ -303,8 +309,9 @@ std::string host_requests::status() const {
     std::vector<route_report> routes = all_.all_reports();
     for (route_report& route : routes) route.warnings = log_.recent_warnings(route.name);
     add_waiting(waiting_by_route(letters_.waiting(), all_, routes), clean_, routes);
-    const std::string text = with_plugins(status_json(host_, routes, clean_), reloads_.plugins(), clean_);
-    return with_refused_files(text, reloads_.refused_files(), clean_);
+    health_.add_verdicts(routes);
+    const std::string text = status_json(host_, routes, clean_, std::chrono::system_clock::now());
+    return with_refused_files(with_plugins(text, reloads_.plugins(), clean_), reloads_.refused_files(), clean_);
 }
 
 void host_requests::survey_waiting(const std::function<void()>& then) {
@@ -339,8 +346,8 @@ void host_requests::send_details(const answer& give, bool has_step_metrics) {
     });
 }
 
-// Asks neither the sources nor the disk.
-std::string host_requests::health() const {
+// For /healthz and /readyz, which follow the states of the routes. Asks neither the sources nor the disk.
+std::string host_requests::probe_facts() const {
     const std::vector<const deployed_route*> deployed = all_.deployed();
     const std::vector<route_report> reports = all_.reports();  // in the same order
     json::object states;
@@ -381,7 +388,7 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
         give(json::serialize(history_.samples_json(route)));
         return nullptr;
     }
-    if (what == "health") return give(health()), nullptr;
+    if (what == "health") return give(probe_facts()), nullptr;
     if (what == "open_files") {
         give(open_files_json(all_));
         return nullptr;
@@ -426,6 +433,12 @@ std::function<void()> host_requests::handle(std::string_view request, answer giv
         return nullptr;
     }
     if (what == "replay" || what == "replay_with") return replay(route, asked, give);
+    if (what == "progress") {
+        const auto progress = replays_.describe(number_at<std::uint64_t>(asked, "replay"), all_.all_reports());
+        if (!progress) return refuse(progress.error().text), nullptr;
+        give(*progress);
+        return nullptr;
+    }
     if (what != "pause" && what != "resume") return refuse("the host does not support the request \"" + what + '"'), nullptr;
     const auto respond = [this, give](const core::result<void>& done) {
         give(done ? "{}" : "{\"error\":" + json_string(clean_.clean(done.error().text)) + '}');
@@ -447,11 +460,10 @@ std::function<void()> host_requests::replay(const std::string& route, const json
     const std::string mode = text_at(request, "mode");
     const auto* const named = mode.empty() ? mode_names.begin() : std::ranges::find(mode_names, mode);
     if (named == mode_names.end()) return refuse("mode: must be checked, forced or unchanged"), nullptr;
-    const auto begin = [this, route, give, chosen = static_cast<replay_mode>(named - mode_names.begin()), rate](state::letter_filter pass) {
-        const auto begun =
-            all_.replay(route, {std::move(pass), chosen, rate}, [this, give](const route_report& r) { give(summary_of(r, clean_)); });
-        if (!begun) give("{\"error\":" + json_string(clean_.clean(begun.error().text)) + '}');
-        return begun.has_value();
+    const auto chosen = static_cast<replay_mode>(named - mode_names.begin());
+    const bool is_awaited = !request.contains("wait") || request.at("wait") != false;
+    const auto begin = [this, route, give, chosen, rate, is_awaited](state::letter_filter pass) {
+        return begin_replay(route, {std::move(pass), chosen, rate}, is_awaited, give);
     };
     const auto is_waiting_route = [&](const deployed_route* one) { return one->name() == route && may_have_waiting(one); };
     if (!which->is_past_input_steps && std::ranges::any_of(all_.deployed(), is_waiting_route)) {
@@ -466,6 +478,25 @@ std::function<void()> host_requests::replay(const std::string& route, const json
     }
     if (!begin(std::move(*which))) return nullptr;
     return [this, route] { all_.stop_replay(route); };
+}
+
+// Returns whether a replay has begun whose end the client awaits.
+bool host_requests::begin_replay(const std::string& route, replay_options options, bool is_awaited, const answer& give) {
+    const auto refuse = [&](const core::failure& why) { give("{\"error\":" + json_string(clean_.clean(why.text)) + '}'); };
+    if (is_awaited) {
+        const auto begun = all_.replay(route, std::move(options), [this, give](const route_report& end) { give(summary_of(end, clean_)); });
+        if (!begun) refuse(begun.error());
+        return begun.has_value();
+    }
+    const std::uint64_t number = replays_.add(route);
+    const auto begun = all_.replay(route, std::move(options), [this, number](const route_report& end) { replays_.finish(number, end); });
+    if (begun) {
+        give(fmt::format(R"({{"replay":{}}})", number));
+    } else {
+        replays_.forget(number);
+        refuse(begun.error());
+    }
+    return false;
 }
 
 void request_repair(supervisor& routes, const boost::json::value& request, const scrubber& clean,

@@ -7,8 +7,10 @@
 // plugin uses too.
 #pragma once
 
+#include "host/server/admin/health_survey.hpp"
 #include "host/server/admin/letter_queries.hpp"
 #include "host/server/admin/letter_retention.hpp"
+#include "host/server/admin/replay_results.hpp"
 #include "host/server/admin/route_history.hpp"
 #include "host/server/admin/server.hpp"
 #include "host/server/admin/tap_request.hpp"
@@ -38,8 +40,9 @@ public:
 
 private:
     void send_details(const answer& give, bool has_step_metrics);
-    [[nodiscard]] std::string health() const;
+    [[nodiscard]] std::string probe_facts() const;
     std::function<void()> replay(const std::string& route, const boost::json::object& request, const answer& give);
+    bool begin_replay(const std::string& route, replay_options options, bool is_awaited, const answer& give);
 
     supervisor& all_;
     reloader& reloads_;
@@ -50,6 +53,8 @@ private:
     route_history history_{all_};
     letter_queries letters_;
     letter_retention retention_;
+    health_survey health_{all_, letters_};
+    replay_results replays_{clean_};
     tap_sessions taps_{all_.control(), clean_};
 };
 

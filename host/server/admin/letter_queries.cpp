@@ -1,6 +1,7 @@
 #include "host/server/admin/letter_queries.hpp"
 
 #include "host/config/scalar.hpp"
+#include "host/loading/sha256.hpp"
 #include "host/server/admin/credential_mask.hpp"
 #include "host/server/admin/message_preview.hpp"
 #include "host/server/timers.hpp"
@@ -19,15 +20,7 @@ namespace mqb::host::admin {
 
 namespace {
 
-boost::json::object letter_preview(const state::letter_content& content, const scrubber& clean) {
-    constexpr std::size_t shown_bytes = 32 << 10;
-    sampled_message message{content.message_id, 0, std::nullopt, content.metadata.substr(0, shown_bytes)};
-    if (content.payload) {
-        message.size = content.payload->size();
-        message.payload = content.payload->substr(0, shown_bytes + preview_margin);
-    }
-    return preview_of(message, shown_bytes, clean);
-}
+constexpr std::size_t shown_bytes = 32 << 10;
 
 // Saving a truncated or masked preview would change bytes that the user did not touch.
 bool is_exact_preview(const boost::json::object& preview, const std::optional<std::string>& payload) {
@@ -36,8 +29,19 @@ bool is_exact_preview(const boost::json::object& preview, const std::optional<st
     return text != nullptr && std::string_view{text->as_string().c_str()} == *payload;
 }
 
-core::result<std::string> store_edit(state::letter_archive& archive, std::int64_t id, const std::optional<std::string>& payload) {
-    const auto stored = archive.edit(id, payload);
+// Secrets are masked first, so that the hash cannot confirm a guess.
+std::string payload_version(const std::optional<std::string>& payload, const scrubber& clean) {
+    return payload ? loading::sha256_of(clean.clean(*payload)) : "null";
+}
+
+state::payload_check version_check(const std::string& version, const scrubber& clean) {
+    if (version.empty()) return {};
+    return [version, &clean](const std::optional<std::string>& payload) { return payload_version(payload, clean) == version; };
+}
+
+core::result<std::string> store_edit(state::letter_archive& archive, std::int64_t id, const std::optional<std::string>& payload,
+                                     const state::payload_check& is_expected) {
+    const auto stored = archive.edit(id, payload, is_expected);
     if (!stored) return stored.error();
     return std::string{"{}"};
 }
@@ -76,8 +80,8 @@ void letter_queries::list(const letter_search& search, requests::answer give) {
     respond([this, search](state::letter_archive& archive) { return search_letters(archive, search, clean_); }, std::move(give));
 }
 
-void letter_queries::group(const std::string& route, const std::string& error_part, requests::answer give) {
-    respond([this, route, error_part](state::letter_archive& archive) { return group_letters(archive, route, error_part, clean_); },
+void letter_queries::group(const letter_search& search, const std::string& error_part, requests::answer give) {
+    respond([this, search, error_part](state::letter_archive& archive) { return group_letters(archive, search, error_part, clean_); },
             std::move(give));
 }
 
@@ -92,7 +96,8 @@ void letter_queries::show(std::int64_t id, requests::answer give) {
         if (!original) return original.error();
 
         state::letter_content& message = content->value();
-        boost::json::object preview = letter_preview(message, clean_);
+        boost::json::object preview = preview_of(message, shown_bytes, clean_);
+        preview["version"] = payload_version(message.payload, clean_);
         preview["editable"] = is_exact_preview(preview, message.payload);
         const auto clean = [this](std::string_view text) { return clean_.clean(text); };
         boost::json::parse_options lenient;
@@ -100,22 +105,25 @@ void letter_queries::show(std::int64_t id, requests::answer give) {
         preview["record"] = boost::json::parse(state::to_json(masked_letter(record->value()), clean), {}, lenient);
         if (*original != message.payload) {
             message.payload = std::move(*original);
-            preview["original"] = letter_preview(message, clean_);
+            preview["original"] = preview_of(message, shown_bytes, clean_);
         }
         return boost::json::serialize(preview);
     };
     respond(query, std::move(give));
 }
 
-void letter_queries::edit(std::int64_t id, const std::string& payload, requests::answer give) {
-    respond([id, payload](state::letter_archive& archive) { return store_edit(archive, id, payload); }, std::move(give));
+void letter_queries::edit(std::int64_t id, const std::string& payload, const std::string& version, requests::answer give) {
+    const auto query = [id, payload, is_expected = version_check(version, clean_)](state::letter_archive& archive) {
+        return store_edit(archive, id, payload, is_expected);
+    };
+    respond(query, std::move(give));
 }
 
-void letter_queries::restore(std::int64_t id, requests::answer give) {
-    const auto query = [id](state::letter_archive& archive) -> core::result<std::string> {
+void letter_queries::restore(std::int64_t id, const std::string& version, requests::answer give) {
+    const auto query = [id, is_expected = version_check(version, clean_)](state::letter_archive& archive) -> core::result<std::string> {
         const auto original = archive.original(id);
         if (!original) return original.error();
-        return store_edit(archive, id, *original);
+        return store_edit(archive, id, *original, is_expected);
     };
     respond(query, std::move(give));
 }

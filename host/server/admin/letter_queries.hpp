@@ -24,11 +24,13 @@ public:
     // As the latest read_usage found them. None if that failed.
     [[nodiscard]] const std::optional<std::vector<state::waiting_usage>>& waiting() const noexcept { return waiting_; }
     void list(const letter_search& search, requests::answer give);
-    void group(const std::string& route, const std::string& error_part, requests::answer give);
-    // The preview of the message, with its `record`, whether the preview is `editable`, and that of the `original` if it was edited.
+    void group(const letter_search& search, const std::string& error_part, requests::answer give);
+    // The preview of the message, with its `record`, whether the preview is `editable`, the `version` of its payload, and the preview
+    // of the `original` if it was edited.
     void show(std::int64_t id, requests::answer give);
-    void edit(std::int64_t id, const std::string& payload, requests::answer give);
-    void restore(std::int64_t id, requests::answer give);
+    // These two are refused if the payload no longer has `version`, unless that is empty.
+    void edit(std::int64_t id, const std::string& payload, const std::string& version, requests::answer give);
+    void restore(std::int64_t id, const std::string& version, requests::answer give);
     // {"deleted": COUNT}
     void remove(const state::letter_filter& filter, requests::answer give);
     // As state::first_replay_pass.

@@ -2,7 +2,9 @@
 
 #include "core/expressions/json_text.hpp"
 #include "core/expressions/text_case.hpp"
+#include "core/steps/step_place.hpp"
 #include "host/server/admin/credential_mask.hpp"
+#include "host/server/admin/message_preview.hpp"
 #include "host/state/letter_json.hpp"
 #include "host/state/metadata_entry.hpp"
 #include "host/state/utf8.hpp"
@@ -13,6 +15,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -89,6 +92,26 @@ bool metadata_contains(std::string_view block, const std::string& text, const sc
     return false;
 }
 
+std::string_view failure_place(const state::letter& record) {
+    const std::string_view step = core::step_path_in(record.error);
+    return step.empty() ? std::string_view{record.endpoint} : step;
+}
+
+// Adds a member to the JSON object `listed`, unless the dead letter has been removed meanwhile.
+core::result<std::string> with_short_preview(std::string listed, state::letter_archive& archive, std::int64_t id, const scrubber& clean) {
+    constexpr std::size_t max_bytes = 200;
+    const auto content = archive.content(id);
+    if (!content) return content.error();
+    if (!*content) return listed;
+    boost::json::object preview = preview_of(content->value(), max_bytes, clean);
+    boost::json::array keys;
+    for (const boost::json::value& entry : preview.at("metadata").as_array())
+        if (entry.at("key") == "key") keys.push_back(entry);
+    preview["metadata"] = std::move(keys);
+    listed.insert(listed.size() - 1, ",\"preview\":" + boost::json::serialize(preview));
+    return listed;
+}
+
 // Visits the masked records after `cursor` until the visitor declines one or time is up, and advances `cursor` past the accepted ones.
 // Returns whether records are left.
 core::result<bool> scan_letters(state::letter_archive& archive, const std::string& route, std::int64_t& cursor,
@@ -115,6 +138,7 @@ core::result<bool> scan_letters(state::letter_archive& archive, const std::strin
 
 core::result<bool> matches_search(state::letter_archive& archive, const state::letter& record, const letter_search& search,
                                   const scrubber& clean) {
+    if (!search.place.empty() && clean.clean(failure_place(record)) != search.place) return false;
     const std::string error = clean.clean(record.error);
     if (!search.group.empty() && error_pattern(error) != search.group) return false;
     if (search.text.empty() || contains_folded(error, search.text)) return true;
@@ -135,22 +159,27 @@ core::result<std::string> search_letters(state::letter_archive& archive, const l
         if (!is_match) return is_match.error();
         if (!*is_match) return true;
         if (page.size() == page_size) return false;
-        page.push_back(state::to_json(record, [&](std::string_view text) { return clean.clean(text); }));
+        core::result<std::string> listed = state::to_json(record, [&](std::string_view text) { return clean.clean(text); });
+        if (search.has_previews) listed = with_short_preview(*listed, archive, record.id, clean);
+        if (!listed) return listed.error();
+        page.push_back(std::move(*listed));
         return true;
     });
     if (!has_more) return has_more.error();
     return fmt::format(R"({{"letters":[{}],"more":{},"next":{}}})", fmt::join(page, ","), *has_more, cursor);
 }
 
-core::result<std::string> group_letters(state::letter_archive& archive, const std::string& route, const std::string& error_part,
+core::result<std::string> group_letters(state::letter_archive& archive, const letter_search& search, const std::string& error_part,
                                         const scrubber& clean) {
     constexpr std::size_t max_groups = 200;
     std::map<std::string, std::uint64_t> counts;
     boost::json::object latest;
     std::int64_t cursor = 0;
-    const auto has_more = scan_letters(archive, route, cursor, [&](const state::letter& record) -> core::result<bool> {
+    const auto has_more = scan_letters(archive, search.route, cursor, [&](const state::letter& record) -> core::result<bool> {
+        const auto is_match = matches_search(archive, record, search, clean);
+        if (!is_match) return is_match.error();
         const std::string error = clean.clean(record.error);
-        if (error.find(error_part) == std::string::npos) return true;
+        if (!*is_match || !error.contains(error_part)) return true;
         const std::string pattern = error_pattern(error);
         if (counts.size() == max_groups && !counts.contains(pattern)) return false;
         ++counts[pattern];

@@ -11,16 +11,19 @@ struct letter_search {
     std::string text;   // the message id, or part of the error, the payload or a metadata value, ignoring ASCII case; empty matches all
     std::string group;  // the pattern of a group; empty matches all
     std::int64_t after = 0;
+    std::string place = {};  // the path of the step that failed, or the endpoint if no step did; empty matches all
+    bool has_previews = false;
 };
 
-// Compares the text and the group.
+// Compares the text, the group and the place.
 [[nodiscard]] core::result<bool> matches_search(state::letter_archive& archive, const state::letter& record, const letter_search& search,
                                                 const scrubber& clean);
 // {"letters": […], "more": BOOLEAN, "next": ID}: one page of records, as in `dlq list --json`. The search continues after `next`.
+// With `has_previews`, each record also has a short `preview` of its message, whose only metadata is the key.
 [[nodiscard]] core::result<std::string> search_letters(state::letter_archive& archive, const letter_search& search, const scrubber& clean);
-// {"groups": {PATTERN: COUNT}, "latest": {PATTERN: {"id": ID, "error": TEXT}}, "more": BOOLEAN}, of the records whose error contains
+// {"groups": {PATTERN: COUNT}, "latest": {PATTERN: {"id": ID, "error": TEXT}}, "more": BOOLEAN}, of the matches whose error contains
 // `error_part`. With `more`, later records were not counted.
-[[nodiscard]] core::result<std::string> group_letters(state::letter_archive& archive, const std::string& route,
+[[nodiscard]] core::result<std::string> group_letters(state::letter_archive& archive, const letter_search& search,
                                                       const std::string& error_part, const scrubber& clean);
 
 }  // namespace mqb::host::admin

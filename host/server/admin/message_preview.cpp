@@ -59,4 +59,14 @@ boost::json::object preview_of(const sampled_message& message, std::size_t max_b
     return out;
 }
 
+boost::json::object preview_of(const state::letter_content& letter, std::size_t max_bytes, const scrubber& clean) {
+    constexpr std::size_t max_metadata_bytes = 32 << 10;
+    sampled_message message{letter.message_id, 0, std::nullopt, letter.metadata.substr(0, max_metadata_bytes)};
+    if (letter.payload) {
+        message.size = letter.payload->size();
+        message.payload = letter.payload->substr(0, max_bytes + preview_margin);
+    }
+    return preview_of(message, max_bytes, clean);
+}
+
 }  // namespace mqb::host::admin

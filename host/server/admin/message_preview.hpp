@@ -3,6 +3,7 @@
 
 #include "host/runtime/scrubber.hpp"
 #include "host/server/routes/tap_point.hpp"
+#include "host/state/letter.hpp"
 
 #include <boost/json/object.hpp>
 
@@ -13,5 +14,6 @@ inline constexpr std::size_t preview_margin = 4096;
 
 // {"id", "size", "truncated", "payload" or "payload_base64", "metadata": [{"key", "type", "value"}]}
 [[nodiscard]] boost::json::object preview_of(const sampled_message& message, std::size_t max_bytes, const scrubber& clean);
+[[nodiscard]] boost::json::object preview_of(const state::letter_content& letter, std::size_t max_bytes, const scrubber& clean);
 
 }  // namespace mqb::host::admin

@@ -1,5 +1,7 @@
 #include "host/server/routes/tap_point.hpp"
 
+#include <mqb/base/part_id.hpp>
+
 #include <algorithm>
 #include <random>
 #include <utility>
@@ -64,7 +66,10 @@ void tap_point::sampler::add(const core::point_event& event) {
             return;
         else if (!event.continues)
             before = take_entered(event.subject);
-        if (event.kind != tapped_kind::left) before.reset();
+        if (event.kind != tapped_kind::left)
+            before.reset();
+        else if (!before)
+            before = whole_of(event.subject);
     }
     std::string reason{event.reason.substr(0, max_reason_bytes)};
     add(tap_sample{sample_of(event.subject, order.max_bytes), event.where.path, event.kind, std::move(reason), std::move(before)});
@@ -84,9 +89,23 @@ std::optional<sampled_message> tap_point::sampler::take_entered(const core::mess
     return taken;
 }
 
+// The parts of a message leave a step in order, and their ids derive from its id.
+std::optional<sampled_message> tap_point::sampler::whole_of(const core::message& part) {
+    if (!whole || base::part_id(whole->id.data(), next_part) != part.id) {
+        const auto found = std::ranges::find(entered, part.id, [](const sampled_message& one) { return base::part_id(one.id.data(), 0); });
+        if (found == entered.end()) return std::nullopt;
+        whole = std::move(*found);
+        entered.erase(found);
+        next_part = 0;
+    }
+    ++next_part;
+    return whole;
+}
+
 tap_batch tap_point::sampler::take() {
     if (is_full()) {
         entered.clear();
+        whole.reset();
         has_seen_entry = false;
     }
     bytes = 0;

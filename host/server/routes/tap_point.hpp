@@ -79,6 +79,7 @@ private:
         void add(const core::point_event& event);
         void keep_entered(const core::message& subject);
         [[nodiscard]] std::optional<sampled_message> take_entered(const core::message& subject);
+        [[nodiscard]] std::optional<sampled_message> whole_of(const core::message& part);
         [[nodiscard]] tap_batch take();
 
         tap_order order;
@@ -87,6 +88,8 @@ private:
         std::size_t bytes = 0;
         std::vector<sampled_message> entered = {};  // for `both`: the messages that are inside the step
         bool has_seen_entry = false;                // since it was last full
+        std::optional<sampled_message> whole = {};  // the message whose parts are leaving the step
+        std::uint64_t next_part = 0;
     };
 
     // With the lock.

@@ -102,12 +102,9 @@ core::result<std::string> apply_edit(const dlq_edit_options& options) {
     const auto payload = requested_payload(options, archive, current.value_or(""));
     if (!payload) return payload.error();
     if (*payload == current) return fmt::format("dead letter {} is unchanged", options.id);
-    const auto latest = archive.content(options.id);  // an editor may have been open for long
-    if (!latest) return latest.error();
-    if (*latest && latest->value().payload != current)
-        return core::failure{core::status::rejected,
-                             fmt::format("dead letter {} was changed meanwhile, so this edit was not saved; edit it again", options.id)};
-    if (const auto stored = archive.edit(options.id, *payload); !stored) return stored.error();
+    // An editor may have been open for long.
+    const auto is_unchanged = [&current](const std::optional<std::string>& latest) { return latest == current; };
+    if (const auto stored = archive.edit(options.id, *payload, is_unchanged); !stored) return stored.error();
     if (options.restore) return fmt::format("dead letter {} has its original payload again", options.id);
     if (state::is_unreadable(record->value()).value_or(false))
         std::cerr << "mqbridge dlq: warning: the input does not parse this record again, so the payload must be the message that it "

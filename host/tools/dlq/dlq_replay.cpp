@@ -37,6 +37,7 @@ struct share {
     std::uint64_t replayed = 0;
     std::string cause;                           // why some are left; empty: `dlq list` tells it for each
     std::uint64_t dropped = 0;                   // of those replayed: filtered, duplicate or discarded
+    std::uint64_t dead_lettered = 0;             // of those replayed: they failed again, and a `dlq` step took them
     std::uint64_t skipped = 0;                   // of those left: not attempted
     std::shared_ptr<replay_screen> screen = {};  // of a replay in this process
     std::string target = {};                     // the route that sends them
@@ -88,6 +89,7 @@ void add_results(const std::vector<share>& pass, std::vector<share>& all) {
         share& whole = *std::ranges::find(all, part.route, &share::route);
         whole.replayed += part.replayed;
         whole.dropped += part.dropped;
+        whole.dead_lettered += part.dead_lettered;
         whole.skipped += part.skipped;
         if (!part.cause.empty() && part.cause != whole.cause) whole.cause += (whole.cause.empty() ? "" : "; ") + part.cause;
     }
@@ -110,6 +112,7 @@ void take_answer(const std::string& answer, share& into) {
             const bool is_dropped = key == "filtered" || key == "duplicate" || key == "discarded";
             if (is_dropped || key == "delivered" || key == "replied" || key == "dead_lettered") into.replayed += count;
             if (is_dropped) into.dropped += count;
+            if (key == "dead_lettered") into.dead_lettered = count;
             if (key == "skipped") into.skipped = count;
         }
     }
@@ -190,6 +193,7 @@ int replay_here(const dlq_replay_options& options, const std::filesystem::path& 
             const core::ledger_totals& totals = r.snapshot.totals;
             of->replayed = acknowledged(totals);
             of->dropped = totals.filtered + totals.duplicate + totals.discarded;
+            of->dead_lettered = totals.dead_lettered;
             of->skipped = r.skipped;
             of->cause = r.snapshot.cause;
         }
@@ -211,12 +215,14 @@ int tell(const std::vector<share>& all, const state::text_filter& clean, bool as
                    ",\"letters\":" + std::to_string(one.letters) + ",\"replayed\":" + std::to_string(one.replayed) +
                    ",\"left\":" + std::to_string(left) + ",\"cause\":" + (cause.empty() ? "null" : config::json_string(cause));
             if (one.dropped != 0) out += fmt::format(",\"dropped\":{}", one.dropped);
+            if (one.dead_lettered != 0) out += fmt::format(",\"dead_lettered\":{}", one.dead_lettered);
             if (one.skipped != 0) out += fmt::format(",\"skipped\":{}", one.skipped);
             out += '}';
             continue;
         }
         out += on_one_line(one.route) + ": " + std::to_string(one.replayed) + " of " + std::to_string(one.letters) + " replayed";
         if (one.dropped != 0) out += fmt::format(" ({} filtered, duplicate or discarded)", one.dropped);
+        if (one.dead_lettered != 0) out += fmt::format(" ({} failed again and went to a dlq step)", one.dead_lettered);
         if (left != 0)
             out += ", " + std::to_string(left) + " left" + (cause.empty() ? ": see mqbridge dlq list" : ": " + on_one_line(cause));
         if (one.skipped != 0 && left > one.skipped) out += "; for the others see mqbridge dlq list";
