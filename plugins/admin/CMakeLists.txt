@@ -4,13 +4,13 @@ mqb_plugin_needs(admin boost_url_FOUND "Boost.URL (Debian 12: libboost-url1.81-d
 mqb_add_room(sdk/lib/net)
 
 # The page's files are compiled into the library.
-foreach(file IN ITEMS index.html app.js common.js diagram.js history.js letters.js plots.js samples.js search.js stall.js app.css)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS page/${file})
-    string(MAKE_C_IDENTIFIER ${file} variable)
-    file(READ page/${file} ${variable})
-endforeach()
-configure_file(page_files.hpp.in page_files.hpp @ONLY)
+file(GLOB page CONFIGURE_DEPENDS page/*.html page/*.css page/*.js)
+set(embedded_page "${CMAKE_CURRENT_BINARY_DIR}/page_files.cpp")
+add_custom_command(OUTPUT "${embedded_page}" DEPENDS ${page} embed_page.cmake VERBATIM
+    COMMAND "${CMAKE_COMMAND}" "-DFILES=${page}" "-DOUTPUT=${embedded_page}" -P "${CMAKE_CURRENT_SOURCE_DIR}/embed_page.cmake")
+set_source_files_properties("${embedded_page}" PROPERTIES
+    SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS -Wno-overlength-strings)
 
-mqb_add_plugin(admin LIBS mqb::net Boost::json SOURCES access.cpp api.cpp exposition.cpp plugin.cpp readiness.cpp server.cpp)
-target_include_directories(plugin_admin PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
-target_compile_options(plugin_admin PRIVATE -Wno-overlength-strings)
+mqb_add_plugin(admin LIBS mqb::net Boost::json
+    SOURCES access.cpp api.cpp exposition.cpp plugin.cpp public_status.cpp readiness.cpp server.cpp "${embedded_page}")
+target_include_directories(plugin_admin PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")

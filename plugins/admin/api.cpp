@@ -1,7 +1,8 @@
 #include "api.hpp"
 
+#include "embedded_page.hpp"
 #include "exposition.hpp"
-#include "page_files.hpp"
+#include "public_status.hpp"
 #include "readiness.hpp"
 
 #include <mqb/base/text.hpp>
@@ -41,8 +42,8 @@ std::optional<std::int64_t> id_in(const std::string& text) {
 
 constexpr std::array<std::string_view, 7> action_paths{"/api/pause", "/api/resume",  "/api/skip",  "/api/replay",
                                                        "/api/edit",  "/api/restore", "/api/delete"};
-constexpr std::array<std::string_view, 6> message_paths{"/api/front",  "/api/letters", "/api/letter",
-                                                        "/api/groups", "/api/tap",     "/api/trace"};
+constexpr std::array<std::string_view, 7> message_paths{"/api/front", "/api/letters", "/api/letter",  "/api/groups",
+                                                        "/api/tap",   "/api/trace",   "/api/progress"};
 
 bool is_valid_utf8(const json::value& content) {
     boost::system::error_code invalid;
@@ -52,16 +53,19 @@ bool is_valid_utf8(const json::value& content) {
 
 // Whether a caller would expect this parameter to narrow a replay: a variant of `id`, or a filter of the list or the command line.
 bool resembles_selection(std::string name) {
-    constexpr std::array<std::string_view, 13> selectors{"id",       "ids",   "letter", "letters", "search", "group", "after",
-                                                         "endpoint", "class", "since",  "until",   "error",  "limit"};
+    constexpr std::array<std::string_view, 14> selectors{"id", "ids",      "letter", "letters", "search", "group", "after",
+                                                         "at", "endpoint", "class",  "since",   "until",  "error", "limit"};
     name = base::lower_case(name);
     return std::ranges::count(selectors, name.substr(0, name.find('['))) != 0;
 }
 
 bool is_known_parameter(std::string_view path, std::string_view name) {
     if (name == "route") return true;
-    if (path == "/api/letters") return name == "after" || name == "search" || name == "group";
-    if (path == "/api/groups") return name == "error";
+    if (path == "/api/letters") return name == "after" || name == "search" || name == "group" || name == "at" || name == "previews";
+    if (path == "/api/groups") return name == "error" || name == "at";
+    if (path == "/api/progress") return name == "replay";
+    if (path == "/api/edit" || path == "/api/restore") return name == "id" || name == "version";
+    if (path == "/api/replay") return name == "id" || name == "wait";
     if (path == "/api/tap") return name == "at" || name == "show" || name == "session";
     if (path == "/api/trace") return name == "value";
     if (path == "/api/skip") return name == "id";
@@ -109,6 +113,13 @@ std::optional<std::string> add_trace_arguments(const boost::urls::url_view& url,
     return std::nullopt;
 }
 
+std::optional<std::string> add_progress_arguments(const boost::urls::url_view& url, json::object& command) {
+    const std::optional<std::int64_t> number = id_in(parameter(url, "replay"));
+    if (!number) return "The parameter replay must be the number that /api/replay?wait=false has returned.";
+    command["replay"] = *number;
+    return std::nullopt;
+}
+
 // Both paths are the host's request `skip`, which only shows the message unless it has an id.
 std::optional<std::string> add_skip_arguments(const boost::urls::url_view& url, json::object& command) {
     command["do"] = "skip";
@@ -123,12 +134,14 @@ std::optional<std::string> add_arguments(const boost::urls::url_view& url, const
     const std::string path = url.path();
     if (path == "/api/tap") return add_tap_arguments(url, command);
     if (path == "/api/trace") return add_trace_arguments(url, command);
+    if (path == "/api/progress") return add_progress_arguments(url, command);
     if (path == "/api/skip" || path == "/api/front") return add_skip_arguments(url, command);
     json::array ids;
     for (const auto& argument : url.params()) {
         const std::string name(argument.key);
         const std::string value(argument.value);
-        if (name == "search" || name == "group" || (name == "error" && path == "/api/groups")) command.emplace(name, value);
+        const bool is_text = name == "search" || name == "group" || name == "error" || name == "at" || name == "version";
+        if (is_text && is_known_parameter(path, name)) command.emplace(name, value);
         if (name != "id" && name != "after") continue;
         const std::optional<std::int64_t> id = id_in(value);
         if (!id) return sdk::join("The parameter ", name, " must be the id of a dead letter.");
@@ -144,30 +157,10 @@ std::optional<std::string> add_arguments(const boost::urls::url_view& url, const
         command["payload"] = body;
         if (!is_valid_utf8(command.at("payload"))) return "The payload is not UTF-8. Use mqbridge dlq edit for binary data.";
     }
+    if (parameter(url, "previews") == "true") command["with_previews"] = true;
+    if (parameter(url, "wait") == "false") command["wait"] = false;
     if (!ids.empty()) command["filter"].emplace_object()["ids"] = std::move(ids);
     return std::nullopt;
-}
-
-// An error about a message may quote its payload. One about a connection or a lease does not.
-void hide_message_errors(json::object& route) {
-    constexpr const char* hidden_error = "an error that may quote a message; see it with the token or with mqbridge status";
-    route.erase("warnings");
-    route.erase("warning_times");
-    if (json::value* const tables = route.if_contains("tables")) {
-        for (json::value& table : tables->as_array()) {
-            table.as_object()["reason"] = "";
-            table.as_object().erase("result");
-        }
-    }
-    if (json::value* const stall = route.if_contains("stall"); stall != nullptr && stall->is_object()) {
-        json::value& error = stall->at("error");
-        if (!error.is_null() && stall->at("waits_for") != "connection") error = hidden_error;
-    }
-    if (json::value* const waiting = route.if_contains("waiting"); waiting != nullptr && !waiting->at("error").is_null())
-        waiting->at("error") = hidden_error;
-    const json::value& state = route.at("state");
-    json::value& cause = route.at("cause");
-    if (!cause.is_null() && cause != state && state != "reconnecting" && state != "starting" && state != "standby") cause = hidden_error;
 }
 
 }  // namespace
@@ -203,7 +196,7 @@ void api::handle(const request& one, const responder& respond) const {
 }
 
 void api::handle_public(const request& one, std::string_view path, const responder& respond) const {
-    for (const page_file& file : page_files)
+    for (const page_file& file : page_files())
         if (path == file.path) return respond({200, std::string(file.content), file.content_type});
     if (path == "/metrics")
         return ask({{"do", "details"}, {"with_step_metrics", true}}, respond, [](json::object& details) {
@@ -222,9 +215,9 @@ void api::handle_public(const request& one, std::string_view path, const respond
             return as_json(topology);
         });
     }
-    ask({{"do", path == "/routes" ? "status" : "details"}}, respond, [is_trusted](json::object& status) {
+    ask({{"do", path == "/routes" ? "status" : "details"}}, respond, [is_trusted, has_token = access_.has_token()](json::object& status) {
         if (!is_trusted)
-            for (auto& each : status.at("routes").as_object()) hide_message_errors(each.value().as_object());
+            for (auto& each : status.at("routes").as_object()) hide_message_errors(each.value(), has_token);
         return as_json(status);
     });
 }

@@ -1,7 +1,11 @@
 // @ts-check
 // The path of a message through the selected route. A poll changes only the counts, so the focus stays where it is.
-import { button, byId, compact, guarded, html, page, setText, whole } from "./common.js";
+import { button, guarded } from "./actions.js";
+import { byId, html, setText } from "./dom.js";
+import { compact, whole } from "./format.js";
 import { openSamples } from "./samples.js";
+import { select } from "./selection.js";
+import { page } from "./state.js";
 
 const ARROWS = { away: "→", failure: "⇢", toward: "←", both: "↔" };
 
@@ -19,7 +23,7 @@ function drawBox({ kind, type, path, detail, notes = [] }) {
   const box = html(point ? "button" : "div", { class: `box ${kind}`, "data-path": path, title: `${path}\n${detail}`.trim() }, title);
   if (detail) box.append(html("small", { class: "detail" }, detail));
   box.append(...notes.map((note) => html("small", { class: "note" }, note)), html("span", { class: "counts" }));
-  if (point) box.addEventListener("click", () => guarded(() => openSamples(drawn.route, point)));
+  if (point) box.addEventListener("click", () => guarded(() => openSamples(drawn.route, drawn.points.get(path) ?? point, kind)));
   return box;
 }
 
@@ -58,20 +62,20 @@ function drawLine(stages, extraBranches = []) {
   return ends.childElementCount ? [line, ends] : [line];
 }
 
-/** @param {string} label @param {string[]} names @param {(route: string) => void} select */
-function drawLinks(label, names, select) {
+/** @param {string} label @param {string[]} names */
+function drawLinks(label, names) {
   const buttons = names.map((name) => button(name, `${label} ${name}`, () => select(name)));
   return names.length ? html("p", { class: "links muted" }, `${label} `, ...buttons) : "";
 }
 
-/** @param {string} name @param {(route: string) => void} select */
-function drawDiagram(name, select) {
+/** @param {string} name */
+function drawDiagram(name) {
   const links = Object.entries(page.topology?.feeds ?? {});
   const writers = links.filter(([, targets]) => targets.includes(name)).map(([source]) => source);
   const readers = links.find(([source]) => source === name)?.[1] ?? [];
   const stages = page.topology?.routes[name] ?? [];
   const deadLetters = stages[0]?.branches.filter((branch) => branch.flow === "failure"); // they can come from any stage
-  const parts = [drawLinks("Fed by", writers, select), ...drawLine(stages, deadLetters), drawLinks("Feeds", readers, select)];
+  const parts = [drawLinks("Fed by", writers), ...drawLine(stages, deadLetters), drawLinks("Feeds", readers)];
   byId("diagram").replaceChildren(...parts);
 }
 
@@ -100,16 +104,17 @@ function showCounts(route) {
   }
   const shares = limits.map(({ path, type, percent }) => `${drawn.points.get(path)?.name || path} (${type}) ${percent}%`);
   const limit = shares.length ? `In the last 10 s, limited by ${shares.join(", then ")}` : "";
-  setText(byId("limit"), route.idle ? "Idle: the route is waiting for messages." : limit);
+  setText(byId("limit"), route.health.value === "idle" ? "Idle: the route is waiting for messages." : limit);
 }
 
-/** @param {string} name @param {Route} route @param {(route: string) => void} select */
-export function showDiagram(name, route, select) {
+/** @param {string} name @param {Route} route */
+export function showDiagram(name, route) {
   const points = route.points ?? [];
   const key = JSON.stringify([name, page.topologyKey, points.map((point) => [point.path, point.name])]);
   drawn.route = name;
   drawn.points = new Map(points.map((point) => [point.path, point]));
-  if (key !== drawn.key) drawDiagram(name, select);
+  if (key !== drawn.key) drawDiagram(name);
   drawn.key = key;
   showCounts(route);
+  byId("diagram-hint").hidden = !page.token;
 }

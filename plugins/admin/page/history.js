@@ -1,6 +1,6 @@
 // @ts-check
 // The readings behind the plots: the host's from before the page was opened, and then one from each poll.
-import { request } from "./common.js";
+import { request } from "./host.js";
 
 export const HISTORY_SECONDS = 900;
 const MAX_POLL_GAP_SECONDS = 20; // browsers slow the timers of a hidden tab
@@ -38,7 +38,7 @@ export function recordReadings(before, status) {
   latest.clear();
   for (const [name, now] of Object.entries(status.routes)) {
     const then = Object.hasOwn(before.routes, name) ? before.routes[name] : null;
-    if (!now.details || !then?.details) continue;
+    if (!("details" in now) || !then || !("details" in then)) continue;
     const counts = now.details.latency.buckets.map((count, index) => count - then.details.latency.buckets[index]);
     const reading = {
       time,
@@ -61,7 +61,7 @@ export async function loadHistory(route) {
   timeline = { route, readings: reading ? [reading] : [] };
   const own = timeline;
   /** @type {{samples: Reading[]}} */
-  const { samples } = await request("history", { route });
+  const { samples } = await request("history", { route }).catch(() => ({ samples: [] })); // the polls still fill the plots
   const firstPolled = own.readings[0]?.time ?? Infinity;
   own.readings.unshift(...samples.filter((sample) => sample.time < firstPolled));
   return own === timeline;

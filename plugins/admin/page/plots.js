@@ -1,7 +1,9 @@
 // @ts-check
 // The plots of the selected route.
-import { byId, compact, duration, html, size, svg } from "./common.js";
-import { HISTORY_SECONDS, selectedReadings } from "./history.js";
+import { byId, html, svg } from "./dom.js";
+import { compact, duration, size } from "./format.js";
+import { HISTORY_SECONDS, loadHistory, selectedReadings } from "./history.js";
+import { page, redraw } from "./state.js";
 
 const [LEFT, RIGHT, TOP, BOTTOM] = [52, 296, 8, 104];
 
@@ -52,8 +54,10 @@ function drawPlot(plot, now) {
   return html("figure", { class: "card" }, caption, chart);
 }
 
-/** @param {Route} route @param {number} now the host's clock */
-export function showPlots(route, now) {
+/** @param {string} name @param {Route} route */
+export function showPlots(name, route) {
+  void loadHistory(name).then((hasGrown) => hasGrown && redraw());
+  const now = page.status?.host.details.clock_seconds ?? 0;
   const lagFormat = route.lag && !("messages" in route.lag) ? size : compact;
   /** @type {Plot[]} */
   const plots = [

@@ -1,10 +1,12 @@
 // @ts-check
 // Finds a message in the journal and among the dead letters of all routes.
-import { button, byId, dialogById, errorText, html, inputById, on, request, requireToken, setText } from "./common.js";
-import { openLetter } from "./letters.js";
+import { button, on, requireToken } from "./actions.js";
+import { byId, dialogById, html, inputById, setText } from "./dom.js";
+import { errorText, localTime, words } from "./format.js";
+import { request } from "./host.js";
+import { openLetter } from "./letter_dialog.js";
+import { findPage } from "./letter_selection.js";
 
-/** @param {string} time */
-const timeText = (time) => new Date(time).toLocaleString();
 /** @param {string} text */
 const drawHint = (text) => html("p", { class: "muted" }, text);
 /** @param {number} id */
@@ -27,7 +29,7 @@ function drawEntry(entry) {
     Destinations: entry.destinations.map(destinationText).join("\n"),
     Error: letter?.error ?? waiting?.error,
     "Waiting as": waiting?.id,
-    "Next attempt": waiting?.behind ? "after the earlier messages of its key" : waiting?.next_attempt && timeText(waiting.next_attempt),
+    "Next attempt": waiting?.behind ? "after the earlier messages of its key" : waiting?.next_attempt && localTime(waiting.next_attempt),
     Attempts: entry.attempts,
     Key: entry.key,
     "Sender's id": entry.sender_id,
@@ -35,8 +37,8 @@ function drawEntry(entry) {
     "Message id": entry.id,
   };
   const rows = Object.entries(facts).flatMap(([name, value]) => (value ? [html("dt", {}, name), html("dd", {}, String(value))] : []));
-  const context = [timeText(entry.time), entry.replay && "replay", entry.part && "part of a message"].filter(Boolean).join(" · ");
-  const outcome = html("span", { class: "state" }, entry.outcome.replace("_", " "));
+  const context = [localTime(entry.time), entry.replay && "replay", entry.part && "part of a message"].filter(Boolean).join(" · ");
+  const outcome = html("span", { class: "state" }, words(entry.outcome));
   const heading = html("div", { class: "heading" }, html("strong", {}, entry.route), outcome, html("small", { class: "muted" }, context));
   if (letter) heading.append(letterButton(letter.id));
   return html("li", { "data-outcome": entry.outcome }, heading, html("dl", {}, ...rows));
@@ -44,7 +46,7 @@ function drawEntry(entry) {
 
 /** @param {Trace["gaps"][number]} gap */
 function drawGap({ from, until, reason }) {
-  const period = `${from ? ` from ${timeText(from)}` : ""}${until ? ` until ${timeText(until)}` : ""}`;
+  const period = `${from ? ` from ${localTime(from)}` : ""}${until ? ` until ${localTime(until)}` : ""}`;
   return html("p", { class: "gap" }, `Entries may be missing${period}: ${reason}`);
 }
 
@@ -54,7 +56,7 @@ async function searchJournal(value) {
   const { enabled, since, more, gaps, entries } = await request("trace", { value });
   if (!enabled) return [drawHint("The journal is off. Add journal: {} to the route file to find delivered and filtered messages too.")];
   const parts = [html("ol", { class: "results" }, ...entries.map(drawEntry))];
-  if (!entries.length) parts.push(drawHint(`No message has had exactly this id or key${since ? ` since ${timeText(since)}` : ""}.`));
+  if (!entries.length) parts.push(drawHint(`No message has had exactly this id or key${since ? ` since ${localTime(since)}` : ""}.`));
   if (more) parts.push(drawHint(`Only ${entries.length} of the entries are shown.`));
   return [...parts, ...gaps.map(drawGap)];
 }
@@ -67,9 +69,7 @@ function drawLetter({ id, route, error }) {
 
 /** @param {string} search @param {HTMLElement} section the search ends when it leaves the document */
 async function searchLetters(search, section) {
-  /** @type {{letters: Letter[], more: boolean, next: number}} */
-  let found = { letters: [], more: true, next: 0 };
-  while (found.more && !found.letters.length && section.isConnected) found = await request("letters", { search, after: `${found.next}` });
+  const found = await findPage({ search }, 0, () => section.isConnected);
   if (!found.letters.length) return [drawHint("No dead letter contains this text.")];
   const list = html("ol", { class: "results" }, ...found.letters.map(drawLetter));
   return found.more ? [list, drawHint("There may be more. Search the dead letters of a route to see all.")] : [list];
@@ -92,7 +92,6 @@ on("find", "submit", async (event) => {
   const value = inputById("wanted").value.trim();
   if (!value || !requireToken("find a message")) return;
   setText(byId("found-title"), `Search for ${value}`);
-  setText(byId("found-notice"), "");
   byId("findings").replaceChildren();
   dialogById("found").showModal();
   await Promise.all([addSection("Journal", value, searchJournal), addSection("Dead letters", value, searchLetters)]);

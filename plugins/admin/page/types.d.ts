@@ -1,4 +1,4 @@
-// The host's responses, as far as the checked parts of the page read them.
+// The host's responses as far as the page reads them, and the page's own state.
 
 interface Point {
   path: string;
@@ -30,21 +30,91 @@ interface Waiting {
   error: string | null;
 }
 
-interface Route {
-  waiting?: Waiting;
+interface Health {
+  value: string;
+  needs_attention: boolean;
+  reason: string;
+  error: string | null;
+}
+
+interface Table {
+  schema?: string;
+  table: string;
+  state: string;
+  reason?: string;
+  rows_read?: number;
+  rows_expected?: number;
+}
+
+interface Counters {
   received: number;
   delivered: number;
   replied: number;
+  filtered: number;
+  duplicate: number;
+  discarded: number;
+  dead_lettered: number;
+  postponed?: number;
+  rejected: number;
+  nacked: number;
+  returned: number;
+  in_flight: number;
+}
+
+interface Run extends Counters {
+  state: string;
+  since: string;
+  cause: string | null;
+  health: Health;
+  stall: Stall | null;
+}
+
+interface Replay extends Run {
+  replay_of: string;
+}
+
+interface Route extends Run {
+  next_try: string | null;
+  in_flight_bytes: number;
+  pause_requested?: true;
+  guarantee?: string;
+  waiting?: Waiting;
+  tables?: Table[];
+  warnings?: string[];
+  warning_times?: string[];
+  counts?: Record<string, number | undefined>;
   idle?: boolean;
   lag?: { messages?: number; bytes?: number } | null;
   points?: Point[];
   limited_by?: { path: string; type: string; percent: number }[];
-  details: { latency: { buckets: number[] }; dead_letters?: { count: number }; delivered_per_second?: number };
+  details: {
+    input: string;
+    output: string;
+    exclusive: boolean;
+    retries: number;
+    reconnects: number;
+    latency: { buckets: number[] };
+    dead_letters?: { count: number; bytes: number };
+    delivered_per_second?: number;
+  };
 }
 
 interface Status {
-  host: { since: string; details: { clock_seconds: number; bucket_bounds: number[] } };
-  routes: Record<string, Route>;
+  host: {
+    version: string;
+    since: string;
+    now: string;
+    details: { clock_seconds: number; bucket_bounds: number[]; reloads: Record<string, number>; last_reload_applied: boolean };
+  };
+  routes: Record<string, Route | Replay>;
+}
+
+interface ReplayResult extends Counters {
+  ended: boolean;
+  seconds: number;
+  skipped?: number;
+  cause?: string | null;
+  passed: Record<string, number | undefined>;
 }
 
 interface Stage {
@@ -89,8 +159,32 @@ interface Sample extends Preview {
 interface Letter {
   id: number;
   route: string;
+  endpoint: string;
+  class: string;
   error: string;
+  attempts: number;
   last_at: string;
+  source: { edited_at?: string; unreadable?: boolean };
+  preview?: Preview;
+}
+
+interface LetterPage {
+  letters: Letter[];
+  more: boolean;
+  next: number;
+}
+
+interface LetterView extends Preview {
+  record: Letter;
+  editable: boolean;
+  version: string;
+  original?: Preview;
+}
+
+interface Groups {
+  groups: Record<string, number>;
+  latest: Record<string, { id: number; error: string } | undefined>;
+  more: boolean;
 }
 
 interface TraceEntry {
@@ -121,11 +215,23 @@ interface Trace {
   entries: TraceEntry[];
 }
 
+type Query = Record<string, string | number | boolean | number[]>;
+
+interface Draft {
+  text: string;
+  version: string;
+}
+
+interface OwnReplay {
+  results: ReplayResult[];
+  selected: number | undefined;
+}
+
 interface PageState {
   token: string;
   status: Status | null;
   topology: Topology | null;
   topologyKey: string;
-  rows: Map<string, HTMLElement>;
   selected: string | null;
+  letterChanges: number;
 }

@@ -123,13 +123,29 @@ class Http(Case):
 
     def test_a_mistaken_parameter_does_not_select_all_dead_letters(self):
         self.refuse("too long")
-        for query in ("ids=4", "ID=4", "id%5B%5D=4", "limit=1", "error=x", "after=1"):
+        for query in ("ids=4", "ID=4", "id%5B%5D=4", "limit=1", "error=x", "after=1", "at=output"):
             for action in ("replay?route=r", "delete?route=r&all=true"):
                 self.assertEqual(self.post(f"{action}&{query}"), 400, query)
         self.assertEqual(self.rows("SELECT attempts FROM letters"), [(1,)])
         self.assertEqual(self.get("/api/letters?route=r&search=%ff", AUTHORIZED).status, 400)
         self.assertEqual(self.read("letters?route=r&serach=x")["ignored_parameters"], ["serach"])
         self.assertEqual(self.post("replay?route=r&_=1700000000"), 200)
+
+    def test_a_replay_that_is_not_awaited_keeps_its_result(self):
+        self.refuse("too long")
+        started = operations.fetch(self.port, "/api/replay?route=r&wait=false", AUTHORIZED, "POST")
+        path = f"progress?replay={json.loads(started.text)['replay']}"
+        self.until(lambda: self.read(path)["ended"])
+        self.assertEqual([self.read(path)[key] for key in ("received", "delivered", "rejected")], [1, 0, 1])
+        self.assertEqual(self.get(f"/api/{path}").status, 401)
+        for query, status in (("", 400), ("replay=x", 400), ("replay=1", 409)):
+            self.assertEqual(self.get(f"/api/progress?{query}", AUTHORIZED).status, status)
+        self.assertEqual(self.post("replay?route=other&wait=false"), 409)
+
+    def test_a_short_preview_masks_secrets(self):
+        self.refuse(f"with {TOKEN}")
+        [letter] = self.read("letters?route=r&previews=true")["letters"]
+        self.assertEqual(letter["preview"]["payload"], "with ***")
 
     def test_masked_and_truncated_previews_are_not_editable(self):
         self.refuse(f"with {TOKEN}")
