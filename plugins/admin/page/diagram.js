@@ -91,7 +91,8 @@ function countsOf(point) {
 
 /** @param {Route} route */
 function showCounts(route) {
-  const limits = route.idle ? [] : (route.limited_by ?? []);
+  const isIdle = route.health.value === "idle";
+  const limits = isIdle || route.idle ? [] : (route.limited_by ?? []);
   const stored = route.details.dead_letters?.count ?? 0;
   for (const box of byId("diagram").querySelectorAll(".box")) {
     const path = box.getAttribute("data-path") ?? "";
@@ -104,7 +105,7 @@ function showCounts(route) {
   }
   const shares = limits.map(({ path, type, percent }) => `${drawn.points.get(path)?.name || path} (${type}) ${percent}%`);
   const limit = shares.length ? `In the last 10 s, limited by ${shares.join(", then ")}` : "";
-  setText(byId("limit"), route.health.value === "idle" ? "Idle: the route is waiting for messages." : limit);
+  setText(byId("limit"), isIdle ? "Idle: the route is waiting for messages." : limit);
 }
 
 /** @param {string} name @param {Route} route */

@@ -1,7 +1,7 @@
 // @ts-check
 // What the list of dead letters offers, with the questions that come first.
 import { once } from "./actions.js";
-import { drafts } from "./drafts.js";
+import { discardDrafts, drafts, draftsAmong } from "./drafts.js";
 import { counted } from "./format.js";
 import { request } from "./host.js";
 import { forEachPortion, matchingIds } from "./letter_selection.js";
@@ -14,7 +14,7 @@ async function remove(route, ids) {
   let deleted = 0;
   await forEachPortion(ids, async (portion) => {
     deleted += (await request("delete", ids === null ? { route, all: true } : { route, id: portion }, "POST")).deleted;
-    for (const id of portion) drafts.delete(id);
+    discardDrafts(route, ids && portion);
   });
   await tryRefresh();
   notify(`Deleted ${counted(deleted, "dead letter")}.`);
@@ -38,13 +38,14 @@ export const deleteOne = ({ route, id }) =>
  * @param {string} route @param {Query | null} filter null for all
  */
 async function actOnMatches(verb, action, route, filter) {
-  if (filter === null) {
-    if (confirm(`${verb} all dead letters of ${route}?`)) await action(route, null);
+  const { ids, more } = filter === null ? { ids: null, more: false } : await matchingIds({ route, ...filter });
+  if (ids?.length === 0) {
+    notify("No dead letter matches.");
     return;
   }
-  const { ids, more } = await matchingIds({ route, ...filter });
-  if (ids.length === 0) notify("No dead letter matches.");
-  else if (confirm(`${verb} ${more ? "the first " : ""}${counted(ids.length, "dead letter")} of ${route}?`)) await action(route, ids);
+  const selection = ids === null ? "all dead letters" : `${more ? "the first " : ""}${counted(ids.length, "dead letter")}`;
+  const warnings = draftsAmong(route, ids).map((id) => `You have not saved your edit of dead letter ${id}.`);
+  if (confirm([`${verb} ${selection} of ${route}?`, ...warnings].join(" "))) await action(route, ids);
 }
 
 /** @param {string} route @param {Query | null} filter */

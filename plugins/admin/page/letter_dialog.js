@@ -97,9 +97,9 @@ async function changePayload({ record: { id }, version }, action, payload) {
 
 /** @param {LetterView} letter */
 async function save(letter) {
-  const { id } = letter.record;
+  const { id, route } = letter.record;
   const text = inputById("editor").value;
-  drafts.set(id, { text, version: drafts.get(id)?.version ?? letter.version });
+  drafts.set(id, { route, text, version: drafts.get(id)?.version ?? letter.version });
   await changePayload(letter, "edit", text);
   drafts.delete(id);
   await reloadLetter(id);
@@ -156,7 +156,7 @@ on("editor", "input", () => {
   const { record, payload, version } = opened;
   const text = inputById("editor").value;
   if (text === (payload ?? "")) drafts.delete(record.id);
-  else drafts.set(record.id, { text, version: drafts.get(record.id)?.version ?? version });
+  else drafts.set(record.id, { route: record.route, text, version: drafts.get(record.id)?.version ?? version });
 });
 on("close-letter", "click", () => dialogById("letter").close());
 on("letter", "close", () => {

@@ -1,7 +1,7 @@
 // @ts-check
 // Replays dead letters, and shows the progress of every running replay and the result of this page's own.
 import { byId, setText } from "./dom.js";
-import { drafts } from "./drafts.js";
+import { discardDrafts } from "./drafts.js";
 import { errorText, joined, whole } from "./format.js";
 import { isOutage, request } from "./host.js";
 import { forEachPortion } from "./letter_selection.js";
@@ -81,14 +81,14 @@ export async function replay(route, ids) {
 
   const reason = interruption || (await failureReason(ids, results));
   const ended = results.filter((result) => result.ended);
-  const { delivered, dropped, diverted, failed } = outcomesOf(ended);
+  const { delivered, dropped, diverted, failed, skipped } = outcomesOf(ended);
   const haveLeft = delivered + dropped + diverted > 0 && failed === 0 && !reason;
   const summary = ended.length < results.length ? "The result of the replay is unknown" : resultText(route, ids, ended);
   const stored = storedCount(route);
   const report = joined(": ", summary, reason);
   notify(joined(" ", report, stored !== undefined && `(${whole(stored)} still in the store)`), haveLeft && !diverted ? "info" : "error");
   lastResults.set(route, report);
-  if (haveLeft) ids?.forEach((id) => drafts.delete(id));
+  if (ids === null ? stored === 0 : haveLeft && skipped === 0) discardDrafts(route, ids);
   showReplays();
   return haveLeft;
 }

@@ -218,6 +218,7 @@ interface Trace {
 type Query = Record<string, string | number | boolean | number[]>;
 
 interface Draft {
+  route: string;
   text: string;
   version: string;
 }

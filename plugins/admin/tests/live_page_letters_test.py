@@ -43,7 +43,7 @@ class List(Case):
         self.assertEqual([text.split()[0] for text in self.texts("#groups button")], ["5", "3"])
         self.click("#groups button:last-child")
         self.wait_for_text("#letters td:first-child", *"678")
-        self.browser.find_element("id", "delete-all").click()
+        self.click("#delete-all")
         self.confirm("Permanently delete 3 dead letters of load?")
         self.wait_for_text("#letter-hint", "No dead letter matches.")
         self.click("#groups button:last-child")
@@ -147,7 +147,7 @@ class Replay(Case):
         self.wait_for_match("#progress", "^Replaying dead letters of r: 5 of 12 done")
         permits.release(7)
         self.wait_for_notice(r"^12 delivered \(0 still in the store\)$")
-        self.assertEqual(self.texts("#progress, #last-replay"), ["Last replay: 12 delivered", ""])
+        self.wait_for_text("#progress, #last-replay", "Last replay: 12 delivered", "")
 
     def test_the_stall_of_a_replay_is_the_stall_of_its_route(self):
         self.open_with_letters("a")
@@ -196,7 +196,7 @@ class Edit(Case):
             self.open_letter(1)
             self.edit("price 2")
             self.click("#save")
-            self.until(lambda: self.stored_payload(1) == "price 2")
+            self.wait_for_notice("^Saved.$")  # until then, closing the window would ask about the draft
         self.click("#save-replay")
         self.wait_for_notice("^Not saved: dead letter 1 was changed meanwhile")
         self.assertEqual((self.stored_payload(1), self.actions()), ("price 2", ["edit"]))
@@ -247,12 +247,26 @@ class Edit(Case):
         self.open_letter(1)
         self.assertEqual(self.editor_text(), "price 25")
 
-        is_leaving_unasked = "return dispatchEvent(new Event('beforeunload', {cancelable: true}))"
-        self.assertFalse(self.browser.execute_script(is_leaving_unasked))
+        self.assertTrue(self.asks_before_leaving())
         self.click("#cancel-edit")
         self.confirm("Discard your unsaved edit?")
         self.wait_for_text("#payload:not([hidden])", "price 1")
-        self.assertTrue(self.browser.execute_script(is_leaving_unasked))
+        self.assertFalse(self.asks_before_leaving())
+
+    def asks_before_leaving(self):
+        return not self.browser.execute_script("return dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+
+    def test_replaying_all_names_an_unsaved_edit_and_then_discards_it(self):
+        self.open_with_letters("price 1", "other")
+        self.respond = self.accept
+        self.open_letter(1)
+        self.edit("price 2")
+        self.press(Keys.ESCAPE)
+        self.wait_for_notice("^Your unsaved edit of dead letter 1 is kept")
+        self.click("#replay-all")
+        self.confirm("Replay all dead letters of r? You have not saved your edit of dead letter 1.")
+        self.wait_for_notice(r"^2 delivered \(0 still in the store\)$")
+        self.assertFalse(self.asks_before_leaving())
 
 
 if __name__ == "__main__":
