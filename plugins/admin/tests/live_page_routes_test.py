@@ -36,7 +36,8 @@ class Trouble(live_page.Case):
         self.wait_for_text("#routes strong", "down", "refusing", "good", "fine")
         self.wait_for_text("#attention", "2 of 4 routes need attention")
         self.wait_for_text("#routes li:nth-child(-n+2) .state", "disconnected", "dead lettering")
-        self.wait_for_match("#routes li:nth-child(2) .cause", "^3 of the last 3 messages were dead-lettered")
+        reason = r"^(([23]) of the last \2 messages were|the last message was) dead-lettered"  # outcomes leave the last 30 seconds
+        self.wait_for_match("#routes li:nth-child(2) .cause", reason)
         self.until(lambda: self.badge_colours() == [RED, RED, GREEN, GREEN])
 
     def test_one_stalled_route_among_100_is_in_view_and_the_filter_finds_it(self):
@@ -65,6 +66,7 @@ class Trouble(live_page.Case):
         self.wait_for_text("#letters td:first-child", "1")
         self.until(lambda: not self.is_shown("#stall"))
         self.assertEqual(self.actions(), ["skip"])
+        self.wait_for_notice("is now a dead letter")
         self.assertRegex(self.notices()[-1], "is now a dead letter")
 
     def test_a_refused_connection_is_shown_without_the_token_and_a_response_is_not(self):
@@ -133,7 +135,8 @@ class Freshness(live_page.Case):
     def test_notices_end_with_the_outage_or_expire(self):
         host = self.serve({"r": copying()})
         self.open_unlocked()
-        self.stop(host)
+        host.process.kill()  # after a graceful stop, the last poll could have disabled the button
+        host.process.wait()
         self.until(lambda: self.is_shown("#offline"))
         self.click("#pause")
         self.wait_for_notice("^The host did not respond")
@@ -141,7 +144,7 @@ class Freshness(live_page.Case):
         self.until(lambda: not self.is_shown("#offline"))
         self.assertEqual(self.texts("#notice"), [""])
         self.click("#lock")
-        self.click("[data-path='input']")
+        self.click("button[data-path='input']")
         self.wait_for_notice("^Enter the token to see samples")
         self.wait_for_text("#notice", "")
 

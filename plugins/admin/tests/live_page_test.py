@@ -156,7 +156,7 @@ class Diagram(live_page.Case):
     def test_each_part_of_a_split_is_shown_with_its_whole(self):
         self.serve({"r": route(copying()["input"], file("out"), steps=[{"split": {}}])})
         self.open_unlocked()
-        self.click("[data-path='steps[0]']")
+        self.click("button[data-path='steps[0]']")
         self.until(lambda: self.append(["[1,2]", "[3,4,5]"]) and len(self.texts("#sample-list li")) == 5)
         panes = self.texts("#sample-list .pane > pre")
         pairs = set(zip(panes[::2], panes[1::2], strict=False))
