@@ -116,7 +116,9 @@ add_library(mqb_config STATIC
     variables.cpp
     waiting_plan.cpp
     yaml_reader.cpp
-    yaml_writer.cpp)
+    yaml_writer.cpp
+    repair/structure_edits.cpp
+    repair/token_edits.cpp)
 mqb_embed_config_text(equivalents_json equivalents.json)
 mqb_embed_config_text(mq_bridge_table_json mq_bridge/table.json)
 mqb_embed_config_text(retired_names_json retired_names.json)

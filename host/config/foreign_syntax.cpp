@@ -57,6 +57,15 @@ std::string dotted_brackets(std::string_view text) {
     return path;
 }
 
+// `broker.url` as `BROKER_URL`.
+std::string as_variable_name(std::string path) {
+    for (char& c : path) {
+        if (base::is_lower(c)) c = static_cast<char>(c - 'a' + 'A');
+        if (!is_word_character(c)) c = '_';
+    }
+    return path;
+}
+
 std::optional<token_source> source_of_token(std::string_view inside) {
     struct notation {
         std::string_view before, after, space;
@@ -90,6 +99,8 @@ std::optional<token_source> source_of_token(std::string_view inside) {
     if (text == "now()") return token_source{"gen", "now"};
     if (text == "content()") return token_source{"message", "payload"};
     if (text.starts_with('+')) return token_source{"expr", std::format("formatDate(now(), '{}')", percent_date_format(text.substr(1)))};
+    if (constexpr std::string_view helm = ".Values."; text.starts_with(helm) && is_field_path(text.substr(helm.size())))
+        return token_source{"env", as_variable_name(text.substr(helm.size()))};
     if (text.starts_with('[')) text = dotted_brackets(text);
     for (const notation& one : notations) {
         if (text.size() <= one.before.size() + one.after.size() || !text.starts_with(one.before) || !text.ends_with(one.after)) continue;
@@ -101,6 +112,10 @@ std::optional<token_source> source_of_token(std::string_view inside) {
 
 std::optional<marked_token> token_at(std::string_view text, std::size_t offset) {
     const std::string_view rest = text.substr(offset);
+    if (const std::size_t end = rest.starts_with("$(") ? rest.find(')') : std::string_view::npos; end != std::string_view::npos) {
+        const std::string name{rest.substr(2, end - 2)};
+        if (is_field_path(name) && name == as_variable_name(name)) return marked_token{offset, end + 1, false, token_source{"env", name}};
+    }
     for (const std::string_view opening : {"${{", "{{", "%{", "${!", "${"}) {
         if (!rest.starts_with(opening)) continue;
         const std::string_view closing = opening.ends_with("{{") ? "}}" : "}";
@@ -118,7 +133,7 @@ std::optional<marked_token> token_at(std::string_view text, std::size_t offset) 
 
 std::vector<marked_token> marked_tokens(std::string_view text) {
     std::vector<marked_token> tokens;
-    if (text.size() > longest_checked_value || !text.contains('{')) return tokens;
+    if (text.size() > longest_checked_value || text.find_first_of("{(") == std::string_view::npos) return tokens;
     for (std::size_t at = 0; at < text.size(); ++at) {
         auto token = token_at(text, at);
         if (!token) continue;
@@ -222,6 +237,8 @@ std::string with_hidden_url_secrets(std::string url) {
     return url;
 }
 
+std::string advice_to_write(const std::string& value) { return "write " + in_yaml_quotes(value); }
+
 std::string as_our_template(std::string_view text) {
     std::string result{text};
     const std::vector<marked_token> tokens = marked_tokens(text);
@@ -231,6 +248,28 @@ std::string as_our_template(std::string_view text) {
         result.replace(token.offset, token.size, "${" + token.source->space + ':' + token.source->selector + '}');
     }
     return result == text ? std::string{} : result;
+}
+
+std::vector<std::string> row_templates(std::string_view text) {
+    constexpr std::size_t most_tokens = 8;
+    const std::vector<marked_token> tokens = marked_tokens(text);
+    if (tokens.size() > most_tokens) return {};
+    const auto put_column = [&](const marked_token& token, std::string& into) {
+        const std::string path = token.source ? token.source->selector : std::string{text.substr(token.offset + 2, token.size - 3)};
+        if (is_field_path(path)) into.replace(token.offset, token.size, "${row:" + path.substr(path.rfind('.') + 1) + '}');
+    };
+    std::vector<std::string> templates{std::string{text}};
+    for (const marked_token& token : tokens | std::views::reverse) {
+        put_column(token, templates.front());
+        if (tokens.size() == 1) break;
+        std::string one{text};
+        put_column(token, one);
+        if (one == text) continue;
+        const std::string with_others = as_our_template(one);
+        templates.push_back(with_others.empty() ? one : with_others);
+    }
+    std::erase(templates, text);
+    return templates;
 }
 
 std::string as_our_expression(std::string_view text) {
@@ -258,7 +297,7 @@ std::string foreign_template_error(std::string_view text, const text_option& opt
     const std::vector<marked_token> tokens = marked_tokens(text);
     const bool is_plain_template = option.takes_template && !option.is_secret && tokens.empty() && !text.contains('@');
     if (const std::string ours = is_plain_template ? with_date_token(text) : ""; !ours.empty() && !holds_free_text(option.name))
-        return std::format("%Y is not replaced by the date; write {}{}", in_yaml_quotes(with_hidden_url_secrets(ours)), literal_advice);
+        return std::format("%Y is not replaced by the date; {}{}", advice_to_write(with_hidden_url_secrets(ours)), literal_advice);
     const auto foreign = std::ranges::find(tokens, false, &marked_token::is_ours);
     if (foreign == tokens.end() || text.substr(foreign->offset).starts_with("${")) return {};  // that is left of `$${`
     if (holds_free_text(option.name) || !is_plain_around(text, tokens, option.takes_template)) return {};
@@ -267,12 +306,13 @@ std::string foreign_template_error(std::string_view text, const text_option& opt
         return std::format("is a template of another tool; write \"${{NAME}}\" for a variable, or \"${{file:PATH}}\"{}", literal_advice);
     }
     const std::string cause = std::format("{} is a template of another tool", text.substr(foreign->offset, foreign->size));
-    if (!option.takes_template)
+    const auto is_fixed = [](const marked_token& token) { return token.is_ours || (token.source && token.source->space == "env"); };
+    if (!option.takes_template && !std::ranges::all_of(tokens, is_fixed))
         return cause + R"(, and this option is the same for all messages; write fixed text, or "${NAME}" for a variable)" +
                std::string{literal_advice};
     const std::string ours = with_hidden_url_secrets(as_our_template(text));
-    const std::string fix = ours.empty() ? R"("${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}")" : in_yaml_quotes(ours);
-    return std::format("{}; write {}{}", cause, fix, literal_advice);
+    const std::string fix = ours.empty() ? R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}")" : advice_to_write(ours);
+    return std::format("{}; {}{}", cause, fix, literal_advice);
 }
 
 std::string bare_variable_error(std::string_view text, std::size_t offset, bool is_set, std::string_view option) {

@@ -6,6 +6,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace mqb::core {
 struct component_description;
@@ -15,11 +16,16 @@ namespace mqb::config {
 
 // The text with our tokens in place of `{{ id }}`, `%{id}` and `${! this.id }`. Empty if it has none, or one without an equivalent.
 [[nodiscard]] std::string as_our_template(std::string_view text);
+// The same with `${row:id}` for all tokens, and then for each one alone.
+[[nodiscard]] std::vector<std::string> row_templates(std::string_view text);
 // The same for an expression, which takes no tokens at all: `${payload:total} > 1` becomes `total > 1`.
 [[nodiscard]] std::string as_our_expression(std::string_view text);
 
 // The URL with `***` for its password, and for the parameters whose names suggest a secret. Variables and other text stay as they are.
 [[nodiscard]] std::string with_hidden_url_secrets(std::string url);
+
+// The part of an error that proposes this value, in the quotes that YAML needs.
+[[nodiscard]] std::string advice_to_write(const std::string& value);
 
 struct text_option {
     std::string_view name;  // or a path of keys that ends with it

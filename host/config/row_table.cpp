@@ -177,7 +177,7 @@ std::optional<std::vector<node_ptr>> read_rows(const node& source, const std::st
     if (source.what == shape::scalar && !file) return std::nullopt;
     const node& list = file ? *file : source;
     if (list.what == shape::map) {
-        to.error(list.at, path, R"(must be a list of rows; start each row with "- ")");
+        to.error(list.at, path, "must be a list of rows, each a map of its columns");
         return std::nullopt;
     }
     // A file that has lost its content must not stop all its routes.

@@ -96,7 +96,7 @@ std::string mistyped_token_warning(std::string_view text) {
 
 // The text of a variable is not checked, so that any name can be written.
 std::string foreign_syntax_fault(const node& value, const schema& against, const place& where) {
-    if (value.is_external || value.text.find_first_of("{%") == std::string::npos) return {};
+    if (value.is_external || value.text.find_first_of("{%(") == std::string::npos) return {};
     const bool is_shorthand = where.pointer.empty() && against.appearance;
     const std::string& option = is_shorthand ? against.appearance->shorthand : where.pointer;
     const schema& own = is_shorthand && against.find(option) != nullptr ? against.find(option)->what : against;

@@ -78,7 +78,7 @@ std::string reference_advice(std::string_view text, std::string_view written, bo
         return std::format(R"(write "${{{}:-…}}" for a variable with a default)", name);
     std::string ours = may_show_text ? with_hidden_url_secrets(as_our_template(text)) : std::string{};
     if (ours.empty()) ours = as_our_template(written);
-    if (!ours.empty()) return ours.contains('"') ? "write '" + ours + '\'' : "write \"" + ours + '"';
+    if (!ours.empty()) return advice_to_write(ours);
     if (written.starts_with("${!")) return R"(write "${payload:FIELD}", "${metadata:KEY}" or "${expr:EXPRESSION}" in place of Bloblang)";
     return R"(write "$${" for a literal "${")";
 }
@@ -337,7 +337,7 @@ private:
         const bool is_token = name == "payload" || name == "metadata" || name == "message" || name == "gen" || name == "expr";
         const bool is_variable = std::ranges::none_of(name, base::is_lower) || is_set(name);
         if (is_token || (!is_variable && !is_listed("secret_store", name))) return;
-        std::string text = std::format(R"(the default of a variable follows ":-"; write "${{{}:-DEFAULT}}")", name);
+        std::string text = std::format(R"(the default of a variable follows ":-"; write "${{{0}:-" instead of "${{{0}:")", name);
         if (what.name.starts_with('?')) text = std::format(R"(a variable without a default is always required; write "${{{}}}")", name);
         if (!is_variable)
             text = std::format(R"(the secret store "{}" is not supported; put the secret into a file or a variable, and write {})", name,

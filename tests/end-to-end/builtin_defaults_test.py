@@ -84,7 +84,7 @@ class Spellings(Case):
 
     def test_tokens_of_other_tools(self):
         for text, code, advice in (
-            ("${GROUP:billing}", 2, "${GROUP:-DEFAULT}"),
+            ("${GROUP:billing}", 2, 'write "${GROUP:-" instead of "${GROUP:"'),
             ("${payload.id}", 2, "${payload:id}"),
             ("${! this.id }", 2, "${payload:id}"),
             ("${meta.k}", 2, "${metadata:k}"),

@@ -188,7 +188,7 @@ class Kafka(Case):
     def test_familiar_keys_point_to_their_place(self):
         for key in ("bootstrap_servers", "bootstrap.servers", "host"):
             self.assertIn(f'{key}: unknown key (did you mean "url"?)\n', self.kafka(2, **{key: "x"}).stderr)
-        self.assertIn("(client properties go in consumer_options or producer_options)", self.kafka(2, **{"fetch.min.bytes": 1}).stderr)
+        self.assertIn("consumer_options: {fetch.min.bytes: 1}", self.kafka(2, **{"fetch.min.bytes": 1}).stderr)
 
     def test_an_alias_takes_a_list_like_its_option(self):
         done = self.check({"input": {"kafka": {"brokers": ["broker.invalid:9092"], "topic": "t"}}, "output": NULL})

@@ -1,6 +1,7 @@
 """An error shows the edit that makes its part of the file valid, and the syntax of other tools is refused with ours."""
 
 import os
+import re
 import textwrap
 import unittest
 from unittest import mock
@@ -20,7 +21,7 @@ class Case(bridge.Case):
 
     def error(self, text):
         report = self.report(text)
-        self.assertEqual(report.count("r.yaml:"), 1, report)
+        self.assertEqual(len(re.findall("^r.yaml:", report, re.MULTILINE)), 1, report)
         return report
 
 
@@ -177,6 +178,117 @@ class Edits(Case):
         self.assertIn("input.middlewares[0].limiter.messages_per_second: ", self.report(text))
 
 
+class AppliedFixes(Case):
+    """Each file has one mistake. Its fix is applied as it is printed, and must give a valid file."""
+
+    def assert_fix(self, text, expected):
+        error = self.error(text)
+        fix = re.search(r"replace lines? (\d+)(?: to (\d+))? with[^\n]*:\n((?:.*\n)+)", error)
+        self.assertIsNotNone(fix, error)
+        self.assertIn(expected, fix[3])
+        lines = text.splitlines(keepends=True)
+        lines[int(fix[1]) - 1 : int(fix[2] or fix[1])] = [fix[3]]
+        self.report("".join(lines), 0)
+
+    @staticmethod
+    def tenants(rows, topic="${row:tenant}"):
+        route = f"    input: {{mqtt: {{url: 'mqtt://localhost', topic: 'o/{topic}'}}}}\n    {OUTPUT}"
+        return f"routes:\n  r-${{row:tenant}}:\n    {rows}\n{route}"
+
+    def test_a_template_in_a_repeated_route_reads_the_row(self):
+        for theirs in ("{{ .tenant }}", "{{ item.tenant }}", "${each.value.tenant}", "${tenant}", "${row.tenant}"):
+            with self.subTest(theirs):
+                self.assert_fix(self.tenants("for_each: [{tenant: a}, {tenant: b}]", theirs), "o/${row:tenant}")
+
+    def test_a_name_that_is_no_column_reads_the_payload(self):
+        output = "{mqtt: {url: 'mqtt://localhost', topic: '{{ .tenant }}/{{ .id }}'}}"
+        route = f"routes:\n  r-${{row:tenant}}:\n    for_each: [{{tenant: a}}]\n    {INPUT}    output: {output}\n"
+        self.assert_fix(route, "${row:tenant}/${payload:id}")
+
+    def test_rows_in_another_shape_become_a_list(self):
+        for rows, ours in (
+            ("for_each: {a: {region: eu}, b: {region: us}}", "[{tenant: a, region: eu}, {tenant: b, region: us}]"),
+            ("for_each: [a, b]", "[{tenant: a}, {tenant: b}]"),
+            ("for_each: {tenant: [a, b]}", "[{tenant: a}, {tenant: b}]"),
+            ("with_items: [{tenant: a}]", "for_each: [{tenant: a}]"),
+        ):
+            with self.subTest(rows):
+                self.assert_fix(self.tenants(rows), ours)
+
+    def test_a_fix_keeps_the_field_of_the_user(self):
+        for theirs in ("invoice", ".invoice", "this.invoice"):
+            with self.subTest(theirs):
+                self.assert_fix(f"{INPUT}{OUTPUT}steps:\n  - id: {theirs}\n", "${payload:invoice}")
+        self.write("t.csv", "id,name\n1,a\n")
+        for field in ("item", "customer_id"):
+            with self.subTest(field):
+                lookup = f"{{from: {{file_table: {{path: t.csv, find: {{id: '%{{{field}}}'}}}}}}, into: c}}"
+                self.assert_fix(f"{INPUT}{OUTPUT}steps:\n  - lookup: {lookup}\n", f"${{payload:{field}}}")
+
+    def test_a_fix_keeps_the_default_of_the_user(self):
+        for theirs in ("${OUT_NAME:a}", "${OUT_NAME-a}"):
+            with self.subTest(theirs):
+                self.assert_fix(f"{INPUT}output: {{file: {{path: '{theirs}.csv'}}}}\n", "${OUT_NAME:-a}.csv")
+
+    def test_a_json_file_gets_the_token_in_its_error(self):
+        self.write("r.json", '{"input": {"static": "x"}, "steps": [{"id": "invoice"}], "output": null}')
+        self.assertIn("; write ${payload:invoice}\n", self.bridge("check", "r.json").stderr)
+
+    def test_a_secret_default_is_hidden(self):
+        for options in (
+            "url: 'http://localhost', token: '${T:pw1}'",
+            "url: 'http://localhost/${API_TOKEN:pw1}'",
+            "url: '${ADDRESS:http://u:pw1@localhost}'",
+            "url: 'http://u:${P:pw1}@localhost'",
+            "url: 'http://localhost', headers: {X-A: '${A:pw1}'}",
+        ):
+            with self.subTest(options):
+                self.assertNotIn("pw1", self.report(f"{INPUT}output: {{http: {{{options}}}}}\n"))
+
+    def test_advice_that_would_be_refused_is_not_given(self):
+        error = self.error("routes:\n  r:\n    input: {mqtt: {url: 'mqtt://localhost', topic: 'o/{{ id }}'}}\n    " + OUTPUT)
+        self.assertIn("{{ id }} is a template of another tool, and ours is refused here too", error)
+        self.assertNotIn("${payload:id}", error)
+
+    def test_the_name_of_a_header_is_no_secret(self):
+        headers = "[{name: X-Source, value: pw1}, {name: Authorization, value: pw2}]"
+        text = f"{INPUT}output: {{http: {{url: 'http://localhost', headers: {headers}}}}}\n"
+        self.assert_fix(text, '{X-Source: "***", Authorization: "***"}')
+        self.assertNotRegex(self.error(text), "pw[12]")
+
+    def test_the_structure_of_another_tool_is_one_edit(self):
+        a, b = "{file: {path: a.csv}}", "{file: {path: b.csv}}"
+        for theirs, ours in (
+            (f"switch: {{cases: [{{check: n > 1, output: {a}}}, {{output: {b}}}]}}", f"{{when: [{{if: n > 1, to: {a}}}], default: {b}}}"),
+            (f"broker: {{pattern: fan_out, outputs: [{a}, {b}]}}", f"fanout: [{a}, {b}]"),
+            (f"fallback: [{a}, {b}]", f"endpoint: {b}"),
+            ("http: {url: 'http://localhost', auth: {strategy: basic, user: u, password: p}}", "username: u, password:"),
+            ("http: {url: 'http://localhost', basic_auth: {enabled: true, username: u, password: p}}", "username: u, password:"),
+            ("http: {url: 'https://localhost', tls: {verify_certificate: false}}", "accept_invalid_certs: true"),
+        ):
+            with self.subTest(theirs):
+                self.assert_fix(f"{INPUT}output:\n  {theirs}\n", ours)
+
+    def test_a_value_in_the_notation_of_another_tool_is_rewritten(self):
+        for theirs, ours in (
+            ("shutdown_timeout: 30", "30s"),
+            ("shutdown_timeout: 5000", "5000ms"),
+            ("steps: [filter: .a == ' .b']", "a == ' .b'"),
+        ):
+            with self.subTest(theirs):
+                self.assert_fix(f"{theirs}\n{INPUT}{OUTPUT}", ours)
+
+    def test_listed_inputs_get_names(self):
+        inputs = "[{static: a}, {static: b}]"
+        for theirs in (f"fanin: {inputs}", f"broker: {{inputs: {inputs}}}"):
+            with self.subTest(theirs):
+                self.assert_fix(f"input:\n  {theirs}\n{OUTPUT}", "static2: {static: b}")
+
+    def test_a_resource_is_a_reference(self):
+        error = self.error(f"step_lists: {{clean: [filter: a]}}\nroutes:\n  r:\n    steps: [resource: clean]\n    {INPUT}    {OUTPUT}")
+        self.assertIn('(did you mean "ref"?)', error)
+
+
 class OtherSyntax(Case):
     @staticmethod
     def output(option):
@@ -191,6 +303,8 @@ class OtherSyntax(Case):
             ("${P:-p}.{{id}}", "${P:-p}.${payload:id}"),
             ("m.%Y-%m.x", "m.${expr:formatDate(now(), '%Y-%m')}.x"),
             ("$MY_SUBJECT", "${MY_SUBJECT}"),
+            ("$(MY_SUBJECT)", "${env:MY_SUBJECT}"),
+            ("{{ .Values.nats.subject }}", "${env:NATS_SUBJECT}"),
         ):
             with self.subTest(theirs):
                 self.assertIn(f'write "{ours}"', self.error(self.output(f"subject: '{theirs}'")))

@@ -148,7 +148,7 @@ class Rows(Case):
             ("tenants.csv", "lost.csv", r"3:15: \S+for_each: .*lost.csv"),
             ("orders-${row:tenant}", "orders", r"2:3: routes.orders: needs a name for each row"),
             ("for_each", "foreach", r'3:5: \S+ unknown key \(did you mean "for_each"'),
-            ("total > 0", "total > ${row.tenant}", r'6:17: \S+ write "\$\{row:COLUMN\}", with a colon'),
+            ("total > 0", "total > ${row.other}", r'6:17: \S+ write "\$\{row:COLUMN\}", with a colon'),
             ("filter:", "${row:tenant}:", r"6:9: \S+ a row can give a value, but not a key"),
             ("tenant}.out", "tenant | sql}.out", r'7:27: \S+ the filter of \S+ must be "json" or "raw"'),
             (

@@ -164,7 +164,7 @@ class OtherTools(StepsCase):
         for document, text in (
             (route(input={"http_server": {}}), "did you mean http?"),
             (route(input={"nats_jetstream": {}}), "did you mean nats?"),
-            (route(output={"sql_insert": {}}), "sqlx?"),
+            (route(output={"sql_insert": {}}), '"sqlx"?'),
             (route(input=SOURCE | {"steps": [{"bloblang": "a"}]}), 'use "transform"'),
             (route(pipeline={"processors": []}), 'did you mean "steps"?'),
             (route(input=SOURCE | {"processors": []}), 'did you mean "steps"?'),

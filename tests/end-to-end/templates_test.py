@@ -116,7 +116,8 @@ class Templates(bridge.Case):
                 ("input: {static: {body: '$${env:NO_SUCH_VARIABLE_X}'}}",
                  "r.yaml:2:30: routes.r.input.static.body: the variable NO_SUCH_VARIABLE_X is not set\n  ${env:NO_SUCH_VARIABLE_X}\n        ^^^^^^^^^^^^^^^^^^\n"),
                 ("input: {memory: {topic: t}, steps: [id: fixed]}",
-                 "r.yaml:2:43: routes.r.input.steps[0].id: would be the same for all messages: add a token such as ${payload:order.id}\n"),
+                 "r.yaml:2:43: routes.r.input.steps[0].id: would be the same for all messages; replace line 2 with:\n"
+                 '  r: {input: {memory: {topic: t}, steps: [{id: "${payload:fixed}"}]}, output: null}\n'),
                 ("input: {memory: {topic: t}}, output: {null: {}, steps: [id: '${message:id}']}",
                  'r.yaml:2:63: routes.r.output.steps[0].id: "id" cannot be used on an output: it is for inputs\n'),
                 ("input: {memory: {topic: t}}, order_by: '${gen:counter}'", "r.yaml:2:46: routes.r.order_by: must give the same value when a message is redelivered, so it cannot use ${gen:…} or functions such as uuid()\n")):

@@ -94,11 +94,22 @@ private:
         return answer->second;
     }
 
+    // Whether the text has `${NAME:-DEFAULT}` with a default that is a secret, or with the name of one.
+    [[nodiscard]] bool has_secret_default(const std::string& text) const {
+        for (std::size_t start = text.find("${"); start != std::string::npos; start = text.find("${", start + 2)) {
+            const std::size_t end = text.find_first_of(":-}", start);
+            if (end != std::string::npos && text[end] != '}' && is_secret_key(text.substr(start + 2, end - start - 2))) return true;
+        }
+        const auto is_in_default = [&](const std::string& secret) { return !secret.empty() && text.contains(":-" + secret); };
+        return text.contains(":-") && std::ranges::any_of(secrets_.known, is_in_default);
+    }
+
     [[nodiscard]] std::string without_secrets(const node& value, bool is_secret) const {
         if (is_one_variable(value.text)) return value.text;
         const std::string lower = base::lower_case(value.text);
         const bool names_secret = lower.contains("password:") || lower.contains("password=") || lower.contains("token=");
-        if (is_secret || names_secret || std::ranges::contains(secrets_.known, value.text)) return std::string{hidden_secret};
+        if (is_secret || names_secret || has_secret_default(value.text) || std::ranges::contains(secrets_.known, value.text))
+            return std::string{hidden_secret};
         std::vector<std::string> passwords;
         collect_password(value.text, passwords);
         collect_login(value.text, passwords);

@@ -5,6 +5,7 @@
 #include "host/config/repair/assignments.hpp"
 #include "host/config/repair/move_edits.hpp"
 #include "host/config/repair/place_schema.hpp"
+#include "host/config/repair/token_edits.hpp"
 #include "host/config/repair/value_edits.hpp"
 #include "host/config/settings.hpp"
 #include "host/config/surface/option_tree.hpp"
@@ -84,22 +85,43 @@ std::string rename_cause(const finding& error, const std::string& name) {
     return std::format("unknown key (did you mean \"{}\"?)", name);
 }
 
-// Other tools give the port an option of its own.
-void join_port(const member_place& member, std::vector<tree_edit>& edits) {
+// Other tools give the port and the database options of their own.
+void join_address(const trail& way, std::vector<tree_edit>& edits) {
+    const member_place& member = way.back();
     const node& map = *member.owner;
-    const auto is_address = [](const entry& one) { return one.key == "url" || std::ranges::contains(equivalent_names(one.key), "url"); };
-    const auto address = std::ranges::find_if(map.entries, is_address);
-    const auto port = std::ranges::find(map.entries, "port", &entry::key);
-    if (address == map.entries.end() || port == map.entries.end() || address->value->what != shape::scalar) return;
-    if (member.key() != address->key && member.key() != port->key) return;
-    const entry url{"url", address->at, with_text(address->value, address->value->text + ':' + port->value->text)};
-    const node_ptr joined = with_entries(map, static_cast<std::size_t>(address - map.entries.begin()), 1, {&url, 1});
-    if (!joined) return;
-    edits.push_back({R"(the host and the port go together in "url")",
-                     &map,
-                     with_member({joined, static_cast<std::size_t>(port - map.entries.begin())}, nullptr),
-                     evidence::all_keys,
-                     {url.at}});
+    const auto part = [&](std::string_view ours) -> const entry* {
+        const auto is_part = [&](const entry& one) {
+            return one.value->what == shape::scalar && (one.key == ours || std::ranges::contains(equivalent_names(one.key), ours));
+        };
+        const auto found = std::ranges::find_if(map.entries, is_part);
+        return found == map.entries.end() ? nullptr : &*found;
+    };
+    // The result takes the place of the first part.
+    const auto propose = [&](std::string cause, const std::string& key, std::string text, std::vector<const entry*> parts) {
+        std::erase(parts, nullptr);
+        if (!std::ranges::contains(parts, &map.entries[member.index])) return;
+        const entry& first = *parts.front();
+        const entry joined{key, first.at, scalar_node(std::move(text), first.value->at)};
+        std::vector<entry> entries;
+        for (const entry& one : map.entries) {
+            if (&one == &first) entries.push_back(joined);
+            if (!std::ranges::contains(parts, &one)) entries.push_back(one);
+        }
+        edits.push_back({std::move(cause), &map, with_entries(map, 0, map.entries.size(), entries), evidence::all_keys, {first.at}});
+    };
+    const entry* const host = part("url");
+    const entry* const port = part("port");
+    const entry* const database = part("database");
+    if (host == nullptr) {
+        if (port != nullptr) propose(R"(the port goes with an address in "listen")", "listen", "127.0.0.1:" + port->value->text, {port});
+        return;
+    }
+    const std::string address = host->value->text + (port == nullptr ? "" : ':' + port->value->text);
+    if (port != nullptr) propose(R"(the host and the port go together in "url")", "url", address, {host, port});
+    if (database == nullptr || way.size() < 2) return;
+    const std::string scheme = address.contains("://") ? "" : std::format("{}://", way[way.size() - 2].key());
+    propose(R"(the host, the port and the database go together in "url")", "url", scheme + address + '/' + database->value->text,
+            {host, port, database});
 }
 
 // The option of `step` that `inner` stands for under the key `outer` of another tool.
@@ -142,17 +164,25 @@ void translate_to_step(const trail& way, std::vector<tree_edit>& edits) {
 
 void rename_key(const trail& way, const finding& error, const known_types& types, std::vector<tree_edit>& edits) {
     const member_place& member = way.back();
-    join_port(member, edits);
+    join_address(way, edits);
+    if (const std::optional<entry> ours = equivalent_entry(member.owner->entries[member.index])) {
+        tree_edit edit{rename_cause(error, ours->key), member.owner.get(), with_renamed(member, ours->key, ours->value)};
+        edit.at = member.at();
+        edits.push_back(std::move(edit));
+    }
     std::vector<node_ptr> values = value_forms(member.value(), name_and_unit(std::string{member.key()}).second);
     // Only the key tells whether a script starts with the message.
     const std::string ours = assignments_as_expression(member.value()->text, is_listed("empty_script", member.key()));
     if (!ours.empty() && is_listed("script_key", member.key())) values.insert(values.begin(), scalar_node(ours, member.value()->at));
+    // The value of `key_field` names a field, where ours would be fixed text.
+    if (const std::string token = as_field_token(member.value()->text); !token.empty() && is_listed("field_key", member.key()))
+        values.insert(values.begin(), with_text(member.value(), token));
     for (const std::string& name : possible_names(way, error, types)) {
         const std::size_t dot = name.find('.');
         const std::string cause = name == member.key() ? "a dot in a key does not nest it" : rename_cause(error, name);
         for (const node_ptr& value : values) {
             tree_edit edit{cause, member.owner.get(), with_renamed(member, name, value), evidence::all_keys, {member.at()}};
-            edit.only_renames = value == member.value() && dot == std::string::npos;
+            edit.is_whole_fix = value == member.value() && dot == std::string::npos;
             edit.at = member.at();
             edits.push_back(std::move(edit));
             if (dot != std::string::npos && name != member.key())
@@ -191,6 +221,44 @@ void unwrap_type(const trail& way, const known_types& types, std::vector<tree_ed
         edit.at = type->at;
         edits.push_back(std::move(edit));
     }
+}
+
+void move_to_properties(const trail& way, const known_types& types, std::vector<tree_edit>& edits) {
+    const member_place& member = way.back();
+    const schema* const options = schema_at(std::span{way}.first(way.size() - 1), types);
+    const bool is_map = is_listed("properties_key", member.key()) && member.value()->what == shape::map;
+    const bool is_property = member.key().contains('.') || is_listed("property", member.key());
+    if (options == nullptr || (!is_map && !is_property)) return;
+    if (std::ranges::any_of(equivalent_names(member.key()), [&](const std::string& ours) { return options->find(ours); })) return;
+    const std::string_view side = std::ranges::contains(way, "input", &member_place::key) ? "input_properties" : "output_properties";
+    const auto option = std::ranges::find_if(options->properties, [&](const property& one) { return is_listed(side, one.name); });
+    if (option == options->properties.end()) return;
+    std::vector<entry> moved = member.value()->entries;
+    if (!is_map) {
+        std::string name{member.key()};
+        std::ranges::replace(name, '_', '.');
+        moved = {{name, member.at(), member.value()}};
+    }
+    const std::vector<entry>& siblings = member.owner->entries;
+    const auto present = std::ranges::find(siblings, option->name, &entry::key);
+    node_ptr fresh;
+    if (present == siblings.end()) {
+        const entry added{option->name, member.at(), map_node(std::move(moved), member.at())};
+        fresh = with_entries(*member.owner, member.index, 1, {&added, 1});
+    } else if (const node_ptr joined = with_entries(*present->value, present->value->entries.size(), 0, moved)) {
+        const node_ptr map = with_member({member.owner, static_cast<std::size_t>(present - siblings.begin())}, joined);
+        fresh = with_member({map, member.index}, nullptr);
+    }
+    edits.push_back({std::format("unknown key (client properties go in {})", option->name), member.owner.get(), std::move(fresh)});
+}
+
+void remove_implied_key(const trail& way, std::vector<tree_edit>& edits) {
+    const member_place& member = way.back();
+    if (member.owner->entries.size() == 1 || !is_implied(member.owner->entries[member.index])) return;
+    tree_edit edit{std::format("\"{}\" is not needed, because its value is what happens anyway", member.key()), member.owner.get(),
+                   with_member(member, nullptr), evidence::all_keys};
+    edit.at = member.at();
+    edits.push_back(std::move(edit));
 }
 
 void remove_key(const trail& way, std::vector<tree_edit>& edits) {

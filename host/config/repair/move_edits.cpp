@@ -108,6 +108,7 @@ void move_behind(const trail& way, std::size_t level, key_run run, std::vector<t
                            map_node({run.begin(), run.end()}, outer.at()));
         edits.push_back(moving(run, std::format(R"("{}" needs a list item of its own, which starts with "- ")", run.front().key),
                                outer.owner.get(), list));
+        edits.back().adds_level = true;
         return;
     }
     const bool is_one = run.size() == 1;
@@ -154,7 +155,10 @@ void add_level(const trail& way, const known_types& types, std::vector<tree_edit
         if (is_free) put_under(member, runs.back(), option.name, true, edits);
         if (!option.what.is_endpoint && option.what.find(member.key()) == nullptr) continue;
         if (way.size() > 1 && way[way.size() - 2].key() == option.name) continue;
-        for (const key_run run : runs) put_under(member, run, option.name, false, edits);
+        for (const key_run run : runs) {
+            put_under(member, run, option.name, false, edits);
+            edits.back().adds_level = !option.what.is_endpoint;
+        }
     }
 }
 

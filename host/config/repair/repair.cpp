@@ -3,6 +3,7 @@
 #include "host/config/document.hpp"
 #include "host/config/repair/fix_text.hpp"
 #include "host/config/repair/text_edits.hpp"
+#include "host/config/repair/token_edits.hpp"
 #include "host/config/repair/tree_edits.hpp"
 #include "host/config/repair/tree_paths.hpp"
 #include "host/config/repair/trials.hpp"
@@ -10,6 +11,7 @@
 
 #include <algorithm>
 #include <format>
+#include <map>
 #include <optional>
 #include <ranges>
 
@@ -26,8 +28,9 @@ struct edited_file {
     source_lines lines;  // after the edits of the text
     node_ptr document;   // of these lines; null if they cannot be read
     std::vector<applied_edit> edits = {};
-    std::vector<finding> errors = {};  // one for each edit
-    std::set<std::size_t> renames = {};
+    std::vector<finding> errors = {};                          // one for each edit
+    std::set<std::size_t> whole_fixes = {};                    // the edits whose cause says what to write
+    std::map<std::size_t, finding> errors_without_lines = {};  // by edit; for the case that no lines show it
 };
 
 struct parsed_lines {
@@ -107,7 +110,7 @@ public:
 
     void report(findings& found, std::vector<std::string>& secrets) {
         const bool has_edits = std::ranges::any_of(files_, [](const edited_file& file) { return !file.edits.empty(); });
-        if (!has_edits && now_.translated_files.empty()) return;
+        if (!has_edits && corrected_texts_.empty() && now_.translated_files.empty()) return;
         std::vector<finding> result;
         for (const finding& one : original_) {
             const finding_identity identity = identity_of(one);
@@ -116,14 +119,18 @@ public:
         }
         for (const finding& error : now_.errors)
             if (!before_.known.contains(identity_of(error))) result.push_back(error);
+        for (finding& one : result)
+            if (const auto text = corrected_texts_.find(identity_of(one)); text != corrected_texts_.end()) one.text = text->second;
         for (edited_file& file : files_) {
             if (!file.edits.empty() && !file.name.ends_with(".json")) add_fixes(file);
+            for (auto& [edit, error] : file.errors_without_lines) file.errors[edit] = std::move(error);
             result.append_range(file.errors);
             if (!now_.translated_files.contains(file.name)) continue;
             for (finding& one : result)
                 if (one.file == file.name) one.path = path_as_written(std::move(one.path), trail_to(file.document, one.at));
         }
         found.replace_all(std::move(result));
+        std::erase_if(secrets, [&](const std::string& secret) { return names_.contains(secret); });
         secrets.append_range(now_.secrets);
     }
 
@@ -220,6 +227,8 @@ private:
         std::erase_if(accepted, [&](position key) { return is_refused(root, key, result.errors); });
         const bool has_keys = proof == evidence::any_key ? !accepted.empty() : accepted.size() == judged.edit.keys.size();
         if (!has_keys) return std::nullopt;
+        const auto is_newly_missing = [&](const finding& one) { return is_missing_key(one) && !now_.known.contains(identity_of(one)); };
+        if (judged.edit.adds_level && std::ranges::any_of(result.errors, is_newly_missing)) return std::nullopt;
         if (!std::ranges::all_of(result.errors, [&](const finding& one) { return now_.known.contains(identity_of(one)); })) {
             if (proof == evidence::none) return std::nullopt;
             judged.how = proof == evidence::pattern ? verdict::is_evident : verdict::reveals_errors;
@@ -233,17 +242,34 @@ private:
         return judged;
     }
 
+    // An error must not advise a value that is refused in turn.
+    void withdraw_refused_advice(std::size_t index, const tree_edit& advised, const finding& error) {
+        const std::vector<finding> errors = try_root(index, with_replaced(roots_[index], advised.old, advised.fresh)).errors;
+        if (std::ranges::contains(errors, finding_code::unset_variable, &finding::code)) return;
+        const auto is_refusal = [&](const finding& one) { return one.path == error.path && !now_.known.contains(identity_of(one)); };
+        if (const auto refusal = std::ranges::find_if(errors, is_refusal); refusal != errors.end())
+            corrected_texts_[identity_of(error)] = without_advice(error.text) + ", and ours is refused here too: " + refusal->text;
+    }
+
     bool repair_error(std::size_t index, finding error) {
         std::optional<judged_edit> best;
-        for (tree_edit& edit : tree_edits(roots_[index], error, types_)) {
+        const std::vector<tree_edit> edits = tree_edits(roots_[index], error, types_);
+        for (const tree_edit& edit : edits) {
             if (trials_.is_exhausted()) return false;
-            std::optional<judged_edit> judged = judge(index, std::move(edit), error);
+            std::optional<judged_edit> judged = judge(index, edit, error);
             if (judged && (!best || judged->rank() < best->rank())) best = std::move(judged);
             if (best && best->how == verdict::fixes && best->result.errors.empty()) break;
         }
-        if (!best) return false;
+        if (!best) {
+            const auto advised = std::ranges::find_if(edits, &tree_edit::is_advised);
+            if (advised != edits.end()) withdraw_refused_advice(index, *advised, error);
+            return false;
+        }
+        names_.insert_range(best->edit.names);
         edited_file& file = files_[index];
-        if (best->edit.only_renames) file.renames.insert(file.edits.size());
+        if (best->edit.is_whole_fix) file.whole_fixes.insert(file.edits.size());
+        if (!best->edit.text_without_lines.empty())
+            file.errors_without_lines.emplace(file.edits.size(), error).first->second.text = best->edit.text_without_lines;
         if (best->edit.at.line != 0) error.at = best->edit.at;
         error.text = std::move(best->edit.cause);
         error.excerpt.clear();
@@ -268,11 +294,12 @@ private:
     // Of the errors that share a replacement, the last one in the file shows it.
     void add_fixes(edited_file& file) const {
         for (const replacement& fix : replacements(file.lines, *file.document, file.edits, {now_.secrets, now_.errors.empty()})) {
-            if (std::ranges::all_of(fix.edits, [&](std::size_t edit) { return file.renames.contains(edit); })) continue;
+            if (std::ranges::all_of(fix.edits, [&](std::size_t edit) { return file.whole_fixes.contains(edit); })) continue;
             const auto order = [&](std::size_t edit) { return std::tuple{file.errors[edit].at.line, file.errors[edit].at.column, edit}; };
             finding& last = file.errors[std::ranges::max(fix.edits, {}, order)];
             last.text += fix_phrase(fix);
             last.excerpt = fix.text;
+            for (const std::size_t edit : fix.edits) file.errors_without_lines.erase(edit);
         }
     }
 
@@ -285,6 +312,8 @@ private:
     trial_result now_;
     std::set<finding_identity> given_up_;       // errors that have had their search
     std::set<finding_identity> syntax_errors_;  // that edits have removed
+    std::map<finding_identity, std::string> corrected_texts_;
+    std::set<std::string> names_;  // values that edits have turned into keys
 };
 
 }  // namespace

@@ -1,7 +1,10 @@
 #include "host/config/repair/tree_edits.hpp"
 
+#include "host/config/equivalents.hpp"
 #include "host/config/repair/key_edits.hpp"
 #include "host/config/repair/move_edits.hpp"
+#include "host/config/repair/structure_edits.hpp"
+#include "host/config/repair/token_edits.hpp"
 #include "host/config/repair/value_edits.hpp"
 
 #include <algorithm>
@@ -32,15 +35,23 @@ std::vector<trail> suspected_keys(trail way, const finding& error) {
 std::vector<tree_edit> tree_edits(const node_ptr& root, const finding& error, const known_types& types) {
     const trail way = trail_to(root, error.at);
     std::vector<tree_edit> edits;
-    if (!way.empty()) rewrite_text(way, error, types, edits);
+    if (!way.empty()) {
+        rewrite_tokens(way, error, edits);
+        rewrite_text(way, error, types, edits);
+        reshape_rows(way, edits);
+        if (error.code != finding_code::wrong_shape && is_listed("login_key", way.back().key())) flatten_options(way, types, edits);
+    }
     if (error.code == finding_code::wrong_shape) {
         if (root->what == shape::list) reshape_root(root, edits);
         const std::vector<trail> keys = way.empty() ? std::vector<trail>{} : suspected_keys(way, error);
         if (!keys.empty()) unwrap_type(keys.front(), types, edits);
         for (const trail& key : keys) rename_key(key, error, types, edits);
+        if (!keys.empty()) unwrap_output(keys.front(), edits);
         for (const trail& key : keys) translate_to_step(key, edits);
+        for (const trail& key : keys) remove_implied_key(key, edits);
         if (!keys.empty()) quote_map(keys.front(), types, edits);
         if (!way.empty()) reshape_value(way, types, edits);
+        translate_cases(way, edits);
         const auto is_large = [](const member_place& one) {
             return one.owner->entries.size() + one.owner->items.size() > most_copied_members;
         };
@@ -48,6 +59,8 @@ std::vector<tree_edit> tree_edits(const node_ptr& root, const finding& error, co
             move_outer_key(keys.front(), edits);
             for (const trail& key : keys) move_key(key, types, edits);
         }
+        for (const trail& key : keys) flatten_options(key, types, edits);
+        for (const trail& key : keys) move_to_properties(key, types, edits);
         for (const trail& key : keys) remove_key(key, edits);
     }
     std::erase_if(edits, [](const tree_edit& edit) { return !edit.fresh; });

@@ -23,11 +23,15 @@ struct tree_edit {
     const node* old = nullptr;
     node_ptr fresh;
     evidence proof = evidence::none;
-    std::vector<position> keys = {};  // that it has moved, renamed or added
-    bool moves_keys = false;          // so they may have landed where any key is accepted
-    std::string cause_if_free = {};   // in that case; empty: the edit is then no fix
-    bool only_renames = false;        // so the cause is the whole fix
-    position at = {};                 // of the mistake, if that is not where the error is
+    std::vector<position> keys = {};      // that it has moved, renamed or added
+    bool moves_keys = false;              // so they may have landed where any key is accepted
+    std::string cause_if_free = {};       // in that case; empty: the edit is then no fix
+    bool is_whole_fix = false;            // the cause says what to write, so no lines are shown
+    position at = {};                     // of the mistake, if that is not where the error is
+    std::string text_without_lines = {};  // if the cause needs the lines of the fix, and they cannot be shown
+    bool is_advised = false;              // the error itself proposes it
+    bool adds_level = false;              // which is wrong if that level then lacks a required key
+    std::vector<std::string> names = {};  // values that it turns into keys, and that are therefore no secrets
 };
 
 // The likeliest first.

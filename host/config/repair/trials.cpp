@@ -22,8 +22,10 @@ const entry* routes_of(const node_ptr& root) { return root ? root->find("routes"
 
 }  // namespace
 
+bool is_missing_key(const finding& one) { return one.text == "missing"; }
+
 finding_identity identity_of(const finding& one) {
-    const std::string missing_key = one.text == "missing" ? one.path.substr(one.path.rfind('.') + 1) : std::string{};
+    const std::string missing_key = is_missing_key(one) ? one.path.substr(one.path.rfind('.') + 1) : std::string{};
     return {one.file, one.at.line, one.at.column, missing_key, one.text};
 }
 

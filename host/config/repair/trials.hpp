@@ -12,6 +12,7 @@ namespace mqb::config::repair {
 // What tells a finding from others before and after an edit, which keeps the positions but not the paths.
 using finding_identity = std::tuple<std::string, std::uint32_t, std::uint32_t, std::string, std::string>;
 [[nodiscard]] finding_identity identity_of(const finding& one);
+[[nodiscard]] bool is_missing_key(const finding& one);
 
 struct trial_result {
     std::vector<finding> errors;       // each once

@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <format>
+#include <ranges>
 
 namespace mqb::config::repair {
 
@@ -100,6 +101,74 @@ std::string as_our_size(const std::string& text) {
     return {};
 }
 
+// The one value that says something in a map such as `{pattern: fan_out, outputs: […]}`, or the key of `{lines: {}}`. Otherwise null.
+node_ptr main_value(const node& map) {
+    const auto says_more = [](const entry& one) { return !is_implied(one); };
+    if (map.entries.size() > most_reshaped_members || std::ranges::count_if(map.entries, says_more) != 1) return nullptr;
+    const entry& only = *std::ranges::find_if(map.entries, says_more);
+    if (only.value->what == shape::map && only.value->entries.empty()) return scalar_node(only.key, only.at);
+    return is_listed("main_key", only.key) ? only.value : nullptr;
+}
+
+// The main value of each item of a list of maps. Null unless every item has one.
+node_ptr main_values(const node& list) {
+    std::vector<node_ptr> items;
+    for (const node_ptr& item : list.items) {
+        items.push_back(main_value(*item));
+        if (!items.back()) return nullptr;
+    }
+    return items.empty() ? nullptr : list_node(std::move(items), list.at);
+}
+
+// A list of inputs as the options of `fanin`, with names such as `file1`. Null for another value.
+node_ptr as_named_inputs(const node& list) {
+    if (list.items.size() < 2 || list.items.size() > most_reshaped_members) return nullptr;
+    std::vector<entry> named;
+    for (const node_ptr& item : list.items) {
+        if (item->entries.empty()) return nullptr;
+        named.push_back({std::format("{}{}", item->entries.front().key, named.size() + 1), before(*item), item});
+    }
+    return map_node({{"endpoints", before(list), map_node(std::move(named), list.at)}}, before(list));
+}
+
+// `a,b` as a list. Null for another value.
+node_ptr split_at_commas(const node& value) {
+    if (!value.text.contains(',') || value.text.size() > most_reshaped_members) return nullptr;
+    std::vector<node_ptr> items;
+    for (const auto part : std::views::split(value.text, ','))
+        items.push_back(scalar_node(std::string{base::trim(std::string_view{part})}, value.at));
+    return list_node(std::move(items), before(value));
+}
+
+// `.a`, `this.a` and `$.a` as `a`, outside strings.
+std::string with_bare_fields(std::string_view text) {
+    std::string result;
+    char quote = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const bool starts_operand = quote == 0 && (at == 0 || std::string_view{" \n(!,:=<>&|"}.contains(text[at - 1]));
+        for (const std::string_view root : {".", "this.", "$."}) {
+            const std::size_t name = at + root.size();
+            if (!starts_operand || !text.substr(at).starts_with(root) || name == text.size() || !base::is_letter(text[name])) continue;
+            at = name;
+            break;
+        }
+        const char c = text[at];
+        result += c;
+        if (quote != 0 && c == '\\' && at + 1 < text.size())
+            result += text[++at];
+        else if (c == quote)
+            quote = 0;
+        else if (quote == 0 && (c == '"' || c == '\'' || c == '`'))
+            quote = c;
+    }
+    return result;
+}
+
+// Round numbers such as 500 and 30000 usually count milliseconds, and 30 or 3600 seconds.
+bool looks_like_milliseconds(std::string_view number) {
+    return number == "100" || number.ends_with("250") || number.ends_with("500") || number.ends_with("000");
+}
+
 class reshaper {
 public:
     reshaper(const member_place& member, std::vector<tree_edit>& edits) : member_(member), value_(member.value()), edits_(edits) {}
@@ -110,11 +179,15 @@ public:
             const auto name = std::ranges::find(value_->items.front()->entries, first, [](const entry& one) { return one.value->text; });
             add(std::format(R"(is a map, not a list: write "{0}:" instead of "- {1}: {0}")", first, name->key), named,
                 member_.key() == "routes" ? evidence::pattern : evidence::none);
+            for (std::size_t i = 0; i < value_->items.size(); ++i)
+                if (value_->items[i]->find("value") != nullptr) edits_.back().names.push_back(named->entries[i].key);
         }
         if (const node_ptr merged = list_as_map(*value_, false))
             add_with_keys(R"(is a map, not a list: write its keys without "- ")", merged, merged->entries);
         if (value_->items.size() == 1) add("takes one value, not a list", value_->items.front());
         add(R"(an endpoint must be a map, not a list; put several outputs under "fanout")", as_fanout(value_));
+        if (const node_ptr named = member_.key() == "fanin" ? as_named_inputs(*value_) : nullptr)
+            add(R"(lists its inputs by name under "endpoints")", named);
     }
 
     void map() {
@@ -122,6 +195,7 @@ public:
         if (const node_ptr components = components_as_items(*value_)) add(cause, components, evidence::pattern);
         add(cause, list_node({value_}, value_->at));
         add(cause, entries_as_items(*value_), member_.key() == "steps" ? evidence::pattern : evidence::none);
+        if (const node_ptr inner = main_value(*value_)) add("takes this value directly, without a map around it", inner);
     }
 
     void scalar() {
@@ -193,8 +267,18 @@ std::vector<node_ptr> value_forms(const node_ptr& value, const std::string& unit
     if (value->items.size() > 1) forms.push_back(as_fanout(value));
     // One level more, as in `pipeline: {processors: […]}` or `sources: {NAME: …}`.
     if (value->entries.size() == 1) forms.push_back(value->entries.front().value);
+    const node_ptr inner = main_value(*value);
+    for (const node_ptr& form : {inner, main_values(*value), as_named_inputs(inner ? *inner : *value), split_at_commas(*value)})
+        if (form && !std::ranges::contains(forms, form)) forms.push_back(form);
     return forms;
 }
+
+std::optional<entry> equivalent_entry(const entry& theirs) {
+    const std::vector<std::string> ours = equivalent_names(theirs.key + '=' + theirs.value->text);
+    return ours.empty() ? std::nullopt : split_pair(ours.front(), theirs.at);
+}
+
+bool is_implied(const entry& one) { return one.value->what == shape::scalar && is_listed("implied", one.key + '=' + one.value->text); }
 
 void reshape_value(const trail& way, const known_types& types, std::vector<tree_edit>& edits) {
     const member_place& member = way.back();
@@ -242,6 +326,10 @@ void rewrite_text(const trail& way, const finding& error, const known_types& typ
     const node_ptr& value = way.back().value();
     if (value->what != shape::scalar) return;
     const schema* const option = schema_at(way, types);
+    const auto supplement = [&](std::string cause, std::string ours) {
+        edits.push_back({std::move(cause), value.get(), with_text(value, std::move(ours))});
+        edits.back().text_without_lines = error.text;
+    };
     // Only an error in an expression or a template has an excerpt.
     const bool is_in_expression = !error.excerpt.empty() && (option == nullptr || !option->is_template);
     if (const std::string ours = as_our_expression(value->text); !ours.empty() && is_in_expression)
@@ -250,11 +338,18 @@ void rewrite_text(const trail& way, const finding& error, const known_types& typ
     if (const std::string ours = assignments_as_expression(value->text, false); !ours.empty() && is_payload && !error.excerpt.empty())
         edits.push_back(
             {"fields cannot be assigned to; the result of the expression is the new payload", value.get(), quoted_node(ours, value->at)});
+    if (const std::string ours = with_bare_fields(value->text); ours != value->text && is_in_expression) supplement(error.text, ours);
+    if (constexpr std::string_view jdbc = "jdbc:"; value->text.starts_with(jdbc)) supplement(error.text, value->text.substr(jdbc.size()));
+    if (option != nullptr && option->duration_step_ms != 0 && is_json_number(value->text)) {
+        const bool is_short = looks_like_milliseconds(value->text);
+        supplement(std::format("{}; the fix assumes {}", error.text, is_short ? "milliseconds" : "seconds"),
+                   value->text + (is_short ? "ms" : "s"));
+    }
     if (const std::string ours = as_our_size(value->text); !ours.empty())
         edits.push_back({std::format(R"("{}" is not a size; write "{}")", value->text, ours), value.get(), scalar_node(ours, value->at)});
     if (option == nullptr || std::ranges::contains(option->choices, value->text)) return;
     for (const std::string& word : equivalent_values(value->text))
-        if (std::ranges::contains(option->choices, word))
+        if (std::ranges::contains(option->choices, word) || (!option->takes(is_string) && is_json_number(word)))
             edits.push_back(
                 {std::format(R"("{}" is not a valid value; write "{}")", value->text, word), value.get(), scalar_node(word, value->at)});
 }
