@@ -269,6 +269,11 @@ class AppliedFixes(Case):
             with self.subTest(theirs):
                 self.assert_fix(f"{INPUT}output:\n  {theirs}\n", ours)
 
+    def test_a_guarantee_that_the_endpoint_lacks_is_not_called_its_default(self):
+        for option in ("ack: true", "acks: all", "durable: true", "tls: {enabled: true}", "tls: {enabled: true, verify_certificate: true}"):
+            with self.subTest(option):
+                self.assertNotIn("happens anyway", self.report(f"{INPUT}output: {{file: {{path: a.csv, {option}}}}}\n"))
+
     def test_a_value_in_the_notation_of_another_tool_is_rewritten(self):
         for theirs, ours in (
             ("shutdown_timeout: 30", "30s"),

@@ -89,8 +89,8 @@ private:
         const std::array<std::string, 3> words{"password", "secret", "token"};
         const bool resembles_secret =
             !near_match(name, words).empty() || std::ranges::any_of(words, [&](const std::string& word) { return name.ends_with(word); });
-        answer->second =
-            has_listed_word("secret_key", key) || (name.ends_with("key") && may_be_secret) || (resembles_secret && !secrets_.is_complete);
+        const bool is_key = name.ends_with("key.pem") || (name.ends_with("key") && may_be_secret);
+        answer->second = has_listed_word("secret_key", key) || is_key || (resembles_secret && !secrets_.is_complete);
         return answer->second;
     }
 

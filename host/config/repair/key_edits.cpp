@@ -241,6 +241,7 @@ void move_to_properties(const trail& way, const known_types& types, std::vector<
     }
     const std::vector<entry>& siblings = member.owner->entries;
     const auto present = std::ranges::find(siblings, option->name, &entry::key);
+    if (present != siblings.end() && present->value->what != shape::map) return;  // its value would be lost
     node_ptr fresh;
     if (present == siblings.end()) {
         const entry added{option->name, member.at(), map_node(std::move(moved), member.at())};

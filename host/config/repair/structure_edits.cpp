@@ -38,7 +38,10 @@ bool append_flattened(const entry& group, const std::string& path, const schema&
             continue;
         }
         const property* option = option_named(options, own_path);
-        if (option == nullptr && is_implied(one)) continue;
+        if (option == nullptr && is_implied(entry{own_path, one.at, one.value})) continue;
+        // Alone, `enabled: true` asks for the feature that the group names, such as TLS.
+        const bool is_only_switch = one.key == "enabled" && std::ranges::all_of(group.value->entries, is_implied);
+        if (option == nullptr && is_implied(one) && !is_only_switch) continue;
         if (option == nullptr) option = option_named(options, one.key);
         if (option == nullptr && is_listed("main_key", one.key)) option = option_named(options, group.key);
         if (one.value->what == shape::map && (option == nullptr || !option->what.takes(is_object))) {
