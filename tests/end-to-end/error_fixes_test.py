@@ -274,6 +274,19 @@ class AppliedFixes(Case):
             with self.subTest(option):
                 self.assertNotIn("happens anyway", self.report(f"{INPUT}output: {{file: {{path: a.csv, {option}}}}}\n"))
 
+    def test_a_disabled_feature_is_not_moved_to_its_route(self):
+        report = self.report(f"{INPUT}output:\n  file:\n    path: a.csv\n    enabled: false\n")
+        self.assertNotIn('beside "output"', report)
+
+    def test_a_variable_in_parentheses_is_not_blamed_on_braces(self):
+        report = self.report(f"input:\n  http:\n    listen: 127.0.0.1:8080\n    token: $(TOKEN)\n{OUTPUT}")
+        self.assertIn("${env:TOKEN}", report)
+        self.assertNotIn("braces", report)
+
+    def test_a_fix_shows_no_parameter_of_a_login(self):
+        login = "    auth:\n      strategy: bearer\n      value: hunter2\n"
+        self.assertNotIn("hunter2", self.report(f"{INPUT}output:\n  http:\n    url: https://localhost/x\n{login}"))
+
     def test_a_value_in_the_notation_of_another_tool_is_rewritten(self):
         for theirs, ours in (
             ("shutdown_timeout: 30", "30s"),

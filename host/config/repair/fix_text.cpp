@@ -143,6 +143,7 @@ private:
     // The keys of a map say themselves whether they are secret.
     [[nodiscard]] bool hides(const entry& member, bool is_in_secret) const {
         if (member.key == "env_vars" || member.key == "envVars") return true;  // any of them can be a part of a password
+        if (member.key == "parameters") return true;                           // those of a login can have any name
         if (member.value->what == shape::map && !is_text_in_braces(*member.value)) return member.key.ends_with("keys");
         return is_in_secret || is_secret_key(member.key);
     }

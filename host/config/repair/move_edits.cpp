@@ -121,7 +121,9 @@ void move_behind(const trail& way, std::size_t level, key_run run, std::vector<t
 
 void move_outwards(const trail& way, std::vector<tree_edit>& edits) {
     const std::vector<key_run> runs = runs_from(way.back());
-    for (std::size_t levels = 1; levels < way.size() && levels <= most_levels; ++levels)
+    // Other tools enable single features with this key. Taken from there, it would disable the route.
+    const std::size_t max_levels = way.back().key() == "enabled" ? 1 : most_levels;
+    for (std::size_t levels = 1; levels < way.size() && levels <= max_levels; ++levels)
         for (const key_run run : runs) move_behind(way, way.size() - 1 - levels, run, edits);
 }
 

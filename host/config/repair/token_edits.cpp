@@ -60,9 +60,9 @@ void rewrite_tokens_of(const node_ptr& value, bool has_rows, const finding& erro
             propose(ours, start + "a column of the row needs a ${row:…} token");
     }
     if (!error.excerpt.empty()) return;  // an expression
-    propose(as_our_template(doubled), "braces alone are not replaced by a field");
-    if (!error.text.contains("${")) return;  // the error is not about a token
     const std::string cause = without_advice(error.text);
+    propose(as_our_template(doubled), doubled == value->text ? cause : "braces alone are not replaced by a field");
+    if (!error.text.contains("${")) return;  // the error is not about a token
     propose(with_our_defaults(value->text), cause);
     propose(as_our_template(value->text), cause);
     if (error.text.contains("${payload:")) propose(as_field_token(value->text), cause);
