@@ -278,6 +278,7 @@ class AppliedFixes(Case):
         report = self.report(f"{INPUT}output:\n  file:\n    path: a.csv\n    enabled: false\n")
         self.assertNotIn('beside "output"', report)
 
+    @mock.patch.dict(os.environ, TOKEN="t")
     def test_a_variable_in_parentheses_is_not_blamed_on_braces(self):
         report = self.report(f"input:\n  http:\n    listen: 127.0.0.1:8080\n    token: $(TOKEN)\n{OUTPUT}")
         self.assertIn("${env:TOKEN}", report)
