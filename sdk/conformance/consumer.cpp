@@ -86,8 +86,9 @@ std::optional<batch> consumer::take(operation& op) {
         b.messages.push_back(std::move(m));
     }
     mark(nullptr);
+    const std::uint64_t allowed_excess = promises_to(MQB_ACKNOWLEDGES) ? 0 : b.messages.back().raw.payload.size;
     if (limits.bytes && l.count > 1)
-        require(bytes <= limits.bytes, rules::receive_limits,
+        require(bytes - allowed_excess <= limits.bytes, rules::receive_limits,
                 "receive returned " + std::to_string(bytes) + " bytes, but the limit is " + std::to_string(limits.bytes));
     require(live_.insert(b.token).second, rules::receive_answer, "receive returned a batch that is still in use");
     has_received_ = true;

@@ -30,7 +30,9 @@ inline constexpr rule explain{"call.h", "explain is called before completion, wi
 inline constexpr rule receive_answer{"call.h",
                                      "receive sets messages and batch before it completes with OK. If count is 0, batch is null."};
 inline constexpr rule receive_limits{
-    "call.h", "receive returns at most max_messages messages and max_bytes payload bytes. Only the first message may exceed max_bytes."};
+    "call.h",
+    "receive returns at most max_messages messages and max_bytes payload bytes. Only the first message may exceed max_bytes, or "
+    "without ACKNOWLEDGES the last."};
 inline constexpr rule drain{"call.h", "During a drain, receive returns END instead of waiting when the source is empty."};
 inline constexpr rule settle_outcome{"call.h", "Every index gets exactly one final entry whose outcome is not RETRY."};
 inline constexpr rule nack{"call.h", "MQB_NACK redelivers the message, but not before delay_ns."};

@@ -36,7 +36,7 @@ typedef struct mqb_receive {
     uint32_t max_messages; /* at least 1 */
     uint32_t drain;        /* not 0: answer END rather than wait when nothing is there and nobody known to this consumer will bring
                               more; asked again while anything is unsettled */
-    uint64_t max_bytes;    /* payload bytes; 0: no limit; the first message is given even if it is larger */
+    uint64_t max_bytes;    /* payload bytes; 0: no limit; the first message may exceed it, or without ACKNOWLEDGES the last */
     /* Answer, written before OK. Both stay the consumer's and valid, for any thread, until free_batch. */
     mqb_list messages;     /* of mqb_message; count 0: nothing now, ask again after the poll interval; then batch is null, and only
                               then */
