@@ -69,7 +69,8 @@ public:
         }
         const bool is_same =
             made.items == value->items && std::ranges::equal(made.entries, value->entries, {}, &entry::value, &entry::value);
-        return values_[value] = is_same ? value : with_measures(std::move(made));
+        if (is_same) return values_[value] = value;
+        return values_[value] = with_measures(std::move(made));
     }
 
     void warn_of_unused() {
