@@ -125,18 +125,21 @@ for later in 0.9.0 2.0.0; do
 done
 ok "find_package(mqbridge 0.1) accepts later releases"
 
-seq 1 1000 | tee "$work/lines_for_gcc" >"$work/lines_for_clang"
+for compiler in gcc clang; do
+  mkdir "$work/jobs_for_$compiler"
+  for job in $(seq 1 1000); do printf %s "$job" >"$work/jobs_for_$compiler/$job.job"; done
+done
 cat >"$work/routes.yaml" <<EOT
 routes:
-  from_gcc: {input: {made_by_gcc: {path: $work/lines_for_gcc}}, output: {file: {path: $work/gcc.txt, format: lines}}}
-  from_clang: {input: {made_by_clang: {path: $work/lines_for_clang}}, output: {file: {path: $work/clang.txt, format: lines}}}
+  from_gcc: {input: {made_by_gcc: {path: $work/jobs_for_gcc}}, output: {file: {path: $work/gcc.txt, format: lines}}}
+  from_clang: {input: {made_by_clang: {path: $work/jobs_for_clang}}, output: {file: {path: $work/clang.txt, format: lines}}}
   from_c: {input: {tiny: {to: 1000}}, output: {file: {path: $work/c.txt, format: lines}}}
 EOT
 run() { "$host" run --drain --state-dir "$work/state" --plugin-dir "$work/plugins:$work/prefix/lib/mqbridge/plugins" "$work/routes.yaml" >"$work/run.log" 2>&1; }
 run || fail "a run with three plugins of strangers" "$work/run.log"
 cmp <(seq 1 1000) "$work/c.txt" || fail "what the C plugin sent is not what arrived" "$work/run.log"
-cmp <(seq 1 1000) "$work/gcc.txt" || fail "the plugin built by GCC" "$work/run.log"
-cmp <(seq 1 1000) "$work/clang.txt" || fail "the plugin built by Clang" "$work/run.log"
+cmp <(seq 1 1000) <(sort -n "$work/gcc.txt") || fail "the plugin built by GCC" "$work/run.log"
+cmp <(seq 1 1000) <(sort -n "$work/clang.txt") || fail "the plugin built by Clang" "$work/run.log"
 ok "all three run in routes of the installed host"
 
 # One loses its door, one is cut: each is named, the third runs.
