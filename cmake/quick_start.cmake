@@ -19,7 +19,7 @@ mqb_omit_sources(mqb_builtins stateful/ structural/ middlewares/cookie_jar/ "han
 # An isolated route holds messages back with the first two. A route without an output needs the third, and dlq the fourth.
 set_property(TARGET mqb_builtins APPEND PROPERTY SOURCES stateful/attachments.cpp stateful/holding_consumer.cpp structural/null.cpp
     structural/partly_sent.cpp)
-mqb_omit_sources(mqb_json document path tree)
+mqb_omit_sources(mqb_json tree)
 mqb_omit_sources(mqb_config json_schema test_schema)
 mqb_omit_sources(mqb_state journal_)
 foreach(target IN ITEMS mqb_builtins mqb_running)
