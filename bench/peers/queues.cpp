@@ -182,6 +182,7 @@ public:
     void send(const std::string& payload, const envelope& with) override {
         amqp_basic_properties_t persistent{};
         std::vector<amqp_table_entry_t> headers;
+        headers.reserve(with.headers.size());
         for (const auto& [key, value] : with.headers)
             headers.push_back({amqp_cstring_bytes(key.c_str()), {AMQP_FIELD_KIND_UTF8, {.bytes = amqp_cstring_bytes(value.c_str())}}});
         persistent._flags = AMQP_BASIC_DELIVERY_MODE_FLAG | AMQP_BASIC_HEADERS_FLAG;

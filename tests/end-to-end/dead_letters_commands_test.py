@@ -240,7 +240,7 @@ class Arguments(Route):
         for words in (["other"], ["--route", "other"], ["other", "r.yaml"]):
             self.assertEqual(list(json.loads(self.bridge("status", *words, "--json").stdout)["routes"]), ["other"])
         first_words = [line.split()[0] for line in self.bridge("status", "r").stdout.splitlines()]
-        self.assertEqual([word for word in first_words if word != "r:"], ["mqbridge", "route", "r"])  # lines about the route follow the table
+        self.assertEqual([word for word in first_words if word != "r:"], ["mqbridge", "route", "r"])  # further lines follow the table
         unknown = self.bridge("status", "othre")
         self.assertEqual(
             (unknown.returncode, unknown.stderr), (1, 'mqbridge status: the host has no route "othre" (did you mean "other"?)\n')

@@ -15,6 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
     check(mqb::dropin::is_in_range(version, range).has_value() == mqb::dropin::is_in_range("0", range).has_value());
     if (const auto order = mqb::dropin::compare_versions(version, range))
-        check(mqb::dropin::compare_versions(range, version) == (0 <=> *order));
+        check(mqb::dropin::compare_versions(range, version) ==
+              (0 <=> *order));  // NOLINT(modernize-use-nullptr): an ordering compares with 0
     return 0;
 }

@@ -124,6 +124,7 @@ struct batches {
         outcomes results;
         for (const auto& batch : all) {
             std::vector<std::uint32_t> indexes;
+            indexes.reserve(batch->size());
             for (std::uint32_t i = 0; i < batch->size(); ++i) indexes.push_back(i);
             results.append_range(reader.settle(batch->raw().batch, indexes));
         }
