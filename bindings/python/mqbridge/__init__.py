@@ -9,7 +9,7 @@ from ._route import Route, is_shutdown_requested, request_shutdown
 from ._runtime import configure, init_logging
 from .config import InputConfig, InputMiddlewareConfig, OutputConfig, OutputMiddlewareConfig, RouteConfig, RouteFileConfig, StepConfig
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 __all__ = [
     "BridgeError",
     "ConfigError",
