@@ -319,8 +319,8 @@ bool json_document::may_repeat_keys(std::uint32_t object) const noexcept {
             std::memcpy(&first, raw.data(), 8);
             std::memcpy(&last, raw.data() + raw.size() - 8, 8);
             mixed ^= first ^ last * 31;
-        } else {
-            for (const char c : raw) mixed = mixed * 257 + static_cast<unsigned char>(c);
+        } else if (!raw.empty()) {
+            for (const char c : {raw.front(), raw[raw.size() / 2], raw.back()}) mixed = mixed * 257 + static_cast<unsigned char>(c);
         }
         const std::uint64_t bit = (mixed * 0x9e37'79b9'7f4a'7c15) >> 54;
         may = (has_escaped_keys_ && has_escape(raw)) || (seen[bit / 64] >> (bit % 64) & 1) != 0;

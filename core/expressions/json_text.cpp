@@ -1,6 +1,7 @@
 #include "core/expressions/json_text.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/json_string.hpp>
 #include <mqb/base/utf8.hpp>
 
 #include <algorithm>
@@ -92,29 +93,8 @@ std::size_t unescape(std::string_view raw, char* to) noexcept {
     return static_cast<std::size_t>(out - to);
 }
 
-void append_escaped(std::string& to, std::string_view text) {
-    for (const char c : text) {
-        switch (c) {
-            case '"': to += "\\\""; break;
-            case '\\': to += "\\\\"; break;
-            case '\n': to += "\\n"; break;
-            case '\r': to += "\\r"; break;
-            case '\t': to += "\\t"; break;
-            default:
-                if (static_cast<unsigned char>(c) < 0x20) {
-                    to += "\\u";
-                    base::append_hex_number(to, static_cast<unsigned char>(c), 4);
-                } else {
-                    to += c;
-                }
-        }
-    }
-}
+void append_escaped(std::string& to, std::string_view text) { base::append_json_escaped(to, text); }
 
-void append_json(std::string& to, std::string_view text) {
-    to += '"';
-    append_escaped(to, text);
-    to += '"';
-}
+void append_json(std::string& to, std::string_view text) { base::append_json_string(to, text); }
 
 }  // namespace mqb::core::expressions

@@ -69,7 +69,8 @@ void machine::append_json(std::string& to, const value& v) {
 // What is written can be read again: with what stands around it, a part of the payload is no deeper than a payload may be.
 void machine::check_depth_of(const value& raw) const {
     const std::uint32_t around = depth_ - 1;
-    if (around != 0 && around + work_.document.depth(raw.at) > json_document::deepest) too_deep(code_.nodes[code_.start]);
+    if (around == 0 || around + work_.document.extent(raw.at) <= json_document::deepest) return;  // each level takes a place
+    if (around + work_.document.depth(raw.at) > json_document::deepest) too_deep(code_.nodes[code_.start]);
 }
 
 void machine::cannot_be_written(std::string why) const { fail(code_.nodes[code_.start], std::move(why)); }

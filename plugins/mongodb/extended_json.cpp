@@ -1,6 +1,6 @@
 #include "extended_json.hpp"
 
-#include <mqb/base/chunk16.hpp>
+#include <mqb/base/json_string.hpp>
 #include <mqb/sdk/base64.hpp>
 #include <mqb/sdk/metadata_text.hpp>
 #include <mqb/sdk/utf8.hpp>
@@ -12,47 +12,8 @@ namespace {
 
 constexpr int deepest = 256;  // the server stops at 200
 
-// How many bytes at the start of the text need no escape. Sets `has_non_ascii` if they, or a few behind them, are not all ASCII.
-std::size_t unescaped_size(std::string_view text, bool& has_non_ascii) noexcept {
-    using base::chunk16;
-    chunk16 seen = chunk16::none();
-    base::chunk_set stops = 0;
-    std::size_t size = 0;
-    while (stops == 0 && size + 16 <= text.size()) {
-        const chunk16 bytes = chunk16::load(text.data() + size);
-        seen = seen | bytes;
-        stops = (bytes.control() | bytes.equal(chunk16::filled('"')) | bytes.equal(chunk16::filled('\\'))).high();
-        if (stops == 0) size += 16;
-    }
-    if (seen.high() != 0) has_non_ascii = true;
-    if (stops != 0) return size + static_cast<std::size_t>(base::first_of(stops));
-    for (; size < text.size(); ++size) {
-        const auto byte = static_cast<unsigned char>(text[size]);
-        if (byte < ' ' || byte == '"' || byte == '\\') break;
-        if (byte >= 0x80) has_non_ascii = true;
-    }
-    return size;
-}
-
-void append_escape(std::string& to, char byte) {
-    std::string quoted;
-    sdk::append_json_text(quoted, {&byte, 1});
-    to.append(quoted, 1, quoted.size() - 2);
-}
-
-// The same result as sdk::append_json_text, which copies byte by byte.
 void append_text(std::string& to, std::string_view text) {
-    bool has_non_ascii = false;
-    to += '"';
-    for (std::string_view rest = text;;) {
-        const std::size_t size = unescaped_size(rest, has_non_ascii);
-        to += rest.substr(0, size);
-        if (size == rest.size()) break;
-        append_escape(to, rest[size]);
-        rest.remove_prefix(size + 1);
-    }
-    to += '"';
-    if (has_non_ascii && !sdk::is_utf8(text)) throw sdk::rejected("it contains a string that is not valid UTF-8");
+    if (!base::append_checked_json_string(to, text)) throw sdk::rejected("it contains a string that is not valid UTF-8");
 }
 
 // With the spaces of libbson, because the id of a message depends on its payload.

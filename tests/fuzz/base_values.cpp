@@ -1,7 +1,10 @@
-// Reads any bytes as a time, a number, two's complement and a URL. What is accepted is read the same after it has been printed.
+// Reads any bytes as a time, a number, two's complement, a URL and a JSON string. What is accepted is read the same after it has been printed.
 #include "check.hpp"
 
 #include <mqb/base/decimal.hpp>
+#include <mqb/base/json_escapes.hpp>
+#include <mqb/base/json_scanner.hpp>
+#include <mqb/base/json_string.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/time_scanner.hpp>
 #include <mqb/base/time_zone.hpp>
@@ -54,6 +57,15 @@ void check_url(std::string_view text) {
     check(base::percent_decoded(base::percent_encoded(text)) == text);
 }
 
+void check_json_string(std::string_view text) {
+    std::string json;
+    const bool is_utf8 = base::append_checked_json_string(json, text);
+    check(is_utf8 == static_cast<bool>(base::scan_json(json)));
+    std::string restored(json.size(), ' ');
+    check(std::string_view(restored.data(), base::put_unescaped(restored.data(), std::string_view(json).substr(1, json.size() - 2))) ==
+          text);
+}
+
 void check_time_zone(std::string_view file) {
     const auto zone = base::time_zone::parse("", file);
     if (!zone) return;
@@ -73,6 +85,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     check_number(text);
     check_twos_complement(text.substr(0, 200));
     check_url(text);
+    check_json_string(text);
     check_time_zone(text);
     return 0;
 }

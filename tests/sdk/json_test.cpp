@@ -115,3 +115,23 @@ TEST_CASE("text is written so that it reads back") {
     mqb::sdk::append_json_text(json, text);
     CHECK(parse_json(json).text == text);
 }
+
+TEST_CASE("a special byte is escaped at every position of a text of any length") {
+    const std::pair<char, std::string_view> escapes[] = {{'"', R"(\")"},        {'\\', R"(\\)"}, {'\n', R"(\n)"}, {'\0', R"(\u0000)"},
+                                                         {'\x1f', R"(\u001f)"}, {' ', " "},      {'\xff', "\xff"}};
+    for (const auto& [byte, escape] : escapes)
+        for (std::size_t before = 0; before < 35; ++before)
+            for (std::size_t after = 0; after < 35; ++after) {
+                const std::string head(before, 'a'), tail(after, 'z');
+                std::string json = "[";
+                REQUIRE(mqb::base::append_checked_json_string(json, head + byte + tail) == (byte != '\xff'));
+                REQUIRE(json == "[\"" + head + std::string(escape) + tail + '"');
+            }
+}
+
+TEST_CASE("a long text of special bytes is written whole") {
+    std::string text, json;
+    for (int count = 0; count < 5000; ++count) text += count < 3000 ? '\1' : static_cast<char>(count % 127);
+    mqb::base::append_json_string(json, text);
+    CHECK(parse_json(json).text == text);
+}

@@ -1,5 +1,6 @@
 #include "bulk.hpp"
 
+#include <mqb/base/chunk_search.hpp>
 #include <mqb/base/hex.hpp>
 
 #include <bit>
@@ -20,14 +21,16 @@ void append_copy_value(std::string& to, value cell) {
         base::append_hex(to, cell.data);
         return;
     }
-    if (!may_need_escapes(cell.data)) {
-        to += cell.data;
-        return;
-    }
-    for (const char c : cell.data) {
+    const auto may_be_special = [](base::chunk16 bytes) { return bytes.control() | bytes.equal(base::chunk16::filled('\\')); };
+    for (std::string_view rest = cell.data;;) {
+        const std::size_t plain = base::unmarked_prefix(rest, may_be_special);
+        to.append(rest.data(), plain);
+        if (plain == rest.size()) return;
+        const char c = rest[plain];
         const char escape = c == '\\' ? c : c == '\n' ? 'n' : c == '\r' ? 'r' : c == '\t' ? 't' : '\0';
         if (escape != '\0') to += '\\';
         to += escape != '\0' ? escape : c;
+        rest.remove_prefix(plain + 1);
     }
 }
 
@@ -67,9 +70,11 @@ std::size_t rows_for_mixed_insert(std::span<const bulk::row> rows) {
 
 // Returns the number of rows at the front that it has taken.
 std::size_t append_copy_rows(std::string& data, std::span<const bulk::row> rows) {
-    std::size_t count = 0;
-    for (; count < rows.size() && rows[count].shape == rows.front().shape; ++count) {
-        for (const value cell : rows[count].cells) {
+    std::size_t count = 0, size = data.size();
+    for (; count < rows.size() && rows[count].shape == rows.front().shape; ++count) size += rows[count].bytes + rows[count].cells.size();
+    if (size > data.capacity()) data.reserve(size);
+    for (const bulk::row& row : rows.first(count)) {
+        for (const value cell : row.cells) {
             append_copy_value(data, cell);
             data += '\t';
         }

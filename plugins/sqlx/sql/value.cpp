@@ -14,19 +14,6 @@ bool has_any_part(std::string_view text, std::initializer_list<std::string_view>
     return std::ranges::any_of(parts, [&](std::string_view part) { return text.find(part) != std::string_view::npos; });
 }
 
-// Eight bytes at a time: subtracting from a byte borrows into its top bit only if the byte is smaller.
-bool may_need_escapes(std::string_view text) noexcept {
-    constexpr std::uint64_t ones = 0x0101010101010101;
-    std::uint64_t found = 0;
-    std::size_t at = 0;
-    for (std::uint64_t word = 0; at + sizeof word <= text.size(); at += sizeof word) {
-        std::memcpy(&word, text.data() + at, sizeof word);
-        found |= ((word - 0x20 * ones) | ((word ^ '"' * ones) - ones) | ((word ^ '\\' * ones) - ones)) & ~word;
-    }
-    return (found & 0x80 * ones) != 0 ||
-           std::any_of(text.begin() + at, text.end(), [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; });
-}
-
 // Each round is a bijection of the state, so texts that differ in one word never collide.
 std::array<std::uint8_t, 16> content_id(std::string_view text) noexcept {
     using number = sdk::detail::number128;
@@ -43,13 +30,6 @@ std::array<std::uint8_t, 16> content_id(std::string_view text) noexcept {
     }
     mix(0);
     return sdk::detail::id_of(state);
-}
-
-void append_json_string(std::string& to, std::string_view utf8) {
-    if (may_need_escapes(utf8)) return sdk::append_json_text(to, utf8);
-    to += '"';
-    to += utf8;
-    to += '"';
 }
 
 std::uint64_t number_of_bits(std::string_view bytes) noexcept {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <mqb/base/decimal.hpp>
+#include <mqb/base/json_string.hpp>
 
 #include <array>
 #include <cstdint>
@@ -54,11 +55,9 @@ using base::is_json_number;
 using base::lower_case;
 
 bool has_any_part(std::string_view text, std::initializer_list<std::string_view> parts);
-// Whether the text has a control character, a backslash or a double quote.
-bool may_need_escapes(std::string_view text) noexcept;
 // A stable 128-bit hash, several times faster than sdk::id_from_text for a whole row. Stored deduplication keys depend on it.
 std::array<std::uint8_t, 16> content_id(std::string_view text) noexcept;
-void append_json_string(std::string& to, std::string_view utf8);
+using base::append_json_string;
 
 // The number in the bytes of a MySQL BIT value.
 std::uint64_t number_of_bits(std::string_view bytes) noexcept;

@@ -1,4 +1,4 @@
-// Reads any bytes as a statement with tokens, as a JSON payload, and as a string to escape.
+// Reads any bytes as a statement with tokens, and as a JSON payload.
 #include "dialects/dialects.hpp"
 #include "sql/query_template.hpp"
 
@@ -7,9 +7,6 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace mqb::sqlx;
     const std::string_view text(reinterpret_cast<const char*>(data), size), query = text.substr(0, text.find('\n'));
-    const bool has_special =
-        std::ranges::any_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == '"' || c == '\\'; });
-    if (may_need_escapes(text) != has_special) std::abort();
     if (query.find("expr#") != query.npos) return 0;  // needs a host
     mqb_message message{};
     message.payload = mqb::sdk::borrowed(text.substr(query.size()));

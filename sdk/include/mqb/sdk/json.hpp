@@ -3,6 +3,7 @@
 
 #include <mqb/base/json_escapes.hpp>
 #include <mqb/base/json_scanner.hpp>
+#include <mqb/base/json_string.hpp>
 #include <mqb/sdk/utf8.hpp>
 
 #include <charconv>
@@ -158,24 +159,6 @@ inline json_value parse_json(std::string_view text, json_limits limits = {}) {
 }
 
 // Appends `text` as a JSON string; the text must be UTF-8.
-inline void append_json_text(std::string& to, std::string_view text) {
-    static constexpr char hex[] = "0123456789abcdef";
-    to += '"';
-    for (const char c : text) {
-        if (c == '"' || c == '\\')
-            to += '\\', to += c;
-        else if (static_cast<unsigned char>(c) >= 0x20)
-            to += c;
-        else if (c == '\n')
-            to += "\\n";
-        else if (c == '\t')
-            to += "\\t";
-        else if (c == '\r')
-            to += "\\r";
-        else
-            to += "\\u00", to += hex[c >> 4 & 15], to += hex[c & 15];
-    }
-    to += '"';
-}
+inline void append_json_text(std::string& to, std::string_view text) { base::append_json_string(to, text); }
 
 }  // namespace mqb::sdk

@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include <mqb/base/json_string.hpp>
+
 #include "formats/chunk16.hpp"
 
 namespace mqb::formats {
@@ -27,9 +29,7 @@ inline char* put_escaped(char* to, char byte) noexcept {
 
 // Bytes at which copying into a JSON string stops: those that need an escape.
 struct json_stops {
-    chunk16 among(chunk16 bytes) const noexcept {
-        return bytes.control() | bytes.equal(chunk16::filled('"')) | bytes.equal(chunk16::filled('\\'));
-    }
+    chunk16 among(chunk16 bytes) const noexcept { return base::json_specials(bytes); }
 };
 
 // Copies bytes from `from` up to the first stop, or to `end`; moves `to` along and collects what it saw in `seen`. Reads and
