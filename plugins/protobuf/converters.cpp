@@ -24,8 +24,7 @@ public:
         if (payload.starts_with('\0'))
             throw sdk::rejected("a Protobuf message cannot start with a zero byte; if that is Confluent's header, use schema_registry");
         const protobuf_json::log_silencer quiet;
-        const auto message = printer_.parse(schema_->type, payload);
-        protobuf_json::printed_message printed = printer_.print(*message, style_);
+        protobuf_json::printed_message printed = printer_.print(schema_->type, payload, style_);
         result = std::move(printed.json);
         if (!notation_.empty()) result_types_ = types::with_all_nulls_marked(notation_, result, marked_notation_);
         if (printed.omits_data && !std::exchange(has_reported_omission_, true))

@@ -82,7 +82,7 @@ public:
         wire_reader in(body);
         const pb::Descriptor& type = read_type(in);
         const protobuf_json::log_silencer quiet;
-        protobuf_json::printed_message printed = print(*parse(type, in.rest()));
+        protobuf_json::printed_message printed = print(type, in.rest());
         to += printed.json;
         decoded_ = &type;
         hint_writer hints;
@@ -146,6 +146,10 @@ private:
         restore_unedited_parts(*source, *unedited, *edited);
         return edited->SerializeAsString();
     }
+
+    protobuf_json::printed_message print(const pb::Descriptor& type, std::string_view bytes) try {
+        return printer_.print(type, bytes, style_);
+    } catch (const protobuf_json::error& error) { throw invalid(error.what()); }
 
     protobuf_json::printed_message print(const pb::Message& message) try {
         return printer_.print(message, style_);

@@ -7,8 +7,22 @@
 #include <google/protobuf/any.pb.h>
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/struct.pb.h>
+#include <google/protobuf/type.pb.h>
 
 #include <cstdlib>
+
+namespace {
+
+// The library must accept canonical bytes, and they must give the same JSON without it.
+void check_canonical(mqb::protobuf_json::printer& printer, std::string_view bytes) {
+    const google::protobuf::Descriptor& type = *google::protobuf::Type::descriptor();
+    if (!mqb::protobuf_json::canonical_check().accepts(type, bytes)) return;
+    const auto parsed = printer.print(*printer.parse(type, bytes), mqb::protobuf_json::json_style::standard);
+    if (parsed.hidden_parts != 0 || parsed.omits_data) std::abort();
+    if (parsed.json != printer.print(type, bytes, mqb::protobuf_json::json_style::standard).json) std::abort();
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     namespace pb = google::protobuf;
@@ -33,6 +47,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
             // As above.
         }
     }
+    check_canonical(printer, text);
     std::string bytes;
     try {
         mqb::protobuf_json::encode(pool, *pb::Any::descriptor(), mqb::sdk::parse_json(text), bytes);

@@ -84,8 +84,7 @@ const decoded_response& method::decode(std::string_view response) {
     if (state_->response == response) return state_->decoded;
     const protobuf_json::log_silencer quiet;
     try {
-        const auto message = state_->printer.parse(*state_->descriptor->output_type(), response);
-        protobuf_json::printed_message printed = state_->printer.print(*message, style_);
+        protobuf_json::printed_message printed = state_->printer.print(*state_->descriptor->output_type(), response, style_);
         state_->response = response;
         state_->decoded = {std::move(printed.json), printed.omits_data};
     } catch (const protobuf_json::error& error) { throw sdk::rejected("cannot convert the response to JSON: ", error.what()); }

@@ -55,7 +55,10 @@ bool takes_null(const FieldDescriptor& field) {
     return field.message_type() == pb::Value::descriptor() || field.enum_type() == pb::NullValue_descriptor();
 }
 
-const FieldDescriptor& field_named(const Descriptor& type, const std::string& name) {
+// Members are usually in the order of the fields, so `likely` is tried before the library's index.
+const FieldDescriptor& field_named(const Descriptor& type, const std::string& name, int likely) {
+    if (likely < type.field_count() && type.field(likely)->name() == name && type.field(likely)->json_name() == name)
+        return *type.field(likely);
     const FieldDescriptor* const declared = type.FindFieldByName(name);
     if (declared && declared->json_name() == name) return *declared;
     for (int i = 0; i < type.field_count(); ++i)
@@ -193,7 +196,7 @@ private:
     // The fields that the message already has start at `first` in set_fields_.
     void write_member(const Descriptor& type, const sdk::json_member& member, std::size_t first) {
         current_ = &member.value;
-        const FieldDescriptor& field = field_named(type, member.name);
+        const FieldDescriptor& field = field_named(type, member.name, static_cast<int>(set_fields_.size() - first));
         if (member.value.is(json_kind::null) && (field.is_repeated() || !takes_null(field))) return;
         for (const FieldDescriptor* const other : std::span(set_fields_).subspan(first)) {
             if (other == &field) throw error("the field is set twice");

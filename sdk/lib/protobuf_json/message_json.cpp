@@ -22,22 +22,6 @@ struct field_run {
     std::string_view bytes;
 };
 
-wire_type wire_type_of(const FieldDescriptor& field) {
-    switch (field.type()) {
-        case FieldDescriptor::TYPE_DOUBLE:
-        case FieldDescriptor::TYPE_FIXED64:
-        case FieldDescriptor::TYPE_SFIXED64: return wire_type::fixed64;
-        case FieldDescriptor::TYPE_FLOAT:
-        case FieldDescriptor::TYPE_FIXED32:
-        case FieldDescriptor::TYPE_SFIXED32: return wire_type::fixed32;
-        case FieldDescriptor::TYPE_BYTES:
-        case FieldDescriptor::TYPE_MESSAGE:
-        case FieldDescriptor::TYPE_STRING: return wire_type::delimited;
-        case FieldDescriptor::TYPE_GROUP: return wire_type::group_start;
-        default: return wire_type::varint;
-    }
-}
-
 // Null for an unknown field and for a group.
 const FieldDescriptor* printed_field(const Descriptor& type, const wire_field& value) {
     const FieldDescriptor* const field = type.FindFieldByNumber(value.number);
@@ -58,6 +42,7 @@ wire_field last_value(const Descriptor& type, std::string_view bytes, int number
 
 std::vector<field_run> runs_of(const Descriptor& type, std::string_view bytes) {
     std::vector<field_run> runs;
+    runs.reserve(std::min(bytes.size() / 2, std::size_t{16}));
     const FieldDescriptor* previous = nullptr;
     for (wire_reader reader(bytes); !reader.is_at_end();) {
         const char* const start = reader.rest().data();
@@ -290,8 +275,25 @@ private:
 
 }  // namespace
 
+wire_type wire_type_of(const FieldDescriptor& field) {
+    switch (field.type()) {
+        case FieldDescriptor::TYPE_DOUBLE:
+        case FieldDescriptor::TYPE_FIXED64:
+        case FieldDescriptor::TYPE_SFIXED64: return wire_type::fixed64;
+        case FieldDescriptor::TYPE_FLOAT:
+        case FieldDescriptor::TYPE_FIXED32:
+        case FieldDescriptor::TYPE_SFIXED32: return wire_type::fixed32;
+        case FieldDescriptor::TYPE_BYTES:
+        case FieldDescriptor::TYPE_MESSAGE:
+        case FieldDescriptor::TYPE_STRING: return wire_type::delimited;
+        case FieldDescriptor::TYPE_GROUP: return wire_type::group_start;
+        default: return wire_type::varint;
+    }
+}
+
 std::string message_json(const pb::DescriptorPool& pool, const Descriptor& type, std::string_view bytes, json_style style) {
     std::string json;
+    json.reserve(std::min(2 * bytes.size(), max_printed_bytes));
     json_writer writer(pool, style, json);
     writer.write_message(type, bytes);
     writer.check_size();

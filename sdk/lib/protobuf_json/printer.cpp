@@ -86,10 +86,15 @@ std::unique_ptr<pb::Message> printer::parse(const pb::Descriptor& type, std::str
 
 printed_message printer::print(const pb::Message& message, json_style style) {
     printed_message result;
-    fields_left_ = 1'000'000;
+    fields_left_ = max_printed_fields;
     inspect(message, 0, result);
     result.json = message_json(pool_, *message.GetDescriptor(), message.SerializeAsString(), style);
     return result;
+}
+
+printed_message printer::print(const pb::Descriptor& type, std::string_view bytes, json_style style) {
+    if (canonical_.accepts(type, bytes)) return {message_json(pool_, type, bytes, style)};
+    return print(*parse(type, bytes), style);
 }
 
 bool printer::is_in_proto3_file(const pb::Descriptor& type) {

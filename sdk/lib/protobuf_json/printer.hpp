@@ -1,6 +1,7 @@
 // Converts Protobuf to JSON in bounded time and memory.
 #pragma once
 
+#include "protobuf_json/canonical_check.hpp"
 #include "protobuf_json/error.hpp"
 #include "protobuf_json/message_json.hpp"
 
@@ -25,6 +26,8 @@ public:
 
     std::unique_ptr<pb::Message> parse(const pb::Descriptor& type, std::string_view bytes);
     printed_message print(const pb::Message& message, json_style style);
+    // The same as both, but much faster for usual bytes.
+    printed_message print(const pb::Descriptor& type, std::string_view bytes, json_style style);
 
     pb::util::TypeResolver* resolver() const noexcept { return resolver_.get(); }
     static std::string url_of(const pb::Descriptor& type);
@@ -37,6 +40,7 @@ private:
     pb::DynamicMessageFactory factory_;
     const std::unique_ptr<pb::util::TypeResolver> resolver_;
     std::map<const pb::FileDescriptor*, bool> is_proto3_;  // current libraries answer this slowly
+    canonical_check canonical_;
     std::int64_t fields_left_ = 0;
 };
 

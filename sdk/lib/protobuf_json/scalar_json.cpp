@@ -2,6 +2,7 @@
 #include "protobuf_json/scalar_json.hpp"
 
 #include <mqb/base/hex.hpp>
+#include <mqb/base/json_string.hpp>
 #include <mqb/base/time_printer.hpp>
 #include <mqb/base/utf8.hpp>
 #include <mqb/sdk/base64.hpp>
@@ -55,8 +56,11 @@ void append_escape(std::string& json, char32_t code) {
 
 template <class Integer>
 void append_integer(std::string& json, Integer number, json_style style = {}) {
-    const std::string_view quote = sizeof(Integer) == 8 && !style.int64_numbers ? "\"" : "";
-    json.append(quote).append(std::to_string(number)).append(quote);
+    const bool is_quoted = sizeof(Integer) == 8 && !style.int64_numbers;
+    std::array<char, 20> digits{};
+    if (is_quoted) json += '"';
+    json += std::string_view(digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr);
+    if (is_quoted) json += '"';
 }
 
 // The digits that the type always holds, or those that identify any value if these are too few.
@@ -105,9 +109,12 @@ void append_nanos(std::string& json, std::int64_t nanos) {
 void append_string(std::string& json, std::string_view text) {
     json += '"';
     while (!text.empty()) {
-        const auto* const special = std::ranges::find_if(text, [](unsigned char byte) { return byte >= 0x7f || needs_escape(byte); });
-        json.append(text.begin(), special);
-        text = {special, text.end()};
+        const std::size_t plain = base::unmarked_prefix(text, [](base::chunk16 bytes) {
+            return base::json_specials(bytes) | bytes.at_least('\x7f') | bytes.equal(base::chunk16::filled('<')) |
+                   bytes.equal(base::chunk16::filled('>'));
+        });
+        json.append(text.data(), plain);
+        text.remove_prefix(plain);
         if (text.empty()) break;
         const base::utf8_sequence sequence = base::first_utf8_sequence(text);
         const std::string_view character = text.substr(0, sequence.size);

@@ -56,8 +56,8 @@ private:
     }
 
     std::string_view read_bytes(std::uint64_t size) {
-        if (size > rest_.size()) throw error("the record is truncated");
-        const std::string_view bytes = rest_.substr(0, size);
+        if (size > rest_.size()) refuse("the record is truncated");
+        const std::string_view bytes(rest_.data(), size);
         rest_.remove_prefix(size);
         return bytes;
     }
@@ -77,8 +77,11 @@ private:
             bits |= (byte & 0x7f) << shift;
             if (byte < 0x80) return bits;
         }
-        throw error("the record has a number longer than 10 bytes");
+        refuse("the record has a number longer than 10 bytes");
     }
+
+    // Out of line, so that its callers are inlined.
+    [[noreturn, gnu::noinline]] static void refuse(const char* problem) { throw error(problem); }
 
     std::string_view rest_;
 };
