@@ -62,17 +62,9 @@ std::string_view incoming::sql_type_of(std::string_view column, const stored_tab
     return stored->type.name;
 }
 
-const sdk::json_value& incoming::object_reader::read(std::string_view text) {
-    try {
-        return strict.read(text);
-    } catch (const sdk::failure&) {
-        with_repeats = json::read_tree(text);
-        return with_repeats;
-    }
-}
-
-const sdk::json_value& incoming::read_object(object_reader& reader, std::string_view text) {
-    const sdk::json_value& object = reader.read(schema_ != nullptr ? schema_->plain_payload(text, scratch_) : text);
+// A value of PostgreSQL's type `json` can have repeated keys.
+const sdk::json_value& incoming::read_object(json::tree_reader& reader, std::string_view text) {
+    const sdk::json_value& object = reader.read_with_repeated_keys(schema_ != nullptr ? schema_->plain_payload(text, scratch_) : text);
     if (!object.is(sdk::json_kind::object)) throw sdk::rejected("the row is not a JSON object");
     return object;
 }

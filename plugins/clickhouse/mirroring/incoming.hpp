@@ -45,15 +45,7 @@ public:
     std::vector<new_column> columns() const;
 
 private:
-    // Unlike a tree_reader, it accepts repeated keys, which a value of PostgreSQL's type `json` can have.
-    struct object_reader {
-        const sdk::json_value& read(std::string_view text);
-
-        json::tree_reader strict;
-        sdk::json_value with_repeats;
-    };
-
-    const sdk::json_value& read_object(object_reader& reader, std::string_view text);
+    const sdk::json_value& read_object(json::tree_reader& reader, std::string_view text);
     std::string_view sql_type_of(std::string_view column, const stored_table* destination);
 
     const config& settings_;
@@ -63,7 +55,7 @@ private:
     changes::reader reader_;
     types::schema_cache<source_table> definitions_, connect_schemas_;
     types::schema_cache<types::schema> schemas_;
-    object_reader row_reader_, old_reader_;
+    json::tree_reader row_reader_, old_reader_;
     json::document key_reader_;
     std::string scratch_;
 

@@ -8,11 +8,12 @@ namespace mqb::json {
 // Keeps repeated keys. Throws sdk::rejected, also for more than max_converted_values.
 sdk::json_value read_tree(std::string_view text, std::string_view subject = "the payload");
 
-// The same with reused memory, but it rejects a repeated key. Threads: one at a time.
+// The same with reused memory. A result is valid until the next call. Threads: one at a time.
 class tree_reader {
 public:
-    // The result is valid until the next call.
+    // Rejects a repeated key.
     const sdk::json_value& read(std::string_view text);
+    const sdk::json_value& read_with_repeated_keys(std::string_view text, std::string_view subject = "the payload");
 
 private:
     void require_distinct_keys(const sdk::json_value& value);

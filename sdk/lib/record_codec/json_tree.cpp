@@ -1,7 +1,6 @@
 #include "json_tree.hpp"
 
 #include "codec.hpp"
-#include "json/tree.hpp"
 
 #include <mqb/sdk/status.hpp>
 
@@ -12,6 +11,10 @@ sdk::json_value read_json_tree(std::string_view text) {
         return json::read_tree(text, "the text");
     } catch (const sdk::failure& error) { throw invalid(error.what()); }
 }
+
+const sdk::json_value& read_json_tree(std::string_view text, json::tree_reader& reader) try {
+    return reader.read_with_repeated_keys(text, "the text");
+} catch (const sdk::failure& error) { throw invalid(error.what()); }
 
 connect_envelope split_envelope(std::string_view text, const char* requirement) try {
     json::document document({.levels = 1});

@@ -1,12 +1,16 @@
 // JSON trees as codecs read and build them.
 #pragma once
 
+#include "json/tree.hpp"
+
 #include <mqb/sdk/json.hpp>
 
 namespace mqb::schema_registry {
 
 // Keeps repeated keys. Throws invalid.
 sdk::json_value read_json_tree(std::string_view text);
+// The same in the memory of the reader.
+const sdk::json_value& read_json_tree(std::string_view text, json::tree_reader& reader);
 
 // The two members of a record of Kafka Connect's JSON converter, as JSON text.
 struct connect_envelope {

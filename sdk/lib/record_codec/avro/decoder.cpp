@@ -8,11 +8,10 @@
 #include "types/plain_values.hpp"
 
 #include <mqb/base/json_scanner.hpp>
+#include <mqb/base/json_string.hpp>
 #include <mqb/sdk/base64.hpp>
-#include <mqb/sdk/utf8.hpp>
 #include <mqb/sdk/uuid.hpp>
 
-#include <algorithm>
 #include <array>
 #include <bit>
 #include <charconv>
@@ -25,8 +24,6 @@ namespace mqb::schema_registry::avro {
 namespace {
 
 static_assert(std::endian::native == std::endian::little, "floating-point values are copied as they are");
-
-constexpr auto is_plain_ascii = [](char byte) { return byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\'; };
 
 class decoder {
 public:
@@ -176,14 +173,7 @@ private:
 
     std::string_view read_string() {
         const std::string_view text = in_.bytes(in_.varint());
-        if (std::ranges::all_of(text, is_plain_ascii)) {
-            to_ += '"';
-            to_ += text;
-            to_ += '"';
-        } else {
-            if (!sdk::is_utf8(text)) is_utf8_ = false;
-            sdk::append_json_text(to_, text);
-        }
+        if (!base::append_checked_json_string(to_, text)) is_utf8_ = false;
         return text;
     }
 

@@ -402,6 +402,12 @@ void encode(const type& root, std::string_view json, std::string& to, const enco
     encoder(to, json.size(), hints).write_all(root, read_json_tree(json));
 }
 
+void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints, json::tree_reader& reader) {
+    constexpr std::size_t max_kept_text = 16 << 10;  // a reader keeps its last tree, and a step can have a thousand readers
+    if (json.size() > max_kept_text) return encode(root, json, to, hints);
+    encoder(to, json.size(), hints).write_all(root, read_json_tree(json, reader));
+}
+
 void encode_default(const type& root, const json_value& value, std::string& to) { encoder(to, 0, {}).write_default(root, value); }
 
 }  // namespace mqb::schema_registry::avro

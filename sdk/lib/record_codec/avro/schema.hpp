@@ -3,6 +3,8 @@
 
 #include "codec.hpp"
 
+#include "json/tree.hpp"
+
 #include <mqb/sdk/json.hpp>
 
 #include <deque>
@@ -94,6 +96,7 @@ struct leading_record {
 record_details decode(const type& root, std::string_view body, std::string& to);
 leading_record decode_first(const type& root, std::string_view records, std::string& to);
 void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints = {});
+void encode(const type& root, std::string_view json, std::string& to, const encoding_hints& hints, json::tree_reader& reader);
 void encode_default(const type& root, const sdk::json_value& value, std::string& to);
 
 }  // namespace mqb::schema_registry::avro

@@ -167,7 +167,7 @@ std::string_view decoded_types::notation_with_nulls(const type& branch, const re
 }
 
 void typed_encoder::encode(std::string_view json, std::string& to, encoding_hints hints) try {
-    if (hints.notation.empty()) return avro::encode(root_, json, to, hints);
+    if (hints.notation.empty()) return avro::encode(root_, json, to, hints, reader_);
     hints.is_exact = true;
     const auto find_encodings = [this](std::string_view notation) {
         types::field source = types::parse_notation(notation, types::metadata_key);
@@ -175,13 +175,13 @@ void typed_encoder::encode(std::string_view json, std::string& to, encoding_hint
         return types::needs_decoding(source) ? std::optional(std::move(source)) : std::nullopt;
     };
     const std::optional<types::field>& encodings = *encodings_.get(hints.notation, find_encodings);
-    if (!encodings) return avro::encode(root_, json, to, hints);
+    if (!encodings) return avro::encode(root_, json, to, hints, reader_);
     std::string plain;
     types::json_nulls nulls;
     types::append_plain(plain, json, *encodings, &nulls);
     const std::string null_hints = hints_for(nulls);
     if (hints.types.empty()) hints.types = null_hints;
-    avro::encode(root_, plain, to, hints);
+    avro::encode(root_, plain, to, hints, reader_);
 } catch (const types::type_error& error) { throw invalid(error.what()); }
 
 }  // namespace mqb::schema_registry::avro

@@ -46,6 +46,7 @@ public:
 
 private:
     const type& root_;
+    json::tree_reader reader_;
     types::schema_cache<std::optional<types::field>> encodings_;  // none: the payload needs no rewriting
 };
 
