@@ -151,7 +151,7 @@ rd_kafka_resp_err_t record_writer::produce(const client& to, rd_kafka_topic_t* t
     const bool omits_spring_headers = style == header_style::spring && (address || is_associated);
     broker::owned<rd_kafka_headers_t, rd_kafka_headers_destroy> headers;
     const auto add = [&](std::string_view name, std::string_view value) {
-        if (!headers) headers.reset(rd_kafka_headers_new(4));
+        if (!headers) headers.reset(rd_kafka_headers_new(8));
         rd_kafka_header_add(headers.get(), name.data(), std::ssize(name), value.data(), std::ssize(value));
     };
     const broker::header_settings naming{config_.plain_headers && !config_.mirror};

@@ -11,7 +11,10 @@ namespace mqb::sdk::broker {
 
 // Threads: all [any].
 inline bool is_listed_key(std::string_view key, std::span<const std::string_view> names) noexcept {
-    return std::ranges::find(names, key) != names.end();
+    // It runs for each header of each message, and the last byte saves most calls of memcmp.
+    return std::ranges::any_of(names, [key](std::string_view name) {
+        return name.size() == key.size() && (key.empty() || name.back() == key.back()) && name == key;
+    });
 }
 
 // NAME for the key PROTOCOL.header.NAME, and otherwise empty.
@@ -37,6 +40,7 @@ inline bool is_internal_key(std::string_view key) noexcept {
         "ws_peer_addr"};
     static constexpr std::string_view prefixes[] = {"amqp1.",           "aws.type.",           "ws_header.",
                                                     "mq_bridge.retry.", "ibmmq.property.jms.", "ibmmq.property.mcd."};
+    if (std::ranges::none_of(key, [](char sign) { return sign == '.' || sign == '_'; })) return false;  // most headers
     if (is_listed_key(key, names)) return true;
     if (std::ranges::any_of(prefixes, [key](std::string_view prefix) { return key.starts_with(prefix); })) return true;
     if (key.starts_with("ibmmq.")) return !key.starts_with("ibmmq.property.") && !key.starts_with("ibmmq.unconverted");
