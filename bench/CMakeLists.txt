@@ -28,7 +28,7 @@ add_executable(bench_probe peers/probe.cpp peers/queues.cpp peers/database_queue
     peers/mongodb_queue.cpp peers/socket_queues.cpp)
 target_link_libraries(bench_probe PRIVATE PkgConfig::clients PkgConfig::database_clients PkgConfig::relay_clients OpenSSL::SSL)
 add_executable(bench_relay peers/bare_relay.cpp)
-target_link_libraries(bench_relay PRIVATE PkgConfig::relay_clients mqb::allocator)
+target_link_libraries(bench_relay PRIVATE PkgConfig::database_clients PkgConfig::relay_clients mqb::allocator)
 add_executable(bench_delay peers/delay.cpp)
 if(TARGET mqb_mqi) # of the plugin ibmmq
     if(NOT TARGET test_mqi)

@@ -39,7 +39,6 @@ build/bench/bin/bench_order_by "${1:-1000000}"
 "$python" bench/amqp1/bench.py build/bench/bin/mqbridge
 "$python" bench/ordered/bench.py build/bench/bin/mqbridge
 "$python" bench/http/bench.py build/bench/bin/mqbridge # MQB_BENCH_PEERS: a directory with mq-bridge-app and bento
-"$python" bench/transforms/bench.py build/bench/bin/mqbridge
 "$python" bench/sinks/bench.py build/bench/bin/mqbridge
 "$python" bench/formats/bench.py build/bench/bin/mqbridge
 "$python" bench/typed/bench.py build/bench/bin/mqbridge avro xml

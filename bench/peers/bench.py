@@ -24,6 +24,7 @@ import distance_works
 import file_works
 import relay_works
 import socket_works
+import step_works
 from brokers import PAYLOADS
 from measuring import BARE, OURS, PEERS, Rounds, RunError, Setting
 
@@ -46,6 +47,11 @@ def cost_of_file(title: str, create_work: Callable[[], file_works.Work], options
         yield "cost", title, functools.partial(file_works.costs, setting, create_work)
 
 
+def step_rows(options: argparse.Namespace, setting: Setting) -> Rows:
+    for title, task in step_works.TASKS.items() if "cost" in options.rows else ():
+        yield "cost", title, functools.partial(file_works.costs, setting, functools.partial(step_works.work, task))
+
+
 def other_file_rows(options: argparse.Namespace, setting: Setting) -> Rows:
     for payload in options.payload if "rates" in options.rows else ():
         if payload == "200 B":
@@ -62,9 +68,8 @@ def socket_rows(options: argparse.Namespace, setting: Setting) -> Rows:
 
 def queue_rows(options: argparse.Namespace, bench: broker_works.Bench) -> Rows:
     broker = brokers.BROKERS[bench.kind]
-    table, measure = ("cost", bench.costs) if broker.bare_window else ("rates", bench.rates)
-    for payload in options.payload if table in options.rows else ():
-        yield table, f"{broker.title}, {payload}", functools.partial(measure, payload)
+    for payload in broker.payloads(options.payload) if "cost" in options.rows else ():
+        yield "cost", f"{broker.title}, {payload}", functools.partial(bench.costs, payload)
     if "200 B" not in options.payload:
         return
     if "rates" in options.rows and bench.kind == "kafka":
@@ -73,14 +78,14 @@ def queue_rows(options: argparse.Namespace, bench: broker_works.Bench) -> Rows:
         encrypted = broker_works.Bench(bench.setting, bench.kind, bench.ports, has_tls=True)
         yield "rates", f"{broker.title}, 200 B, TLS", functools.partial(encrypted.rates, "200 B")
     if "latency" in options.rows:
-        for rate in options.rate or (broker_works.LOW_RATE, broker.busy_rate):
+        for rate in options.rate or (broker_works.LOW_RATE, broker_works.BUSY_RATE):
             yield "latency", f"{broker.title}, {rate:,} per second", functools.partial(bench.latencies, rate)
 
 
 def broker_rows(kind: str, options: argparse.Namespace, setting: Setting) -> Rows:
     """The server runs while the rows are iterated."""
     broker = brokers.BROKERS[kind]
-    if set(options.rows) == {"cost"} and not broker.bare_window:
+    if set(options.rows) == {"cost"} and not broker.backlogs:
         return
     if not brokers.is_installed(kind):
         print(f"skipped {kind}: run tests/support/install-rabbitmq.sh", file=sys.stderr)
@@ -89,14 +94,14 @@ def broker_rows(kind: str, options: argparse.Namespace, setting: Setting) -> Row
     with brokers.server(kind, options.keep_servers) as ports:
         if broker.backlogs:
             yield from queue_rows(options, broker_works.Bench(setting, kind, ports))
-        for direction, round_trip in itertools.product(directions, options.round_trip or (0, 40)):
+        for direction, round_trip in itertools.product(directions, options.round_trip or (40,)):
             bench = distance_works.Bench(setting, kind, ports, direction == "reading", round_trip)
             yield "distance", f"{broker.title}, {direction}, {round_trip} ms", bench.rates
 
 
 def relay_rows(kind: str, options: argparse.Namespace, setting: Setting) -> Rows:
     broker = brokers.BROKERS[kind]
-    payloads = [name for name in list(PAYLOADS)[: len(broker.backlogs)] if name in options.payload]
+    payloads = broker.payloads(options.payload)
     if "cost" not in options.rows or not payloads:
         return
     with brokers.server(kind, options.keep_servers) as ports:
@@ -109,6 +114,7 @@ WORKS: dict[str, Callable[[argparse.Namespace, Setting], Rows]] = {
     "csv": functools.partial(cost_of_file, "CSV to JSON Lines", file_works.csv_to_json),
     "lines": functools.partial(cost_of_file, "Lines to lines", file_works.lines),
     "filter": functools.partial(cost_of_file, "Lines through a filter", file_works.filtered_lines),
+    "steps": step_rows,
     "files": other_file_rows,
     "socket": socket_rows,
 }
@@ -167,7 +173,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--work", action="append", choices=[*WORKS, IDLE], help="by default all")
     parser.add_argument("--rows", action="append", choices=ROWS, help="by default cost; the others are those of bench/README.md")
     parser.add_argument("--payload", action="append", choices=PAYLOADS, help="by default all; only cost and rates have more than 200 B")
-    parser.add_argument("--round-trip", action="append", type=int, metavar="MS", help="of reading and writing; by default 0 and 40")
+    parser.add_argument("--round-trip", action="append", type=int, metavar="MS", help="of reading and writing; by default 40")
     parser.add_argument("--rate", action="append", type=int, help="the messages per second of a latency row")
     parser.add_argument("--skip", action="append", choices=[OURS, BARE, *PEERS], default=[])
     parser.add_argument("--rounds", type=int, default=3)

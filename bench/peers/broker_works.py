@@ -10,7 +10,7 @@ from commands import EXACTLY_ONCE, Route
 from measuring import BARE, COST_PROGRAMS, OURS, PROGRAMS, Figures, Process, Rounds, Setting, running
 from probing import TIMEOUT, UNSTORED, Queue, Queues, read_report, read_samples
 
-LOW_RATE = 100
+LOW_RATE, BUSY_RATE = 100, 5000
 LATENCY_SECONDS = 1.5
 WARM_UP_MESSAGES = 1000  # at most
 BARE_WINDOW_BYTES = 16 << 20
@@ -37,6 +37,8 @@ class Bench:
         return Route(self.kind, port, source, target, is_loaded, self.has_tls).command(self.setting, program)
 
     def bare_command(self, source: Queue, target: Queue, count: int, size: int) -> list[str]:
+        if not BROKERS[self.kind].bare_window:
+            return [str(self.setting.programs / "bench_relay"), self.kind, str(self.ports.plain), source.name, target.name]
         window = min(BROKERS[self.kind].bare_window, BARE_WINDOW_BYTES // size)
         most = count + WARM_UP_MESSAGES if self.kind in UNSTORED else count
         return [

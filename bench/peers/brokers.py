@@ -37,28 +37,31 @@ class Broker:
     script: str  # empty if there is no server
     backlogs: tuple[int, ...]  # the messages of a round from queue to queue, for each of PAYLOADS that it has rows for
     one_way_messages: int  # for each second of a distance row
-    busy_rate: int  # of the second latency row: about half of what the slowest program can do
     config: str = ""
-    bare_window: int = 0  # the most messages that floor_hop has in flight; 0 if it lacks the protocol
+    bare_window: int = 0  # the most messages that floor_hop has in flight; 0 if bench_relay is the bare client
     # The part of the backlog that a slow peer gets, by peer and payload. Its start must stay under a twentieth of its CPU time.
     shares: dict[tuple[str, str], float] = dataclasses.field(default_factory=dict)
+
+    def payloads(self, wanted: list[str]) -> list[str]:
+        """Those that it has rows for."""
+        return [name for name in list(PAYLOADS)[: len(self.backlogs)] if name in wanted]
 
     def backlog(self, program: str, payload: str) -> float:
         return self.backlogs[list(PAYLOADS).index(payload)] * self.shares.get((program, payload), 1)
 
 
 BROKERS = {
-    "kafka": Broker("Kafka", "kafka", (1_500_000, 60_000, 800), 1_000_000, 50_000, KAFKA_CONFIG, 20_000),
-    "nats": Broker("JetStream", "nats", (250_000, 50_000, 700), 300_000, 10_000, NATS_CONFIG, 4096),
-    "amqp": Broker("RabbitMQ", "rabbitmq", (40_000, 15_000, 400), 40_000, 2_000, RABBITMQ_CONFIG, 1000),
-    "amqp1": Broker("AMQP 1.0", "rabbitmq", (), 40_000, 0),
-    "mqtt": Broker("MQTT", "mosquitto", (80_000, 40_000, 800), 300_000, 7_000, MQTT_CONFIG, 900),
-    "redis": Broker("Redis", "redis", (100_000, 10_000, 100), 500_000, 20_000, "appendfsync everysec\nauto-aof-rewrite-percentage 0"),
-    "postgres": Broker("PostgreSQL", "postgres", (100_000, 10_000, 100), 400_000, 15_000, "max_wal_size = 20GB"),
-    "http": Broker("HTTP", "", (20_000, 2_000, 100), 300_000, 3_000),
-    "mongodb": Broker("MongoDB", "mongodb", (300_000, 30_000), 0, 0),
-    "zeromq": Broker("ZeroMQ", "", (1_500_000, 150_000), 0, 0, shares={("Bento", "200 B"): 0.2, ("Bento", "10 kB"): 0.4}),
-    "ipc": Broker("IPC", "", (4_000_000, 200_000), 0, 0),
+    "kafka": Broker("Kafka", "kafka", (1_500_000, 60_000, 800), 1_000_000, KAFKA_CONFIG, 20_000),
+    "nats": Broker("JetStream", "nats", (250_000, 50_000, 700), 300_000, NATS_CONFIG, 4096),
+    "amqp": Broker("RabbitMQ", "rabbitmq", (40_000, 15_000, 400), 40_000, RABBITMQ_CONFIG, 1000),
+    "amqp1": Broker("AMQP 1.0", "rabbitmq", (), 40_000),
+    "mqtt": Broker("MQTT", "mosquitto", (80_000, 40_000, 800), 300_000, MQTT_CONFIG, 900),
+    "redis": Broker("Redis", "redis", (200_000, 20_000), 500_000, "appendfsync everysec\nauto-aof-rewrite-percentage 0"),
+    "postgres": Broker("PostgreSQL", "postgres", (200_000, 20_000), 400_000, "max_wal_size = 20GB"),
+    "http": Broker("HTTP", "", (60_000, 30_000), 300_000, shares={("Bento", "200 B"): 0.3, ("Bento", "10 kB"): 0.3}),
+    "mongodb": Broker("MongoDB", "mongodb", (300_000, 30_000), 0),
+    "zeromq": Broker("ZeroMQ", "", (1_500_000, 150_000), 0, shares={("Bento", "200 B"): 0.2, ("Bento", "10 kB"): 0.4}),
+    "ipc": Broker("IPC", "", (4_000_000, 200_000), 0),
 }
 
 

@@ -12,6 +12,9 @@ EXACTLY_ONCE = "mqbridge, exactly once"
 FILES = ("lines", "rows")
 BENTO_BATCHES = ("kafka", "redis", "postgres")  # its other outputs send the messages of a batch one by one
 BENTO_WINDOW = 1024
+# Its outputs for Kafka, NATS and HTTP send only the metadata that is listed. This covers the headers of real_messages.py.
+BENTO_HEADERS: Config = {"metadata": {"include_patterns": ["(?i)^(event-|producer|request-|schema-|tenant)"]}}
+BENTO_RECORDS: Config = {"key": '${! @kafka_key.or("") }', "compression": "lz4", "max_message_bytes": "2MB", **BENTO_HEADERS}
 CLIENT_TLS = {"required": True, "ca_file": "ca.crt"}
 SERVER_KEYS = {"cert_file": "server.pem", "key_file": "server.pem"}
 
@@ -151,14 +154,14 @@ class Route:
             joining: Config = {"processors": [{"archive": {"format": "lines"}}]} if self.kind in ("kafka", "redis") else {}
             return {"file": {"path": target}, **joining}
         outputs: dict[str, tuple[str, Config]] = {
-            "kafka": ("kafka_franz", {"topic": target, "max_message_bytes": "2MB"}),
-            "nats": ("nats_jetstream", {"subject": f"{target}.all"}),
+            "kafka": ("kafka_franz", {"topic": target, **BENTO_RECORDS}),
+            "nats": ("nats_jetstream", {"subject": f"{target}.all", **BENTO_HEADERS}),
             "amqp": ("amqp_0_9", {"exchange": "", "key": target, "persistent": True}),
             "amqp1": ("amqp_1", {"target_address": f"/queues/{target}", "metadata": {"exclude_prefixes": [""]}}),
             "mqtt": ("mqtt", {"topic": target, "client_id": target}),
             "redis": ("redis_streams", {"stream": target} | self.bento_batching()),
             "postgres": ("sql_insert", {"table": target, "args_mapping": "root = [this.id, this.body]"} | self.bento_batching()),
-            "http": ("http_client", {}),
+            "http": ("http_client", BENTO_HEADERS),
         }
         name, options = outputs[self.kind]
         in_flight = 64 if self.kind in (*BENTO_BATCHES, "http") else BENTO_WINDOW

@@ -11,6 +11,7 @@ import importlib
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import time
@@ -24,7 +25,6 @@ real_messages = importlib.import_module("real_messages")
 FLOORS = pathlib.Path(__file__).resolve().parents[1] / "floors"
 TIMEOUT = 60
 CSV_BLOCK_ROWS, LINE_BLOCK_BYTES = 50_000, 10_000_000
-BLOCKS, BENTO_BLOCKS = 80, 8  # of an input; Bento takes about ten times as long for each
 SCHEMA = {"type": "object", "properties": {"id": {"type": "integer"}, "amount": {"type": "number"}, "active": {"type": "boolean"}}}
 MAPPING = "root = this\nroot.id = this.id.number()\nroot.amount = this.amount.number()\nroot.active = this.active.bool()"
 
@@ -40,6 +40,8 @@ class Work:
     options: tuple[str, ...] = ()
     own_options: str = ""  # appended to the source for mqbridge alone
     floor: str = ""  # the baseline program, if there is one
+    steps: list[Config] = dataclasses.field(default_factory=list)  # with them, mqbridge runs a route file, and mq-bridge is left out
+    blocks: tuple[int, int] = (80, 8)  # of the input, and of Bento's, which takes about ten times as long for each
 
     def write_input(self, path: pathlib.Path, blocks: int) -> None:
         with path.open("wb") as file:
@@ -73,6 +75,9 @@ def touch_pages(path: pathlib.Path, mebibytes: int = 400) -> None:
 
 def measure(work: Work, command: list[str], blocks: int) -> Figures:
     out = pathlib.Path("out")
+    for state in ("state", "earlier-state"):
+        shutil.rmtree(state, ignore_errors=True)
+        pathlib.Path(state).mkdir(mode=0o700)
     touch_pages(out, 200 + (2 * blocks * len(work.block) >> 20))
     with running(command) as process:
         has_ended = process.ends_within(TIMEOUT)
@@ -86,16 +91,27 @@ def measure(work: Work, command: list[str], blocks: int) -> Figures:
     return process.figures(work.messages * blocks, seconds)
 
 
-def runs(setting: Setting, work: Work) -> dict[str, Callable[[], Figures]]:
-    blocks, bento_blocks = setting.scaled(BLOCKS), setting.scaled(BENTO_BLOCKS)
-    work.write_input(pathlib.Path("in"), blocks)
-    work.write_input(pathlib.Path("bento-in"), bento_blocks)
+def route_commands(setting: Setting, work: Work) -> dict[str, list[str]]:
+    source, target = ({"file": {"path": path, "format": "lines"}} for path in (work.source, "out"))
+    route = {"input": source, "steps": work.steps, "output": target}
+    pathlib.Path("routes.json").write_text(json.dumps({"edition": 2, "routes": {"r": route}}))  # an earlier build needs the key
+    return {name: setting.mqbridge("run", "routes.json", "--drain", build=name) for name in (OURS, EARLIER)}
+
+
+def copy_commands(setting: Setting, work: Work) -> dict[str, list[str]]:
     rest = ["file://out?format=raw", "--drain", *work.options]
-    output = {"file": {"path": "out", "codec": "lines"}, "processors": [{"archive": {"format": "lines"}}]}
     commands = {name: setting.mqbridge("transfer", work.source + work.own_options, *rest, build=name) for name in (OURS, EARLIER)}
     if work.floor:
         commands[BARE] = [str(setting.programs / work.floor), "in", "out"]
-    commands["mq-bridge"] = setting.mq_bridge("copy", work.source, *rest)
+    return commands | {"mq-bridge": setting.mq_bridge("copy", work.source, *rest)}
+
+
+def runs(setting: Setting, work: Work) -> dict[str, Callable[[], Figures]]:
+    blocks, bento_blocks = map(setting.scaled, work.blocks)
+    work.write_input(pathlib.Path("in"), blocks)
+    work.write_input(pathlib.Path("bento-in"), bento_blocks)
+    output = {"file": {"path": "out", "codec": "lines"}, "processors": [{"archive": {"format": "lines"}}]}
+    commands = route_commands(setting, work) if work.steps else copy_commands(setting, work)
     commands["Bento"] = setting.bento(work.bento | {"output": output})
     return {
         name: functools.partial(measure, work, command, bento_blocks if name == "Bento" else blocks) for name, command in commands.items()

@@ -1,4 +1,4 @@
-"""The cost rows of MongoDB, ZeroMQ and IPC, whose bare client is bench_relay.
+"""The cost rows of MongoDB, ZeroMQ and IPC.
 
 MongoDB: a snapshot of one collection is inserted into another, with a majority's confirmation. No program saves a position.
 ZeroMQ and IPC: from a socket that listens to one that connects, at most once, because the peers have no acknowledgements there.
@@ -28,9 +28,6 @@ class Bench(broker_works.Bench):
             return self.setting.mq_bridge("copy", *endpoints)
         return self.setting.mqbridge("transfer", *endpoints, build=program)
 
-    def bare_command(self, source: Queue, target: Queue, count: int, size: int) -> list[str]:
-        return [str(self.setting.programs / "bench_relay"), self.kind, str(self.ports.plain), source.name, target.name]
-
     def costs(self, payload: str) -> Rounds:
         programs = [name for name in COST_PROGRAMS if (name, self.kind) != ("Bento", "ipc")]  # it lacks the protocol
         with self.queues() as queues:
@@ -59,7 +56,7 @@ class Bench(broker_works.Bench):
             route_file.write_text(json.dumps({"routes": {"r": {"input": {"memory": reader}, "output": {"memory": writer}}}}))
             return self.setting.mq_bridge("--config", route_file.name, "--no-ui", "--no-metrics")
         route = {"require": ["at_most_once"], "input": {"memory": reader}, "output": {"memory": writer | {"ack": False}}}
-        route_file.write_text(json.dumps({"routes": {"r": route}}))
+        route_file.write_text(json.dumps({"edition": 2, "routes": {"r": route}}))  # an earlier build needs the key
         return self.setting.mqbridge("run", route_file.name, build=program)
 
     def bento_route(self, source: str, target: str) -> Config:

@@ -1,4 +1,4 @@
-"""Replaces the tables of docs/details/performance.md and bench/README.md for which a file has results. The others stay as they are.
+"""Replaces the tables of docs/details/performance.md and bench/README.md for which a file has results. It prints the tables that they lack.
 
 A table and its caption stand between the lines `<!-- Results: NAME -->` and `<!-- End of results -->`.
 """
@@ -30,12 +30,11 @@ def write_report(rows: list[Row], root: pathlib.Path) -> None:
         groups["cost" if has_target(row) else row.table].append(row)
     pages = {root / page: (root / page).read_text() for page in PAGES}
     names = [name for text in pages.values() for name in SECTION.findall(text)]
-    if unknown := groups.keys() - names:
-        raise ValueError(f"the pages have no section for {', '.join(sorted(unknown))}; the tables are {', '.join(names)}")
     sections = {name: section(name, group) for name, group in groups.items()}
     for path, text in pages.items():
         path.write_text(SECTION.sub(lambda found: sections.get(found[1], found[0]), text))
-    print(f"replaced: {', '.join(sections)}")
+    for name, text in sections.items():
+        print(f"replaced: {name}" if name in names else text)
 
 
 def main() -> None:

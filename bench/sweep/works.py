@@ -166,7 +166,7 @@ def evaluate(given: Input) -> Command:
 COMMANDS: dict[str, Callable[[Input], Command]] = {
     "transfer": lambda given: given.mqbridge("transfer", SOURCE, "out.json", "--filter", "amount > 500"),
     "peek": lambda given: given.mqbridge("peek", SOURCE, "--limit", given.messages),
-    "try": lambda given: given.mqbridge("try", route_file({"steps": [FLAT]}), SOURCE, "--limit", given.messages // 10 + 1),
+    "try": lambda given: given.mqbridge("try", route_file({"steps": [FLAT]}), SOURCE, "--limit", given.messages // 100 + 1),
     "check": check_routes,
     "test": test_route,
     "eval": evaluate,

@@ -26,7 +26,7 @@ def cost(*microseconds, rate=1000, mib=50):
 
 
 def generate(*lines, status=0):
-    """Returns both pages as one text, or the error."""
+    """Returns both pages and the output as one text, or the error."""
     with tempfile.TemporaryDirectory() as scratch:
         copies = [pathlib.Path(scratch, page) for page in PAGES]
         for page, copy in zip(PAGES, copies, strict=True):
@@ -38,7 +38,7 @@ def generate(*lines, status=0):
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         if done.returncode != status:
             raise AssertionError(f"status {done.returncode}: {done.stderr}")
-        return done.stderr if status else "".join(copy.read_text() for copy in copies)
+        return done.stderr if status else "".join(copy.read_text() for copy in copies) + done.stdout
 
 
 class Targets(unittest.TestCase):
@@ -59,14 +59,14 @@ class Targets(unittest.TestCase):
 
     def test_a_missed_target_is_bold(self):
         page = generate(line("cost", "Kafka, 10 kB", {"mqbridge": cost(10, mib=129), "mq-bridge": cost(14, mib=100)}))
-        self.assertIn("| 1.40 | **1.5, missed** |", page)
+        self.assertIn("| 1.40 | **2, missed** |", page)
         self.assertIn("| Memory of Kafka, 10 kB | 129 MiB | 100 MiB, mq-bridge | **0.78, behind** | **128 MiB, missed** |", page)
 
     def test_failed_and_missing_rows_stay_visible(self):
         ours = line("cost", "MQTT, 200 B", {"mqbridge": [], "Bento": cost(5)})
         theirs = line("cost", "MQTT, 10 kB", {"mqbridge": cost(1), "mq-bridge": [], "Bento": cost(5)})
         page = generate(ours, theirs)
-        self.assertIn("| MQTT, 200 B | **Failed** | 5 µs, Bento | – | **1.5, missed** |", page)
+        self.assertIn("| MQTT, 200 B | **Failed** | 5 µs, Bento | – | **2, missed** |", page)
         self.assertIn("| MQTT, 10 kB | 1 µs | 5 µs, Bento; mq-bridge failed | 5.00 |", page)
         self.assertIn("| MQTT, 1 MB | Not measured |", page)
 
@@ -79,12 +79,18 @@ class Targets(unittest.TestCase):
 class Report(unittest.TestCase):
     def test_only_tables_with_results_are_replaced(self):
         before = "".join((ROOT / page).read_text() for page in PAGES)
-        after = generate(row("w", [2], [1], "mirror"))
-        start, end = "<!-- Results: mirror -->", "## Exactly once between systems"
+        after = generate(row("w", [2], [1], "distance"))
+        start, end = "<!-- Results: distance -->", "## Latency"
         self.assertEqual(after.partition(start)[0], before.partition(start)[0])
-        self.assertEqual(after.partition(end)[2], before.partition(end)[2])
+        self.assertEqual(after.partition(end)[2], before.partition(end)[2] + "replaced: distance\n")
         self.assertIn("| w | 1 | 2 | 1 | 2.00 |", after)
-        self.assertNotIn("| MirrorMaker 2 |", after)
+        self.assertNotIn("| Kafka, reading, 40 ms |", after)
+
+    def test_a_table_that_no_page_has_is_printed(self):
+        before = "".join((ROOT / page).read_text() for page in PAGES)
+        printed = generate(row("w", [2], [1], "mirror")).removeprefix(before)
+        self.assertTrue(printed.startswith("<!-- Results: mirror -->"), printed)
+        self.assertIn("| w | 1 | 2 | 1 | 2.00 |", printed)
 
     def test_overlapping_rounds_are_a_tie(self):
         page = generate(row("won", [30, 40], [10, 20]), row("close", [9, 10, 13], [11, 12, 14]))
@@ -112,7 +118,6 @@ class Report(unittest.TestCase):
     def test_bad_results_are_refused(self):
         self.assertIn("line 2 is not a row", generate(row("w", [1], [1]), "{", status=1))
         self.assertIn("one machine", generate(row("a", [1], [1]), row("b", [1], [1], machine="other"), status=1))
-        self.assertIn("no section for typo", generate(row("w", [1], [1], "typo"), status=1))
         self.assertIn("no target for w", generate(line("cost", "w", {"mqbridge": cost(1)}), status=1))
 
 
