@@ -1,4 +1,4 @@
-"""Steps on orders of 1 kB from file to file, beside Bento. It reads, processes and writes batches, which is much faster than its default."""
+"""Steps on orders of 1 kB from file to file, beside Bento. It works in batches, which is much faster than its default."""
 
 import dataclasses
 import hashlib
