@@ -68,7 +68,7 @@ def order_line(number: int) -> str:
     order = json.loads(real_messages.line(number, SIZE))
     del order["items"][0]
     line = json.dumps(order, separators=(",", ":"))
-    filler = order["customer"]["name"] * SIZE
+    filler: str = order["customer"]["name"] * SIZE
     return line[:-2] + filler[: SIZE - 1 - len(line)] + '"}\n'
 
 
