@@ -87,7 +87,7 @@ class Program:
         if self.name == "mq-bridge":
             file.write_text(json.dumps({"routes": routes}))
             return ["-c", str(file), "--no-ui", "--no-metrics"]
-        file.write_text(json.dumps({**settings, "routes": routes}))
+        file.write_text(json.dumps({"edition": 2, **settings, "routes": routes}))  # an earlier build needs the key
         return ["run", str(file), "--state-dir", f"{folder}/state"]
 
     @contextlib.contextmanager

@@ -41,6 +41,7 @@ class Work:
     own_options: str = ""  # appended to the source for mqbridge alone
     floor: str = ""  # the baseline program, if there is one
     steps: list[Config] = dataclasses.field(default_factory=list)  # with them, mqbridge runs a route file, and mq-bridge is left out
+    bento_environment: tuple[str, ...] = ()
     blocks: tuple[int, int] = (80, 8)  # of the input, and of Bento's, which takes about ten times as long for each
 
     def write_input(self, path: pathlib.Path, blocks: int) -> None:
@@ -112,7 +113,7 @@ def runs(setting: Setting, work: Work) -> dict[str, Callable[[], Figures]]:
     work.write_input(pathlib.Path("bento-in"), bento_blocks)
     output = {"file": {"path": "out", "codec": "lines"}, "processors": [{"archive": {"format": "lines"}}]}
     commands = route_commands(setting, work) if work.steps else copy_commands(setting, work)
-    commands["Bento"] = setting.bento(work.bento | {"output": output})
+    commands["Bento"] = ["env", *work.bento_environment, *setting.bento(work.bento | {"output": output})]
     return {
         name: functools.partial(measure, work, command, bento_blocks if name == "Bento" else blocks) for name, command in commands.items()
     }

@@ -61,6 +61,7 @@ class Task:
     processors: list[Config]  # of Bento
     result: Callable[[Order], Order] = dict
     caches: list[Config] = dataclasses.field(default_factory=list)  # of Bento; with them, only a tenth of the messages come twice
+    bento_environment: tuple[str, ...] = ()
 
 
 def order_line(number: int) -> str:
@@ -94,9 +95,10 @@ def transform(expression: str, mapping: str, result: Callable[[Order], Order]) -
     return Task([{"transform": expression}], [{"mapping": mapping}], result)
 
 
-def there_and_back(step: str, options: Config, bento_options: Config) -> Task:
+def there_and_back(step: str, options: Config, bento_options: Config, *bento_environment: str) -> Task:
     steps: list[Config] = [{step: options | {"to": target}} for target in (step, "json")]
-    return Task(steps, [{step: bento_options | {"operator": operator}} for operator in ("from_json", "to_json")])
+    processors: list[Config] = [{step: bento_options | {"operator": operator}} for operator in ("from_json", "to_json")]
+    return Task(steps, processors, bento_environment=bento_environment)
 
 
 TASKS = {
@@ -121,10 +123,13 @@ TASKS = {
         "protobuf", {"schema_file": "schemas/order.proto", "record_name": "Order"}, {"message": "Order", "import_paths": ["schemas"]}
     ),
     "Avro and back": there_and_back(
-        "avro", {"schema_file": "schemas/order.avsc"}, {"encoding": "binary", "schema": json.dumps(AVRO_SCHEMA)}
+        "avro",
+        {"schema_file": "schemas/order.avsc"},
+        {"encoding": "binary", "schema": json.dumps(AVRO_SCHEMA)},
+        "BENTO_USE_NUMBER=false",  # otherwise it cannot encode the numbers
     ),
     "`deduplication` with a store": Task(
-        [{"deduplication": {"key": "${payload:id}", "ttl": "1d", "store": "seen"}}],
+        [{"deduplication": {"key": "${payload:id}", "ttl": "1d", "store": "state/seen"}}],
         [{"dedupe": {"cache": "seen", "key": "${! this.id }"}}],
         caches=[{"label": "seen", "file": {"directory": "state"}}],
     ),
@@ -145,4 +150,5 @@ def work(task: Task) -> Work:
     expected = [task.result(json.loads(line)) for line in lines]
     blocks = (1, 1) if task.caches else (BLOCKS, BENTO_BLOCKS)
     lines += lines[::10] if task.caches else []
-    return Work("in", bento, "".join(lines).encode(), len(lines), expected, steps=task.steps, blocks=blocks)
+    block = "".join(lines).encode()
+    return Work("in", bento, block, len(lines), expected, steps=task.steps, bento_environment=task.bento_environment, blocks=blocks)
