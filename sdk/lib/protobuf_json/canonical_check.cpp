@@ -4,6 +4,8 @@
 
 #include <mqb/base/utf8.hpp>
 
+#include <google/protobuf/descriptor.pb.h>
+
 #include <bit>
 
 namespace mqb::protobuf_json {
