@@ -85,7 +85,8 @@ bool canonical_check::accepts_value(const pb::FieldDescriptor& field, const wire
     return field.type() != pb::FieldDescriptor::TYPE_STRING || base::is_utf8(value.bytes);
 }
 
-// The library writes the entries of a map in any order, and with their defaults. The printer reports a field of the type Value even if it is unset.
+// The library writes the entries of a map in any order, and with their defaults.
+// The printer reports a field of the type Value even if it is unset.
 bool canonical_check::is_plain(const pb::Descriptor& type) {
     const auto [entry, is_new] = is_plain_.try_emplace(&type);
     if (!is_new) return entry->second;
