@@ -104,7 +104,7 @@ class Metric(operations.Case):
             'the name "a-b" is not valid': "a-b",
             "are reserved": {"name": "a", "labels": {"route": "x"}},
             "a gauge needs a value": {"name": "a", "type": "gauge"},
-            "is not a number; a field is written as": {"name": "a", "value": "total"},
+            "is not a number; write ${payload:total}": {"name": "a", "value": "total"},
             "cannot decrease": {"name": "a", "value": -1},
             "only a histogram": {"name": "a", "buckets": [1]},
             "ascending": SIZES["metric"] | {"buckets": [2, 1]},
