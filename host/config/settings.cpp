@@ -100,7 +100,7 @@ void read_state_setting(const entry& from, const std::string& path, settings& in
 }
 
 void refuse_retired(const entry& from, const std::string& path, findings& to) {
-    if (from.key != "log_level" && from.key != "logger") return to.retired(from.at, path, "is a retired option; remove this line");
+    if (from.key != "log_level" && from.key != "logger") return to.retired(from.at, path, "is a retired option; remove this option");
     const std::string option = from.key == "logger" ? "format" : "level";
     to.retired(from.at, path, "is a retired name; write \"log: {" + option + ": " + from.value->text + "}\"");
 }

@@ -132,7 +132,7 @@ class Continued:
             if replacement := re.search(r'write "([^"]+)"', finding["text"]):
                 lines[number] = re.match(" *", lines[number])[0] + replacement[1] + "\n"
             else:
-                self.assertIn("remove this line", finding["text"], "".join(lines))
+                self.assertIn("remove this option", finding["text"], "".join(lines))
                 lines[number] = ""
         self.write(name, "".join(lines))
         checked = self.call(TODAYS_PROGRAM, "check", name)
@@ -155,7 +155,7 @@ class Continued:
             self.assertEqual(converted.returncode, 0, converted.stderr)
             advice += self.follow_advice(f"{role}.yaml")
         if self.announced_key:
-            self.assertRegex(advice, f"remove this line; .*{self.announced_key}")
+            self.assertRegex(advice, f"remove this option; .*{self.announced_key}")
         self.assert_continues(positions, self.announced_key)
 
 

@@ -91,7 +91,7 @@ private:
         if (!refuses_replaced_) return;
         const std::optional<common_option> spelling = common_spelling(against_, option, *member.value, where_.side);
         if (!spelling) return;
-        if (spelling->key.empty()) return found_.retired(member.at, place_of(member).path, "has no effect; remove this line");
+        if (spelling->key.empty()) return found_.retired(member.at, place_of(member).path, "has no effect; remove this option");
         const std::string& hint = against_.appearance->find(spelling->key, where_.side)->hint;
         const bool shows_value = spelling->value && !member.value->is_secret && !option.what.is_secret;
         const std::string replacement = '"' + spelling->key + (shows_value ? ": " + *spelling->value : "") + '"';

@@ -50,7 +50,7 @@ TEST_CASE("a wrong use of an adapted name gives one error with the fix") {
         {"query_timeout_ms: 5000", R"(query_timeout_ms: is a retired name; write "request_timeout: 5s")"},
         {"query_timeout_ms: 5s", R"(query_timeout_ms: takes a number without a unit; write "request_timeout: 5s")"},
         {"no_declare_queue: true", R"(no_declare_queue: is a retired name; write "create: false")"},
-        {"shared: true", "shared: has no effect; remove this line"},
+        {"shared: true", "shared: has no effect; remove this option"},
         {"timeout: 1s", R"(timeout: unknown key (did you mean "request_timeout"?))"},
     };
     for (const auto& [options, error] : rows) CHECK(released().input_error(options) == error);

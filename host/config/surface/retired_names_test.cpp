@@ -31,7 +31,7 @@ TEST_CASE("a retired name gives one error with the text to write") {
     CHECK(error_of("clean_session: true") == R"(clean_session: is a retired name; write "resume: false")");
     CHECK(error_of("session_expiry_interval: 120") == R"(session_expiry_interval: is a retired name; write "session_expiry: 2m")");
     CHECK(error_of("max_inflight: 5, max_in_flight: 6") == R"(max_inflight: is a retired name; write "max_in_flight: 5")");
-    CHECK(error_of("delayed_ack: true") == "delayed_ack: is a retired option; it had no effect, so remove this line");
+    CHECK(error_of("delayed_ack: true") == "delayed_ack: is a retired option; it had no effect, so remove this option");
 }
 
 TEST_CASE("a name with a unit of time is retired wherever the name without it is a duration") {
@@ -79,7 +79,7 @@ TEST_CASE("each retired key of a route or a file gives one error") {
     const std::vector<std::pair<std::string, std::string>> rows = {
         {"log_level: debug", R"(log_level: is a retired name; write "log: {level: debug}")"},
         {"logger: json", R"(logger: is a retired name; write "log: {format: json}")"},
-        {"ui_addr: x", "ui_addr: is a retired option; remove this line"},
+        {"ui_addr: x", "ui_addr: is a retired option; remove this option"},
         {"required_delivery: at_least_once", R"(required_delivery: is a retired name; write "require: [at_least_once]")"},
         {"shutdown_timeout_ms: 2000", R"(shutdown_timeout_ms: is a retired name; write "shutdown_timeout: 2s")"},
         {"dead_letters: {max_age_ms: 60000}", R"(dead_letters.max_age_ms: is a retired name; write "max_age: 1m")"},

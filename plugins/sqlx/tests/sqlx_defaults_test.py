@@ -43,7 +43,7 @@ class Options(Case):
             (table(cursor_column="id", resume=False, url=[POSTGRES] * 2), {"group": None, "url": f"{POSTGRES},{POSTGRES}"}),
             (table(cursor_column="id", resume=False, group="g"), "cannot be combined"),
             (table(url=MYSQL, read_once=True), {"bits": "number", "group": None}),
-            (table(read_once=True, encoding_warnings=False), "remove this line"),
+            (table(read_once=True, encoding_warnings=False), "remove this option"),
             (table(), "delete_after_read"),
             (table(select_query="SELECT * FROM t"), "delete_after_read"),
             (table(publication="p"), "postgres_cdc"),
