@@ -332,7 +332,8 @@ mqb_add_test(core_limits SINGLE_THREADED LABEL unit SOURCES limits/limit_meter_t
 mqb_add_test(core_reconnecting SINGLE_THREADED LABEL unit SOURCES reconnect/reconnecting_consumer_test.cpp reconnect/reconnecting_control_test.cpp reconnect/reconnecting_order_test.cpp
     reconnect/reconnecting_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
 mqb_add_test(core_isolating SINGLE_THREADED LABEL unit SOURCES reconnect/isolating_publisher_test.cpp LIBS mqb::core TIMEOUT 30)
-mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/near_match_test.cpp text/quotations_test.cpp text/utf8_test.cpp expressions/allocation_count_test.cpp expressions/allocation_test.cpp
+mqb_add_test(core_expressions THREADED_CASES "*thread*" LABEL unit SOURCES text/controls_test.cpp text/near_match_test.cpp text/quotations_test.cpp text/utf8_test.cpp
+    expressions/allocation_count_test.cpp expressions/allocation_test.cpp
     expressions/compile_test.cpp expressions/date_test.cpp expressions/decimal_test.cpp expressions/evaluator_test.cpp
     expressions/golden_test.cpp expressions/json_document_test.cpp expressions/large_container_test.cpp expressions/library_test.cpp LIBS mqb::core simdjson::simdjson TIMEOUT 120)
 mqb_add_test(core_templates THREADED_CASES "a counter begins*" LABEL unit SOURCES expressions/allocation_count_test.cpp templates/compile_test.cpp templates/renderer_test.cpp

@@ -1,6 +1,7 @@
 // Escapes the characters with which a text could control a terminal or disguise a line.
 #pragma once
 
+#include <mqb/base/chunk_search.hpp>
 #include <mqb/base/hex.hpp>
 #include <mqb/base/utf8.hpp>
 
@@ -44,8 +45,14 @@ enum class escape_style {
 // Stops at `max_bytes`, after a whole character or escape, and then adds "…".
 [[nodiscard]] inline std::string escaped_controls(std::string_view text, escape_style style = escape_style::line,
                                                   std::size_t max_bytes = std::string::npos) {
+    const auto is_not_printable_ascii = [](base::chunk16 bytes) { return bytes.control() | bytes.at_least('\x7f'); };
     std::string shown;
     while (!text.empty() && shown.size() < max_bytes) {
+        if (const std::size_t plain = base::unmarked_prefix(text.substr(0, max_bytes - shown.size()), is_not_printable_ascii)) {
+            shown += text.substr(0, plain);
+            text.remove_prefix(plain);
+            continue;
+        }
         const base::utf8_sequence next = base::first_utf8_sequence(text);
         const std::string_view character = text.substr(0, next.is_valid ? next.size : 1);
         text.remove_prefix(character.size());
