@@ -114,6 +114,12 @@ class Validation(Case):
             ],
         )
 
+    def test_the_first_of_many_wrong_members_is_named(self):
+        schema = {"properties": {"order": {"properties": {"rows": {"items": {"additionalProperties": {"type": "integer"}}}}}}}
+        rows = [{"id": 1}] + [{"id": "x"}] * 7000
+        self.drain([json.dumps({"order": {"rows": rows}})], {"json_schema": {"schema": schema}})
+        self.assertIn("failed at $.order.rows[1].id: expected an integer, found a string", self.errors[0])
+
     def test_the_reason_names_what_was_expected_and_what_was_found(self):
         cases = {
             "a": ({"type": "string", "enum": ["x"]}, 1, "expected a string, found a number"),

@@ -29,20 +29,23 @@ struct target {
     }
 };
 
+// Validates `value`, which is `at` or its member `key`. Throws std::runtime_error at a limit.
+[[nodiscard]] bool matches(const valijson::Schema& schema, const target& at, const adapter& value, const std::string* key = nullptr);
+
 // A keyword that the plugin evaluates itself.
 using keyword_check = std::function<bool(const target&)>;
 
 // Valijson never sees a $ref. Each referenced schema is a separate unit, which is entered through `run`, where depth and work are
 // counted. Checks point to this object, so it must not move. One thread.
 struct compiled_schema {
-    std::deque<valijson::Schema> units;  // the first is the root
+    std::deque<valijson::Schema> units;    // the first is the root
+    std::deque<valijson::Schema> members;  // for the members of objects, within the units
     std::deque<std::vector<keyword_check>> checks;
     std::uint64_t steps_left = 0;
     std::size_t depth = 0;
 
-    // Validates `value`, which is `at` or its member `key`. `levels` is how deep the caller is in its own unit.
-    // Throws std::runtime_error at a limit.
-    bool run(std::size_t unit, std::size_t levels, const target& at, const adapter& value, const std::string* key = nullptr);
+    // Like `matches`. `levels` is how deep the caller is in its own unit.
+    bool run(std::size_t unit, std::size_t levels, const target& at, const adapter& value);
     void spend(std::uint64_t steps) {
         if (steps > steps_left) throw std::runtime_error("needs too many steps to validate against this schema");
         steps_left -= steps;

@@ -10,8 +10,7 @@
 #include <charconv>
 #include <cmath>
 #include <map>
-#include <optional>
-#include <set>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
@@ -51,6 +50,30 @@ private:
     const compiled_schema& of_;
 };
 
+// The keywords `properties`, `patternProperties` and `additionalProperties` of one schema.
+struct member_schemas {
+    std::unordered_map<std::string, const valijson::Schema*> named;
+    std::vector<std::pair<std::shared_ptr<const re2::RE2>, const valijson::Schema*>> matched;
+    const valijson::Schema* others = nullptr;
+
+    bool operator()(const target& t) const {
+        const auto is_valid = [this, &t](const std::string& name, const adapter& member) { return accepts(t, name, member); };
+        return !t.value.isObject() || t.value.applyToObject(is_valid);
+    }
+
+    [[nodiscard]] bool accepts(const target& object, const std::string& name, const adapter& member) const {
+        const auto own = named.find(name);
+        bool is_covered = own != named.end();
+        if (is_covered && !matches(*own->second, object, member, &name)) return false;
+        for (const auto& [pattern, schema] : matched) {
+            if (!re2::RE2::PartialMatch(name, *pattern)) continue;
+            if (!matches(*schema, object, member, &name)) return false;
+            is_covered = true;
+        }
+        return is_covered || others == nullptr || matches(*others, object, member, &name);
+    }
+};
+
 [[noreturn]] void refuse(const pointer& at, const std::string& problem) { throw std::runtime_error('#' + at.to_string() + ": " + problem); }
 
 bool is_any_of(std::string_view word, std::initializer_list<std::string_view> all) { return std::ranges::find(all, word) != all.end(); }
@@ -61,13 +84,12 @@ public:
 
     void run() {
         read_draft();
-        valijson::SchemaParser parser{valijson::SchemaParser::kDraft7};
-        parser.addConstraintBuilder(checks_keyword, new checks_builder(to_));  // the parser deletes it
+        parser_.addConstraintBuilder(checks_keyword, new checks_builder(to_));  // the parser deletes it
         units_.push_back({pointer{}, {}});
         if (!decoded_content_) unit_at_.emplace("", 0);
         for (std::size_t unit = 0; unit < units_.size(); ++unit) {
             const json plain = rewrite(units_[unit].at, {unit, 1, true, unit == 0 && decoded_content_});
-            parser.populateSchema(json_adapter{plain}, to_.units.emplace_back());
+            parser_.populateSchema(json_adapter{plain}, to_.units.emplace_back());
         }
         refuse_cycles();
     }
@@ -273,37 +295,26 @@ private:
             r.out["additionalItems"] = rewrite(r.at / rest, r.in.child());
     }
 
+    // Valijson would match the names with std::regex, and copy the path twice for each member, even for one without a schema.
     void add_properties(rewriting& r) {
-        std::set<std::string> named;
+        member_schemas members;
         if (r.from.contains("properties"))
-            for (const auto& one : object_at(r.at / "properties").items()) {
-                r.out["properties"][one.key()] = rewrite(r.at / "properties" / one.key(), r.in.child(true));
-                named.insert(one.key());
+            for (const auto& one : object_at(r.at / "properties").items())
+                members.named.emplace(one.key(), member_schema(r.at / "properties" / one.key(), r.in.child(true)));
+        if (r.from.contains("patternProperties"))
+            for (const auto& one : object_at(r.at / "patternProperties").items()) {
+                const pointer at = r.at / "patternProperties" / one.key();
+                auto pattern = pattern_at(at, one.key());
+                members.matched.emplace_back(std::move(pattern), member_schema(at, r.in.child()));
             }
-        const bool has_others = r.from.contains("additionalProperties");
-        if (!r.from.contains("patternProperties")) {
-            if (has_others) r.out["additionalProperties"] = rewrite(r.at / "additionalProperties", r.in.child());
-            return;
-        }
-        // Valijson would match the names with std::regex.
-        std::vector<std::pair<std::shared_ptr<const re2::RE2>, std::size_t>> patterns;
-        for (const auto& one : object_at(r.at / "patternProperties").items()) {
-            const pointer at = r.at / "patternProperties" / one.key();
-            patterns.emplace_back(pattern_at(at, one.key()), unit_of(at));
-        }
-        const auto others = has_others ? std::optional{unit_of(r.at / "additionalProperties")} : std::nullopt;
-        r.checks.emplace_back(
-            [all = &to_, level = r.in.level, named = std::move(named), patterns = std::move(patterns), others](const target& t) {
-                return !t.value.isObject() || t.value.applyToObject([&](const std::string& name, const adapter& member) {
-                    bool is_covered = named.contains(name);
-                    for (const auto& one : patterns) {
-                        if (!re2::RE2::PartialMatch(name, *one.first)) continue;
-                        if (!all->run(one.second, level, t, member, &name)) return false;
-                        is_covered = true;
-                    }
-                    return is_covered || !others || all->run(*others, level, t, member, &name);
-                });
-            });
+        if (r.from.contains("additionalProperties")) members.others = member_schema(r.at / "additionalProperties", r.in.child());
+        if (!members.named.empty() || !members.matched.empty() || members.others != nullptr) r.checks.emplace_back(std::move(members));
+    }
+
+    const valijson::Schema* member_schema(const pointer& at, scope in) {
+        const json plain = rewrite(at, in);
+        parser_.populateSchema(json_adapter{plain}, to_.members.emplace_back());
+        return &to_.members.back();
     }
 
     // The base URI that a schema declares, without its fragment.
@@ -391,6 +402,7 @@ private:
     const json& root_;
     const bool decoded_content_;
     compiled_schema& to_;
+    valijson::SchemaParser parser_{valijson::SchemaParser::kDraft7};
     bool is_draft_4_ = false;
     bool ref_hides_siblings_ = false;
     std::deque<unit_source> units_;

@@ -53,35 +53,44 @@ std::string error_text(std::string text) {
 }
 
 // The first error is the innermost one. If it belongs to one of several alternatives, their summary is reported instead.
-std::string describe_first(const valijson::ValidationResults& errors) {
+const validation_error& reported_error(const valijson::ValidationResults& errors) {
     const validation_error* chosen = &*errors.begin();
     for (const validation_error& error : errors) {
         const bool is_summary = error.description.starts_with("Failed to validate against any ");
         if (is_summary && std::ranges::mismatch(error.context, chosen->context).in1 == error.context.end()) chosen = &error;
     }
-    return "failed at " + path_text(chosen->context) + ": " + error_text(chosen->description);
+    return *chosen;
+}
+
+std::string describe(const validation_error& error) {
+    return "failed at " + path_text(error.context) + ": " + error_text(error.description);
 }
 
 }  // namespace
 
-bool compiled_schema::run(std::size_t unit, std::size_t levels, const target& at, const adapter& value, const std::string* key) {
+bool matches(const valijson::Schema& schema, const target& at, const adapter& value, const std::string* key) {
+    // Every value comes from this adapter; the library's callbacks pass only its base class.
+    const auto& concrete = static_cast<const valijson::adapters::NlohmannJsonAdapter&>(value);
+    if (at.errors == nullptr) return valijson::Validator{}.validate(schema, concrete, nullptr);
+    valijson::ValidationResults errors;
+    if (valijson::Validator{}.validate(schema, concrete, &errors)) return true;
+    if (errors.numErrors() == 0) return false;
+    const validation_error& error = reported_error(errors);
+    std::vector<std::string> path = at.path;
+    if (key) path.push_back('[' + *key + ']');
+    path.insert(path.end(), error.context.begin() + 1, error.context.end());
+    at.errors->pushError(path, error.description);
+    return false;
+}
+
+bool compiled_schema::run(std::size_t unit, std::size_t levels, const target& at, const adapter& value) {
     spend(1 + (value.isArray()    ? value.getArraySize()
                : value.isObject() ? value.getObjectSize()
                : value.isString() ? value.getString().size() / 16
                                   : 0));
     if ((depth += levels) > max_schema_depth) throw std::runtime_error("is nested too deeply to validate against this recursive schema");
-    valijson::ValidationResults errors;
-    // Every value comes from this adapter; the library's callbacks pass only its base class.
-    const auto& concrete = static_cast<const valijson::adapters::NlohmannJsonAdapter&>(value);
-    const bool is_valid = valijson::Validator{}.validate(units[unit], concrete, at.errors ? &errors : nullptr);
+    const bool is_valid = matches(units[unit], at, value);
     depth -= levels;
-    for (const validation_error& error : errors) {
-        spend(1);
-        std::vector<std::string> path = at.path;
-        if (key) path.push_back('[' + *key + ']');
-        path.insert(path.end(), error.context.begin() + 1, error.context.end());
-        if (at.errors) at.errors->pushError(path, error.description);
-    }
     return is_valid;
 }
 
@@ -111,7 +120,7 @@ std::optional<std::string> validator::find_error(std::string_view payload) {
     valijson::ValidationResults errors;
     try {
         if (parsed.path_bytes <= max_explained_path_bytes && !validate(max_explained_steps, &errors) && errors.numErrors() != 0)
-            return describe_first(errors);
+            return describe(*errors.begin());
     } catch (const std::runtime_error&) {
         // The verdict is known; only the location is not.
     }
