@@ -22,6 +22,11 @@ struct field_run {
     std::string_view bytes;
 };
 
+// Null for a scalar and for a group. It saves most calls of `message_type`, which is not inline.
+const Descriptor* inner_type(const FieldDescriptor& field) {
+    return field.type() == FieldDescriptor::TYPE_MESSAGE ? field.message_type() : nullptr;
+}
+
 // Null for an unknown field and for a group.
 const FieldDescriptor* printed_field(const Descriptor& type, const wire_field& value) {
     const FieldDescriptor* const field = type.FindFieldByNumber(value.number);
@@ -79,7 +84,7 @@ bool is_value_without_kind(const Descriptor* type, std::string_view bytes) {
 // A scalar in a oneof, or one message whose JSON form is not an object, such as a Timestamp.
 bool follows_other_members(const field_run& run) {
     constexpr int struct_value = 5;
-    const Descriptor* const type = run.field->message_type();
+    const Descriptor* const type = inner_type(*run.field);
     if (run.field->is_repeated()) return false;
     if (!type) return run.field->containing_oneof() != nullptr;
     switch (type->well_known_type()) {
@@ -127,7 +132,7 @@ private:
     }
 
     void write_single(const FieldDescriptor& field, const wire_field& value) {
-        if (!field.message_type()) return append_scalar(json_, field, value, style_);
+        if (!inner_type(field)) return append_scalar(json_, field, value, style_);
         ++depth_;
         if (depth_ > 64) throw error("the record is nested deeper than 64 levels");
         write_message(*field.message_type(), value.bytes);
@@ -135,7 +140,7 @@ private:
     }
 
     void write_element(const FieldDescriptor& field, const wire_field& value) {
-        if (is_value_without_kind(field.message_type(), value.bytes)) return;
+        if (is_value_without_kind(inner_type(field), value.bytes)) return;
         begin_item();
         write_single(field, value);
     }
@@ -168,7 +173,7 @@ private:
             return write_repeated(field, runs);
         }
         const wire_field value = wire_reader(runs.back().bytes).read_field();
-        if (is_value_without_kind(field.message_type(), value.bytes)) return;
+        if (is_value_without_kind(inner_type(field), value.bytes)) return;
         begin_member(name);
         write_single(field, value);
     }
@@ -183,14 +188,17 @@ private:
     // The fields are in the order of their declarations, and the late ones in the order of the message.
     void write_declared_members(const Descriptor& type, std::span<field_run> runs) {
         const auto index_of = [](const field_run& run) { return run.field->index(); };
-        const auto boundary = std::stable_partition(runs.begin(), runs.end(), std::not_fn(follows_other_members));
-        const std::span<field_run> early_runs(runs.begin(), boundary);
+        // The stable algorithms allocate, also for the usual message, which is in order already.
+        const auto first_late = std::ranges::find_if(runs, follows_other_members);
+        const auto boundary = std::stable_partition(first_late, runs.end(), std::not_fn(follows_other_members));
+        std::span<field_run> early_runs(runs.begin(), boundary);
         const std::span<field_run> late_runs(boundary, runs.end());
-        std::ranges::stable_sort(early_runs, {}, index_of);
+        if (!std::ranges::is_sorted(early_runs, {}, index_of)) std::ranges::stable_sort(early_runs, {}, index_of);
         for (int index = 0; index < type.field_count(); ++index) {
             const FieldDescriptor& field = *type.field(index);
-            const std::span<field_run> own_runs(std::ranges::lower_bound(early_runs, index, {}, index_of),
-                                                std::ranges::upper_bound(early_runs, index, {}, index_of));
+            const auto own_end = std::ranges::find_if(early_runs, [&](const field_run& run) { return run.field != &field; });
+            const std::span<field_run> own_runs(early_runs.begin(), own_end);
+            early_runs = early_runs.subspan(own_runs.size());
             if (field.is_repeated() || !own_runs.empty())
                 write_member(field, own_runs);
             else

@@ -64,13 +64,18 @@ private:
 
     std::uint64_t read_byte() { return static_cast<unsigned char>(read_bytes(1).front()); }
 
-    std::uint64_t read_fixed(int size) {
+    [[gnu::noinline]] std::uint64_t read_fixed(int size) {
         std::uint64_t bits = 0;
         for (int place = 0; place < size; ++place) bits |= read_byte() << (8 * place);
         return bits;
     }
 
+    // Most tags and lengths have one byte.
     std::uint64_t read_varint() {
+        return !rest_.empty() && static_cast<unsigned char>(rest_.front()) < 0x80 ? read_byte() : read_long_varint();
+    }
+
+    [[gnu::noinline]] std::uint64_t read_long_varint() {
         std::uint64_t bits = 0;
         for (int shift = 0; shift < 64; shift += 7) {
             const std::uint64_t byte = read_byte();
