@@ -157,19 +157,20 @@ look record_decoder::take_records(sdk::batch& batch, const batch_limits& limits,
     if (resumed_at_ == 0 && records_ == 0) check_header();
     const std::uint32_t count = batch.size() - size_before;
     records_ += count;
-    if (!line_key_.empty()) add_lines(batch, count);
+    const std::optional<std::size_t> whole_lines_end = line_key_.empty() ? std::nullopt : add_lines(batch, count);
     if (ends_ != nullptr) convert_ends(ends_->size() - count);
     report_notices();
     if (result.what == found::too_much || is_broken(result.what)) keep_malformed(result);
     const bool has_only_messages = !intake_->took_extra_lines() && (result.what == found::record || result.what == found::more);
-    lines_ = has_only_messages && line_key_.empty() ? lines_ + count : line_of(result.taken) - 1;
+    const bool is_line_each = line_key_.empty() ? has_only_messages : whole_lines_end == result.taken;
+    lines_ = is_line_each ? lines_ + count : line_of(result.taken) - 1;
     text_.drop(result.taken);
     return result;
 }
 
-// To the last `count` messages, whose ends are still indexes into the buffer.
-void record_decoder::add_lines(sdk::batch& batch, std::uint32_t count) const {
-    if (count == 0) return;
+// To the last `count` messages, whose ends are still indexes into the buffer. Returns the last end if each message is one whole line.
+std::optional<std::size_t> record_decoder::add_lines(sdk::batch& batch, std::uint32_t count) const {
+    if (count == 0) return std::nullopt;
     const std::string_view text = unread();
     const char line_end = intake_->line_end();
     const std::span<const std::uint64_t> ends = std::span(*ends_).last(count);
@@ -184,6 +185,7 @@ void record_decoder::add_lines(sdk::batch& batch, std::uint32_t count) const {
         counted = last_byte;
         sdk::added_message(batch, batch.size() - count + index).number(line_key_, static_cast<std::int64_t>(line));
     }
+    return is_line_each ? std::optional<std::size_t>(ends.back()) : std::nullopt;
 }
 
 // The intake has given indexes into the buffer.

@@ -104,7 +104,7 @@ private:
     void set_encoding(const file_start& start);
     look take_records(sdk::batch& batch, const batch_limits& limits, bool ends_record);
     std::uint64_t line_of(std::size_t index) const;
-    void add_lines(sdk::batch& batch, std::uint32_t count) const;
+    std::optional<std::size_t> add_lines(sdk::batch& batch, std::uint32_t count) const;
     void convert_ends(std::size_t first);
     void report_notices();
     void warn(std::string_view text) { log_(sdk::join(subject_, ": ", text), true); }
