@@ -7,6 +7,8 @@
 #include "host/config/surface/retired_names.hpp"
 #include "host/config/surface/shown_options.hpp"
 
+#include <mqb/base/json_scanner.hpp>
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,6 +37,14 @@ const config::property* block_of(const schema& in, const std::string& name) {
     if (dot == std::string::npos || dot + 1 == name.size() || in.find(name)) return nullptr;
     const config::property* block = in.find(std::string_view{name}.substr(0, dot));
     return block && !block->what.is_endpoint && block->what.takes(config::is_object) ? block : nullptr;
+}
+
+// Otherwise the parameter is one element of the list. An encoded bracket can also begin an element, such as an IPv6 address.
+bool is_whole_list(const std::string& raw, const schema& list) {
+    const auto decoded = percent_decoded(raw);
+    if (!decoded || list.items->is_endpoint) return false;
+    if (decoded->starts_with('{')) return list.is_pair_list();
+    return raw.starts_with('[') || (decoded->starts_with('[') && base::scan_json(*decoded));
 }
 
 // The option that names the topic, queue or collection; null if there is none.
@@ -289,9 +299,7 @@ bool uri_reader::add_parameters(const uri_parameters& from, const schema& option
         static const schema anything;
         const schema& unlisted = against.formats ? against : anything;
         const schema& what = field ? field->what : unlisted;
-        // A list of endpoints or texts is written with one parameter for each.
-        const bool is_map = what.is_pair_list() && raw.starts_with('{');
-        const bool is_list = what.items && !is_map && (what.items->is_endpoint || raw.find('[') != 0);
+        const bool is_list = what.items && !is_whole_list(raw, what);
         node_ptr made = value(raw, is_list ? *what.items : what, name, depth);
         if (!made || !put(into, field ? field->name : name, std::move(made), is_list)) return false;
     }

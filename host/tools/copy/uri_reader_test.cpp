@@ -32,6 +32,8 @@ const std::map<std::string, std::string> schemas{
      R"({"type":"object","properties":{"url":{"type":"string","x-mqb-uri":"authority"},"topic":{"type":"string","x-mqb-address":"names"}}})"},
     {"secure",
      R"({"type":"object","properties":{"url":{"type":"string","x-mqb-uri":"driver"},"tls":{"type":"object","properties":{"ca":{"type":"string"},"names":{"type":"array","items":{"type":"string"}}}}}})"},
+    {"pairs",
+     R"({"type":"object","properties":{"all":{"type":"array","items":{"type":"array","items":{"type":"string"},"minItems":2,"maxItems":2}}}})"},
     {"null", R"({"type":["object","null"],"properties":{}, "additionalProperties":false})"},
     {"m:keep",
      R"({"type":"object","properties":{"names":{"type":"array","items":{"type":"string"}},"where":{"x-mqb-endpoint":"publisher"}},"additionalProperties":false})"}};
@@ -124,6 +126,13 @@ TEST_CASE("parameters are texts, JSON, lists or endpoints") {
     CHECK(read("file:a|keep?names=x&names=y&where=file%3Ad%2520e") ==
           "{file: {path: a}, steps: [{keep: {names: [x, y], where: {file: {path: d e}}}}]}");
     CHECK(read("file:a|keep") == "{file: {path: a}, steps: [{keep: null}]}");
+}
+
+TEST_CASE("a list in JSON is the same when it is percent-encoded") {
+    CHECK(read("null:|keep?names=%5B%22a%22%2C%22b%22%5D") == read(R"(null:|keep?names=["a","b"])"));
+    CHECK(read("pairs:?all=%5B%5B%22a%22%2C%22b%22%5D%5D") == "{pairs: {all: [[a, b]]}}");
+    CHECK(read("pairs:?all=%7B%22a%22%3A%22b%22%7D") == "{pairs: {all: {a: b}}}");
+    CHECK(read("null:|keep?names=%5B::1%5D:80") == read(R"(null:|keep?names=["[::1]:80"])"));
 }
 
 TEST_CASE("U26: a path after an authority selects the destination") {
