@@ -8,6 +8,7 @@
 #include "host/config/surface/shown_options.hpp"
 
 #include <mqb/base/json_scanner.hpp>
+#include <mqb/base/text.hpp>
 
 #include <fmt/format.h>
 
@@ -39,12 +40,14 @@ const config::property* block_of(const schema& in, const std::string& name) {
     return block && !block->what.is_endpoint && block->what.takes(config::is_object) ? block : nullptr;
 }
 
-// Otherwise the parameter is one element of the list. An encoded bracket can also begin an element, such as an IPv6 address.
+// Otherwise the parameter is one element of the list. An encoded bracket can also begin an element, such as an IPv6 address or a pair.
 bool is_whole_list(const std::string& raw, const schema& list) {
     const auto decoded = percent_decoded(raw);
     if (!decoded || list.items->is_endpoint) return false;
     if (decoded->starts_with('{')) return list.is_pair_list();
-    return raw.starts_with('[') || (decoded->starts_with('[') && base::scan_json(*decoded));
+    if (raw.starts_with('[')) return true;
+    if (!decoded->starts_with('[') || !base::scan_json(*decoded)) return false;
+    return !list.is_pair_list() || !base::trim(std::string_view{*decoded}.substr(1)).starts_with('"');
 }
 
 // The option that names the topic, queue or collection; null if there is none.

@@ -151,6 +151,18 @@ class Validation(Case):
                 self.assertEqual(self.drain([line, "[[]]"], {"json_schema": {"schema": schema}}), ["[[]]"])
                 self.assertIn(reason, self.errors[0])
 
+    def test_references_that_multiply_the_work_on_a_large_member_are_bounded(self):
+        for keyword, depth, element, rows, reason in (
+            ("allOf", 12, "integer", 16_000, "needs too many steps"),
+            ("anyOf", 9, "string", 50, "too large to locate"),
+        ):
+            with self.subTest(keyword):
+                levels = {str(level): {keyword: [{"$ref": f"#/$defs/{level + 1}"}] * 2} for level in range(depth)}
+                levels[str(depth)] = {"properties": {"rows": {"prefixItems": [{"type": element}] * 50}}}
+                schema = {"$defs": levels, "$ref": "#/$defs/0"}
+                self.assertEqual(self.drain([json.dumps({"rows": [0] * rows})], {"json_schema": {"schema": schema}}), [])
+                self.assertIn(reason, self.errors[0])
+
     def test_check_refuses_what_cannot_be_enforced(self):
         for schema, reason in (
             ({"$ref": "other.json#/a"}, "#/$ref: refers to another document, which is never fetched"),

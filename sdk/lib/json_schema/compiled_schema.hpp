@@ -29,9 +29,6 @@ struct target {
     }
 };
 
-// Validates `value`, which is `at` or its member `key`. Throws std::runtime_error at a limit.
-[[nodiscard]] bool matches(const valijson::Schema& schema, const target& at, const adapter& value, const std::string* key = nullptr);
-
 // A keyword that the plugin evaluates itself.
 using keyword_check = std::function<bool(const target&)>;
 
@@ -44,12 +41,17 @@ struct compiled_schema {
     std::uint64_t steps_left = 0;
     std::size_t depth = 0;
 
-    // Like `matches`. `levels` is how deep the caller is in its own unit.
+    // These validate `value`, which is `at` or its member `key`, and throw std::runtime_error at a limit.
+    // `levels` is how deep the caller is in its own unit.
     bool run(std::size_t unit, std::size_t levels, const target& at, const adapter& value);
+    bool run_member(const valijson::Schema& schema, const target& at, const std::string& key, const adapter& value);
     void spend(std::uint64_t steps) {
         if (steps > steps_left) throw std::runtime_error("needs too many steps to validate against this schema");
         steps_left -= steps;
     }
+
+private:
+    bool matches(const valijson::Schema& schema, const target& at, const adapter& value, const std::string* key);
 };
 
 // Throws std::runtime_error with the JSON pointer of a keyword that is malformed or not supported.

@@ -12,7 +12,7 @@ using json = nlohmann::json;
 
 struct document {
     json root;
-    // The total size of the paths of all values. Valijson copies the path for each value that it visits.
+    // The total size of the paths of all values. Valijson copies the path for each element of an array, and for each error.
     std::uint64_t path_bytes = 0;
 };
 

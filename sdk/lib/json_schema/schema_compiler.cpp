@@ -52,6 +52,7 @@ private:
 
 // The keywords `properties`, `patternProperties` and `additionalProperties` of one schema.
 struct member_schemas {
+    compiled_schema* all = nullptr;
     std::unordered_map<std::string, const valijson::Schema*> named;
     std::vector<std::pair<std::shared_ptr<const re2::RE2>, const valijson::Schema*>> matched;
     const valijson::Schema* others = nullptr;
@@ -64,13 +65,13 @@ struct member_schemas {
     [[nodiscard]] bool accepts(const target& object, const std::string& name, const adapter& member) const {
         const auto own = named.find(name);
         bool is_covered = own != named.end();
-        if (is_covered && !matches(*own->second, object, member, &name)) return false;
+        if (is_covered && !all->run_member(*own->second, object, name, member)) return false;
         for (const auto& [pattern, schema] : matched) {
             if (!re2::RE2::PartialMatch(name, *pattern)) continue;
-            if (!matches(*schema, object, member, &name)) return false;
+            if (!all->run_member(*schema, object, name, member)) return false;
             is_covered = true;
         }
-        return is_covered || others == nullptr || matches(*others, object, member, &name);
+        return is_covered || others == nullptr || all->run_member(*others, object, name, member);
     }
 };
 
@@ -298,6 +299,7 @@ private:
     // Valijson would match the names with std::regex, and copy the path twice for each member, even for one without a schema.
     void add_properties(rewriting& r) {
         member_schemas members;
+        members.all = &to_;
         if (r.from.contains("properties"))
             for (const auto& one : object_at(r.at / "properties").items())
                 members.named.emplace(one.key(), member_schema(r.at / "properties" / one.key(), r.in.child(true)));

@@ -66,15 +66,22 @@ std::string describe(const validation_error& error) {
     return "failed at " + path_text(error.context) + ": " + error_text(error.description);
 }
 
+std::uint64_t steps_for(const adapter& value) {
+    if (value.isArray()) return value.getArraySize();
+    if (value.isObject()) return value.getObjectSize();
+    return value.isString() ? value.getString().size() / 16 : 0;
+}
+
 }  // namespace
 
-bool matches(const valijson::Schema& schema, const target& at, const adapter& value, const std::string* key) {
+bool compiled_schema::matches(const valijson::Schema& schema, const target& at, const adapter& value, const std::string* key) {
     // Every value comes from this adapter; the library's callbacks pass only its base class.
     const auto& concrete = static_cast<const valijson::adapters::NlohmannJsonAdapter&>(value);
     if (at.errors == nullptr) return valijson::Validator{}.validate(schema, concrete, nullptr);
     valijson::ValidationResults errors;
     if (valijson::Validator{}.validate(schema, concrete, &errors)) return true;
     if (errors.numErrors() == 0) return false;
+    spend(errors.numErrors() - 1);
     const validation_error& error = reported_error(errors);
     std::vector<std::string> path = at.path;
     if (key) path.push_back('[' + *key + ']');
@@ -84,14 +91,17 @@ bool matches(const valijson::Schema& schema, const target& at, const adapter& va
 }
 
 bool compiled_schema::run(std::size_t unit, std::size_t levels, const target& at, const adapter& value) {
-    spend(1 + (value.isArray()    ? value.getArraySize()
-               : value.isObject() ? value.getObjectSize()
-               : value.isString() ? value.getString().size() / 16
-                                  : 0));
+    spend(1 + steps_for(value));
     if ((depth += levels) > max_schema_depth) throw std::runtime_error("is nested too deeply to validate against this recursive schema");
-    const bool is_valid = matches(units[unit], at, value);
+    const bool is_valid = matches(units[unit], at, value, nullptr);
     depth -= levels;
     return is_valid;
+}
+
+// It costs less than a reference, because each of many alternatives may look at the same large member.
+bool compiled_schema::run_member(const valijson::Schema& schema, const target& at, const std::string& key, const adapter& value) {
+    spend(steps_for(value) / 16);
+    return matches(schema, at, value, &key);
 }
 
 validator::validator(const json& schema, bool decoded_content) {
