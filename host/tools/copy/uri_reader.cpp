@@ -46,8 +46,10 @@ bool is_whole_list(const std::string& raw, const schema& list) {
     if (!decoded || list.items->is_endpoint) return false;
     if (decoded->starts_with('{')) return list.is_pair_list();
     if (raw.starts_with('[')) return true;
-    if (!decoded->starts_with('[') || !base::scan_json(*decoded)) return false;
-    return !list.is_pair_list() || !base::trim(std::string_view{*decoded}.substr(1)).starts_with('"');
+    if (!decoded->starts_with('[')) return false;
+    const bool begins_with_string = base::trim(std::string_view{*decoded}.substr(1)).starts_with('"');
+    if (list.is_pair_list()) return !begins_with_string;
+    return begins_with_string || base::scan_json(*decoded);
 }
 
 // The option that names the topic, queue or collection; null if there is none.

@@ -132,6 +132,7 @@ TEST_CASE("a list in JSON is the same when it is percent-encoded") {
     CHECK(read("null:|keep?names=%5B%22a%22%2C%22b%22%5D") == read(R"(null:|keep?names=["a","b"])"));
     CHECK(read("pairs:?all=%5B%5B%22a%22%2C%22b%22%5D%5D") == "{pairs: {all: [[a, b]]}}");
     CHECK(read("pairs:?all=%5B%22a%22,%22b%22%5D&all=%5B%22c%22,%22d%22%5D") == "{pairs: {all: [[a, b], [c, d]]}}");
+    CHECK(read("null:|keep?names=%5B%22a%22%2C+%22b%22%5D").starts_with("SOURCE: parameter \"names\" is not valid JSON"));
     CHECK(read("pairs:?all=%7B%22a%22%3A%22b%22%7D") == "{pairs: {all: {a: b}}}");
     CHECK(read("null:|keep?names=%5B::1%5D:80") == read(R"(null:|keep?names=["[::1]:80"])"));
 }
