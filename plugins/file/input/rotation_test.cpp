@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <ctime>
+#include <optional>
 #include <thread>
 
 #include "matched_test.hpp"
@@ -22,12 +24,41 @@ bool is_rotated_name(const std::string& name, const std::string& original) {
     return std::ranges::any_of(originals_of(name), is_it);
 }
 
+void set_changed(const std::string& path, long changed) {
+    const timespec times[2]{{changed, 0}, {changed, 0}};
+    REQUIRE(::utimensat(AT_FDCWD, path.c_str(), times, 0) == 0);
+}
+
 // Its one line is its name.
 void write_at(const scratch& dir, const std::string& name, long changed) {
     write_file(dir / name.c_str(), name + '\n');
-    const timespec times[2]{{changed, 0}, {changed, 0}};
-    REQUIRE(::utimensat(AT_FDCWD, (dir / name.c_str()).c_str(), times, 0) == 0);
+    set_changed(dir / name.c_str(), changed);
 }
+
+// app.log, which is copied to a numbered or dated name and truncated. It gets one line in the same tick.
+struct copied_log {
+    explicit copied_log(bool has_dates) : is_dated(has_dates) { write(); }
+
+    void rotate() {
+        const auto numbered = [this](std::size_t number) { return dir / "app.log." + std::to_string(number); };
+        for (std::size_t number = lines.size() - 1; number > 0 && !is_dated; --number)
+            std::filesystem::rename(numbered(number), numbered(number + 1));
+        const std::string copy = is_dated ? dir / "app.log-" + std::to_string(20'260'100 + lines.size()) : numbered(1);
+        std::filesystem::copy_file(dir / "app.log", copy);
+        set_changed(copy, ++time);
+        write();
+    }
+    void write() {
+        lines.push_back(std::to_string(lines.size()) + std::string(100, 'x'));
+        write_file(dir / "app.log", lines.back() + '\n');
+        set_changed(dir / "app.log", time);
+    }
+
+    scratch dir;
+    bool is_dated;
+    long time = std::time(nullptr) + 10;  // later than the births of the files
+    texts lines;
+};
 
 // What an input that has read app.log gives once that has the name `rotated`, and "gap" for each gap.
 texts after_rotation(const std::string& rotated, const std::vector<std::pair<std::string, long>>& later_files) {
@@ -88,6 +119,29 @@ TEST_CASE("a rotation that the first listing has missed is read before the later
         CHECK_MESSAGE(given == (texts{"app.log.2", "app.log.1"}), "at the read ", moment);
     }
     CHECK(complete_runs > 0);
+}
+
+TEST_CASE("copies keep their order when the log is truncated between its listing and its inspection, and again later") {
+    constexpr std::size_t moments = 8;
+    for (const bool is_dated : {false, true}) {
+        for (std::size_t moment = 0; moment < moments * moments; ++moment) {
+            copied_log log(is_dated);
+            texts given = reader(log.dir, group, true, "app.log").all();
+            log.rotate();
+            {
+                std::optional<pread_under_test> second;
+                const pread_under_test first(moment / moments, [&] {
+                    log.rotate();
+                    second.emplace(moment % moments, [&] { log.rotate(); });
+                });
+                reader input(log.dir, group, false, "app.log");
+                given.append_range(input.all());
+            }
+            log.rotate();
+            given.append_range(reader(log.dir, group, true, "app.log").all());
+            CHECK_MESSAGE(given == log.lines, "dated: ", is_dated, ", at the reads ", moment / moments, " and ", moment % moments);
+        }
+    }
 }
 
 TEST_CASE("numbers that rise and dates follow one another in their order") {

@@ -136,6 +136,7 @@ void reconciliation::adopt_if_shorter_copy(candidate& unknown) {
 void reconciliation::adopt(tracked_file& entry, candidate& copy, probed_file& opened, std::optional<std::uint64_t> text_end) {
     const listed_file& file = *copy.file;
     const bool is_newly_packed = copy.is_packed && !entry.is_packed;
+    const bool was_truncated_unread = entry.state == file_state::overwritten && entry.path == entry.origin && entry.read.position == 0;
     if (text_end && !entry.is_packed && entry.size > std::max(*text_end, entry.read_size.value_or(entry.read.position)) &&
         entry.role == file_role::followed && entry.end != end_state::reported)
         state_.cut_copies.push_back(entry.origin);
@@ -162,9 +163,21 @@ void reconciliation::adopt(tracked_file& entry, candidate& copy, probed_file& op
     entry.unchanged_since = now_.steady;
     entry.is_verified = true;
     entry.placed_in = state_.listings;
+    if (was_truncated_unread) take_rank_of_copy(entry, copy);
     account_for_blanks(entry);
     if (copy.blank != nullptr) obsolete_.push_back(copy.blank->number);
     copy.status = candidate::decided;
+}
+
+// A log that is truncated after its listing is begun with its new content, before the copy of the previous content is found.
+// If it is truncated again by then, only the copies show the order.
+void reconciliation::take_rank_of_copy(tracked_file& entry, const candidate& copy) {
+    if (copy.blank != nullptr) {
+        entry.rank = copy.blank->rank;
+        return;
+    }
+    table_.rank_last(entry);
+    rank_successors_last(entry);
 }
 
 }  // namespace mqb::file

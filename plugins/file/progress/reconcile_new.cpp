@@ -219,13 +219,17 @@ tracked_file& reconciliation::enter(candidate& unknown, const std::string& origi
     table_.touch(entry);
     living_[entry.path] = &entry;
     by_origin_[origin].push_back(&entry);
-    std::vector<tracked_file*> later = later_rotations(entry, entries_of(origin));
-    if (tracked_file* const current = living_at(origin); current != nullptr && current != &entry) later.push_back(current);
+    rank_successors_last(entry);
+    return entry;
+}
+
+void reconciliation::rank_successors_last(const tracked_file& entry) {
+    std::vector<tracked_file*> later = later_rotations(entry, entries_of(entry.origin));
+    if (tracked_file* const current = living_at(entry.origin); current != nullptr && current != &entry) later.push_back(current);
     for (tracked_file* const other : later) {
         table_.rank_last(*other);
         table_.touch(*other);
     }
-    return entry;
 }
 
 void reconciliation::begin(candidate& unknown, const std::string& origin) {

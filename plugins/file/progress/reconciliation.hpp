@@ -83,6 +83,7 @@ private:
     likeness is_copy_of_replacement(const candidate& unknown, probed_file& file, const tracked_file& entry);
     void adopt_if_shorter_copy(candidate& unknown);
     void adopt(tracked_file& entry, candidate& copy, probed_file& opened, std::optional<std::uint64_t> text_end);
+    void take_rank_of_copy(tracked_file& entry, const candidate& copy);
 
     [[nodiscard]] candidate* twin_of(const candidate& packed) const;
     void admit(candidate& unknown);
@@ -94,6 +95,7 @@ private:
     bool is_intact(const tracked_file& entry);
     bool is_old_copy(const listed_file& copy, const tracked_file& original);
     tracked_file& enter(candidate& unknown, const std::string& origin);
+    void rank_successors_last(const tracked_file& entry);
     void begin(candidate& unknown, const std::string& origin);
     void ignore(candidate& unknown, const std::string& origin, bool may_be_truncated_copy);
     void account_for_blanks(const tracked_file& found);
