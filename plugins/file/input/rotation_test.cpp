@@ -144,6 +144,15 @@ TEST_CASE("copies keep their order when the log is truncated between its listing
     }
 }
 
+TEST_CASE("a log with nothing acknowledged precedes its successor, even if its copy has the later time") {
+    copied_log log(false);
+    CHECK(reader(log.dir, group, false, "app.log").receive(1) == MQB_OK);
+    log.rotate();
+    log.rotate();
+    set_changed(log.dir / "app.log.2", log.time + 1);
+    CHECK(reader(log.dir, group, true, "app.log").all() == log.lines);
+}
+
 TEST_CASE("numbers that rise and dates follow one another in their order") {
     CHECK(after_rotation("app.1.log", {{"app.3.log", 1003}, {"app.2.log", 1002}}) == texts{"app.2.log", "app.3.log"});
     CHECK(after_rotation("app.log-20260101", {{"app.log-20260103", 1006}, {"app.log-20260102", 1006}}) ==

@@ -308,7 +308,6 @@ void file_tracker::note_overwritten(std::uint64_t number, std::int64_t changed) 
     give_up(*entry);
     entry->written = changed;
     entry->state = file_state::overwritten;
-    entry->is_confirmed = false;
     entry->placed_in = state_.listings;
     state_.wants_search = true;
     state_.table.touch(*entry);

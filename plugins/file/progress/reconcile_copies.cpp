@@ -136,7 +136,8 @@ void reconciliation::adopt_if_shorter_copy(candidate& unknown) {
 void reconciliation::adopt(tracked_file& entry, candidate& copy, probed_file& opened, std::optional<std::uint64_t> text_end) {
     const listed_file& file = *copy.file;
     const bool is_newly_packed = copy.is_packed && !entry.is_packed;
-    const bool was_truncated_unread = entry.state == file_state::overwritten && entry.path == entry.origin && entry.read.position == 0;
+    const bool may_lack_predecessor =
+        entry.state == file_state::overwritten && entry.path == entry.origin && !entry.is_confirmed && entry.read.position == 0;
     if (text_end && !entry.is_packed && entry.size > std::max(*text_end, entry.read_size.value_or(entry.read.position)) &&
         entry.role == file_role::followed && entry.end != end_state::reported)
         state_.cut_copies.push_back(entry.origin);
@@ -163,17 +164,17 @@ void reconciliation::adopt(tracked_file& entry, candidate& copy, probed_file& op
     entry.unchanged_since = now_.steady;
     entry.is_verified = true;
     entry.placed_in = state_.listings;
-    if (was_truncated_unread) take_rank_of_copy(entry, copy);
+    if (may_lack_predecessor) take_rank_of_copy(entry, copy);
     account_for_blanks(entry);
     if (copy.blank != nullptr) obsolete_.push_back(copy.blank->number);
     copy.status = candidate::decided;
 }
 
-// A log that is truncated after its listing is begun with its new content, before the copy of the previous content is found.
-// If it is truncated again by then, only the copies show the order.
+// If a log is truncated between its listing and its inspection, its new content gets an entry before the copy of the old content does.
+// If it is truncated again before the next listing, only the copies show the order.
 void reconciliation::take_rank_of_copy(tracked_file& entry, const candidate& copy) {
     if (copy.blank != nullptr) {
-        entry.rank = copy.blank->rank;
+        if (copy.blank->origin == entry.origin) entry.rank = copy.blank->rank;
         return;
     }
     table_.rank_last(entry);

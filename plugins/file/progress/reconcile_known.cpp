@@ -160,7 +160,8 @@ void reconciliation::lose(tracked_file& entry, file_state state) {
         return table_.erase(entry.number);
     if (entry.state != file_state::detached) entry.placed_in = state_.listings;
     entry.state = state;
-    entry.is_confirmed = entry.is_verified = entry.was_sought = false;
+    entry.is_verified = entry.was_sought = false;
+    if (state != file_state::overwritten) entry.is_confirmed = false;
     if (entry.is_saved || rules_.follows_rotation()) table_.touch(entry);
 }
 
