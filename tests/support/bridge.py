@@ -159,11 +159,20 @@ class Running:
         self.process.stderr.close()
         self._selector.close()
 
+    def report(self):
+        """Its state and the end of its log, for a test that has failed."""
+        if not self.process.stderr.closed:
+            self._read(time.monotonic())
+        state = "still runs" if self.process.poll() is None else f"ended with {self.process.returncode}"
+        return f"A host {state}:\n{self.text[-2000:]}"
+
     def ledgers(self):
         return json.loads(self.summary_file.read_text())["routes"]
 
 
 class Case(unittest.TestCase):
+    launched = ()
+
     def setUp(self):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="mqb-e2e-"))
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
@@ -180,6 +189,7 @@ class Case(unittest.TestCase):
     def start(self, *arguments):
         running = Running(self.folder, arguments)
         self.addCleanup(running.close)
+        self.launched += (running,)
         return running
 
     def bridge(self, *arguments):
@@ -204,7 +214,8 @@ class Case(unittest.TestCase):
         began = time.monotonic()
         while not holds():
             waited = time.monotonic() - began
-            self.assertLess(waited, PATIENCE, f"nothing in {PATIENCE} s")
+            if waited >= PATIENCE:
+                self.fail("\n".join([f"nothing in {PATIENCE} s", *(running.report() for running in self.launched[-3:])]))
             time.sleep(min(max(0.01, waited / 10), 0.1))  # asking often starts a process, which takes time from other tests
 
     def assert_ended(self, run, failure=0):
