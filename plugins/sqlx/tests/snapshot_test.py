@@ -170,7 +170,7 @@ class Snapshots:
         self.create("", 5000, row="({0}, -{0})")
         self.interrupt(self.source(""), 200)
         self.sql(f"ALTER TABLE {{t}} DROP {self.primary_key}, ADD PRIMARY KEY (v)")
-        self.finish(self.source(""))
+        self.finish(self.source("", on_schema_change="warn"))  # otherwise a changed key stops the route
         self.assertEqual(set(self.ids()), set(range(5000)))
 
     def test_a_lost_record_and_a_truncate_skip_no_rows(self):
