@@ -124,9 +124,9 @@ class Cell(bridge.Case):
                 self.host.end()
         return self.host.process.stderr.closed
 
-    def command(self, *words):
+    def command(self, *words, code=0):
         result = self.bridge(*words)
-        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertEqual(result.returncode, code, result.stderr)
         return result.stdout
 
     def pause(self):

@@ -17,10 +17,11 @@ EXPIRY_KEYS = {
     "nats": ("Nats-TTL",),
 }
 REFUSES = {"file": {"path": "refused", "format": "envelope_text", "max_message_bytes": 10}}
+NOT_ALL_ARRIVED = 3  # the exit code
 
 
-def run_to_end(cell, route, *command):
-    cell.command(*command, cell.write("letters.json", promise.route_file({"letters": route})), "--state-dir", "letters")
+def run_to_end(cell, route, *command, code=0):
+    cell.command(*command, cell.write("letters.json", promise.route_file({"letters": route})), "--state-dir", "letters", code=code)
 
 
 def time_in(hours):
@@ -44,7 +45,7 @@ def dead_letter_expiry(cell):
     ways = [{"dead_letters": {"endpoint": output}}, {"output": REFUSES | {"steps": [{"dlq": {"endpoint": output}}]}}, {}]
     for number, way in enumerate(ways):
         append_lines(cell.source.path, [json.dumps({"message_id": number + 1, "payload": verdict.payload_of(number), "metadata": rules})])
-        run_to_end(cell, failing | way, "run", "--drain")
+        run_to_end(cell, failing | way, "run", "--drain", code=NOT_ALL_ARRIVED)
     run_to_end(cell, failing | {"output": output}, "dlq", "replay")
     cell.wait("the dead letters", lambda: len(arrivals.read()) == len(ways))
     for envelope in arrivals.envelopes():

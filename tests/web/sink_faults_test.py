@@ -317,8 +317,10 @@ class HttpBulk(ItemFaults, web.Case):
 
 
 class Elasticsearch(ItemFaults, web.Case):
+    """With one request at a time. By default, only each document keeps its order, which e2e.search_overlap tests."""
+
     def output(self, url, **options):
-        return {"elasticsearch": {"url": url, "index": "orders", "key": "id"} | options}
+        return {"elasticsearch": {"url": url, "index": "orders", "key": "id", "concurrency": 1} | options}
 
 
 class ClickHouse(BulkFaults, web.Case):

@@ -62,7 +62,7 @@ class Rabbit(Endpoint):
     def fail_one(self, number):
         other = self.name + "-full"
         self.channel().queue_declare(other, durable=True, arguments={"x-max-length": 0, "x-overflow": "reject-publish"})
-        self.divert(number, "queue", other)
+        self.divert(number, "queue", other, create=False)  # the other queue has its own type
 
     def recreate(self):
         self.channel().queue_delete(self.name)
@@ -156,3 +156,9 @@ class Subscriber(Rabbit):
 
     def input(self):
         return self.server.input(self.name, resume=False, **self.login())
+
+    def write(self, payloads):
+        """RabbitMQ refuses a message while it deletes the queue of a subscriber that has left."""
+        for payload in payloads:
+            with contextlib.suppress(pika.exceptions.NackError):
+                super().write([payload])
