@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import random
+import re
 
 import bridge
 
@@ -19,6 +20,7 @@ BYTES = (*(part.encode() for part in PARTS), b"\xff", b"\xff\xfe", b"\x1f\x8b\x0
 DIVIDED = "the payload contains the delimiter"
 EMPTY = "the payload is an empty line"
 FIRST = "the first record of a file starts with"
+AMBIGUOUS_HEADER = r"error (\w+): failed: .* the CSV header can be line 1 or"
 CSV_REFUSALS = ("the row equals the header, also in its quotes", "would be read as Excel's separator line", "contains NUL")
 
 
@@ -61,9 +63,14 @@ class RoundTrip(bridge.Case):
         path = self.write("routes.json", json.dumps({"routes": routes}))
         running = self.start("run", "--drain", path)
         running.end()
-        self.assertEqual(
-            {name: ledger["state"] for name, ledger in running.ledgers().items()}, dict.fromkeys(routes, "completed"), running.text
-        )
+        states = {name: ledger["state"] for name, ledger in running.ledgers().items()}
+        for name in re.findall(AMBIGUOUS_HEADER, running.text):
+            # Only an input that has to detect the separator may ask. It then gets the option that its error names.
+            options = routes[name]["input"]["file"]
+            self.assertEqual(options["csv"].keys() & {"separator", "skip_rows"}, set(), running.text)
+            self.drain({name: routes[name] | {"input": {"file": options | {"csv": options["csv"] | {"skip_rows": 0}}}}})
+            states[name] = "completed"
+        self.assertEqual(states, dict.fromkeys(routes, "completed"), running.text)
         return running
 
     def check(self, files, options, refusals=(), decode=lambda payload: payload, reading=None):
