@@ -24,7 +24,7 @@ def require_mirror(cell, *types):
 
 
 def target_restored(cell):
-    """The source delivers what the backup lacks again. A replication slot cannot, so its route stops before it writes."""
+    """The source delivers what the backup lacks again. A replication slot cannot, so the mirror repairs its table."""
     name = require_mirror(cell, "kafka", "mysql_cdc", "postgres_cdc")
     cell.run_route()
     cell.transfer(20)
@@ -35,9 +35,9 @@ def target_restored(cell):
         verify_once(cell)
         return
     cell.send(20)
-    cell.assertEqual(cell.host.end(), 1, "the exit code")
-    cell.assertRegex(cell.host.text, "after position .* up to .*accept_loss_until")
-    cell.assertCountEqual(cell.arrived(), range(20))
+    cell.assertTrue(cell.host.wait_for("was repaired: it had 40 missing, 0 extra and 0 different rows"), cell.host.text)
+    cell.wait("the new rows", lambda: not cell.missing())
+    cell.assertCountEqual(cell.arrived(), range(80))
 
 
 def source_failover(cell):
