@@ -86,7 +86,7 @@ class Bucket(Endpoint):
 
 class Whole(Bucket):
     input_row = 'object_store: {url: "s3://b", format: whole, delete: true}'
-    output_row = 'object_store: {url: "s3://b", format: whole, object_name: a}'
+    output_row = 'object_store: {url: "s3://b", format: whole, object_name: "${gen:uuid}"}'
     is_main = False
     grow = Endpoint.grow
 
