@@ -11,6 +11,8 @@ import databases
 from aws_stub import Stub
 from routes import LONG, Case, file, numbers, route
 
+INDEX = "_mqbridge/"
+
 
 def forward(call, server):
     """Returns the body and the status. The Host header is kept, because it is signed."""
@@ -24,15 +26,17 @@ def forward(call, server):
 
 
 class LateUploads(Case):
-    @unittest.skipUnless(LONG, "runs in ./dev ci long")
-    def test_an_upload_that_completes_after_its_failure_repeats_nothing(self):
+    def complete_upload_late(self, is_of_index):
         server, delayed = self.enterContext(databases.Minio()), []
 
         def script(call):
-            if call.command == "PUT" and is_down:
+            if call.command == "PUT" and is_down and (INDEX in call.path) == is_of_index:
                 delayed.append(front.seen[-1])
                 return call.reply("", 504)
             return call.reply(*forward(call, server))
+
+        def stored():
+            return b"".join(content for key, content in server.objects(self.name).items() if INDEX not in key).decode().split()
 
         front, is_down = self.enterContext(Stub(script)), True
         target = server.output(self.name, format="lines", name_by="source_position", endpoint_url=front.url, rolling={"every": "1s"})
@@ -42,10 +46,18 @@ class LateUploads(Case):
         self.append(numbers(3, 3))
         self.assertTrue(running.wait_for("504"))
         is_down = False
-        self.until(lambda: b"5" in b"".join(server.objects(self.name).values()))
+        self.until(lambda: "5" in stored())
         self.stop(running)
         self.assertEqual(forward(delayed[0], server)[1], 200)
-        self.assertEqual(b"".join(server.objects(self.name).values()).decode().split(), numbers(6))
+        self.assertEqual(stored(), numbers(6))
+
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
+    def test_an_upload_that_completes_after_its_failure_repeats_nothing(self):
+        self.complete_upload_late(is_of_index=False)
+
+    @unittest.skipUnless(LONG, "runs in ./dev ci long")
+    def test_an_index_entry_that_completes_after_its_failure_repeats_nothing(self):
+        self.complete_upload_late(is_of_index=True)
 
     def test_a_late_upload_of_an_earlier_run_is_reported(self):
         store, source = self.folder / "store", file("in")
