@@ -70,8 +70,12 @@ bool findings::has_retired_names(std::string_view file) const noexcept {
 }
 
 void findings::append_to_retired(std::string_view file, std::string_view text) {
-    for (finding& f : all_)
-        if (f.code == finding_code::retired_name && f.file == file) f.text += text;
+    for (finding& f : all_) {
+        if (f.code != finding_code::retired_name || f.file != file) continue;
+        // A clause that introduces the lines below it stays last.
+        const std::size_t last_clause = f.text.ends_with(':') ? f.text.rfind("; ") : std::string::npos;
+        f.text.insert(std::min(last_clause, f.text.size()), text);
+    }
 }
 
 bool findings::repeat_error(position at, std::string_view path) {

@@ -106,6 +106,10 @@ class Selection(DialectCase):
         )
         self.assertNotIn("import", self.on_text(text % ", max_deliveries: 3", "check", code=2).stderr)
 
+    def test_the_advice_to_import_does_not_part_a_fix_from_its_line(self):
+        text = "routes: {r: {input: {file: {path: in, format: text}}, output: {file: {path: out.jsonl}}}}"
+        self.assertRegex(self.on_text(text, "check", code=2).stderr, r"mqbridge import r.yaml; replace line 1 with:\nroutes:")
+
     def test_the_dialect_has_no_option_of_mqbridge(self):
         for text in (f"r: {{{ENDS}, steps: []}}", "state_dir: s\n" + MARKED, MARKED.replace("raw", "lines")):
             self.assertIn("mqbridge import FILE", self.on_text(text, "check", code=2).stderr)
