@@ -67,8 +67,9 @@ class RoundTrip(bridge.Case):
         for name in re.findall(AMBIGUOUS_HEADER, running.text):
             # Only an input that has to detect the separator may ask. It then gets the option that its error names.
             options = routes[name]["input"]["file"]
-            self.assertEqual(options["csv"].keys() & {"separator", "skip_rows"}, set(), running.text)
-            self.drain({name: routes[name] | {"input": {"file": options | {"csv": options["csv"] | {"skip_rows": 0}}}}})
+            csv = options.get("csv", {})
+            self.assertEqual(csv.keys() & {"separator", "skip_rows"}, set(), running.text)
+            self.drain({name: routes[name] | {"input": {"file": options | {"csv": csv | {"skip_rows": 0}}}}})
             states[name] = "completed"
         self.assertEqual(states, dict.fromkeys(routes, "completed"), running.text)
         return running

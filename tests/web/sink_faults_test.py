@@ -149,6 +149,10 @@ class BulkFaults(Faults):
     """For outputs that keep order and read the response."""
 
     headers = "headers"
+    in_order = ()  # the options with which the output keeps the order of all messages
+
+    def ordered_output(self, url, **options):
+        return self.output(url, **dict(self.in_order), **options)
 
     def test_a_missing_or_unavailable_target_blames_no_message(self):
         self.deliver(self.output(self.serve([refusal(404), refusal(403), refusal(503)])), max_deliveries=1)
@@ -163,7 +167,7 @@ class BulkFaults(Faults):
 
     def test_later_batches_do_not_overtake_a_retry(self):
         url = self.serve([self.accept, refusal(500), self.accept, refusal(413), refusal(429), self.accept, disconnect])
-        self.send(documents(BACKLOG), self.output(url), batch_size=2, concurrency=4)
+        self.send(documents(BACKLOG), self.ordered_output(url), batch_size=2, concurrency=4)
         self.assertEqual(self.stored, BACKLOG)
 
     def send_combined(self, faults):
@@ -172,14 +176,14 @@ class BulkFaults(Faults):
         def script(request, ids):
             return faults.pop(0)(request, ids) if faults and len(ids) > 4 else self.accept(request, ids)
 
-        self.send(documents(BACKLOG), self.output(self.serve(itertools.repeat(script))), batch_size=2, send_window=8)
+        self.send(documents(BACKLOG), self.ordered_output(self.serve(itertools.repeat(script))), batch_size=2, send_window=8)
         self.assertEqual((self.stored, faults), (BACKLOG, []))
 
     def test_combined_batches_keep_their_order_through_failures(self):
         self.send_combined([self.accept, refusal(413), refusal(500), disconnect, refusal(429)])
 
     def test_a_rejection_does_not_spread_to_combined_batches(self):
-        output = self.output(self.serve(itertools.repeat(self.refuse_document(410, 100))), reject_statuses=[410])
+        output = self.ordered_output(self.serve(itertools.repeat(self.refuse_document(410, 100))), reject_statuses=[410])
         running = self.host("--drain", r=route(self.append(documents(BACKLOG)), output, batch_size=2))
         running.end()
         self.assertEqual((self.stored, len(self.dead_letters(running))), (BACKLOG[:100] + BACKLOG[102:], 2))
@@ -193,7 +197,7 @@ class BulkFaults(Faults):
             held.extend(ids)
             return request.hang()
 
-        output = self.output(self.serve(itertools.repeat(hold_once)))
+        output = self.ordered_output(self.serve(itertools.repeat(hold_once)))
         running = self.host(r=route(self.append(documents(BACKLOG), "sent"), output, batch_size=2, shutdown_timeout="200ms"))
         self.until(lambda: held)
         running.process.terminate()
@@ -317,10 +321,10 @@ class HttpBulk(ItemFaults, web.Case):
 
 
 class Elasticsearch(ItemFaults, web.Case):
-    """With one request at a time. By default, only each document keeps its order, which e2e.search_overlap tests."""
+    in_order = (("concurrency", 1),)  # by default, only each document keeps its order, which e2e.search_overlap tests
 
     def output(self, url, **options):
-        return {"elasticsearch": {"url": url, "index": "orders", "key": "id", "concurrency": 1} | options}
+        return {"elasticsearch": {"url": url, "index": "orders", "key": "id"} | options}
 
 
 class ClickHouse(BulkFaults, web.Case):
