@@ -92,7 +92,8 @@ class LargeReloads(operations.Case):
 
     def test_three_reloads_of_all_routes_leave_all_running(self):
         server = self.enterContext(servers.Nats())
-        self.prepare("source", server)
+        # Not `prepare`, which adds a consumer: NATS allows a stream 1,000 by default.
+        self.assertEqual(self.check({"static": "x"}, server.output("source"), "--connect").returncode, 0)
         self.prepare("target", server)
 
         def version(number):

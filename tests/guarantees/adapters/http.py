@@ -69,7 +69,7 @@ class Service(Peer):
 
 class Requests(Service):
     output_row = 'http: {url: "http://h"}'
-    is_main = True
+    is_main = failure_needs_witness = True
     is_throttling = is_unavailable = joins_lines = False
     failing_body = None
 
